@@ -24,7 +24,7 @@ sources_listing() {
   (cd "$ROOT" && { find contracts model hosting services cli agents examples Directory.* global.json BannedSymbols.txt \
     \( -name bin -o -name obj \) -prune -o \
     -type f \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.xml' -o -name '*.json' \
-    -o -name '*.sql' -o -name '*.txt' -o -name '*.resx' \) -printf '%T@ %p\n' 2>/dev/null || true; } | LC_ALL=C sort)
+    -o -name '*.sql' -o -name '*.txt' -o -name '*.resx' -o -path 'agents/quorate/*' \) -printf '%T@ %p\n' 2>/dev/null || true; } | LC_ALL=C sort)
 }
 
 is_built() {

@@ -16,6 +16,9 @@ public sealed record AgentBinding
     /// <summary>The attribute whose value <c>provider:Type</c> names the OCF agent; empty where provider and type stand above.</summary>
     public string AgentAttribute { get; init; } = "";
 
+    /// <summary>Quorate's own agent that runs in place of the distribution's copy of <see cref="Type"/>; null for none.</summary>
+    public string? ReplacedBy { get; init; }
+
     /// <summary>Attributes that are passed. Without any map, split or join every attribute passes unchanged.</summary>
     public ImmutableArray<ParameterMap> Maps { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Quorate.Model.Resources;
 
@@ -31,6 +32,14 @@ public sealed record ResourceType
 
     /// <summary>How an executor runs it; null when this type is only described.</summary>
     public AgentBinding? Agent { get; init; }
+
+    /// <summary>The real software that the tests run this type against; null if there is none.</summary>
+    [JsonIgnore]
+    public string? TestedWith { get; init; }
+
+    /// <summary>Remarks for the reference of resource types, in Markdown.</summary>
+    [JsonIgnore]
+    public ImmutableArray<string> Notes { get; init; } = [];
 
     /// <summary>The attribute that names a resource; the first parameter.</summary>
     public ResourceParameter Primary => Parameters[0];

@@ -56,6 +56,8 @@ internal static class RuleFile
             IsInitializedOnAdd = Yes(root, "initialize-on-add", ifAbsent: true, file),
             IsStoppedOnDelete = Yes(root, "stop-on-delete", ifAbsent: true, file),
             Agent = root.Element("run") is { } run ? Binding(run, file) : null,
+            TestedWith = root.Elements("tested").Select(OneLine).FirstOrDefault(),
+            Notes = [.. root.Elements("note").Select(OneLine)],
         };
     }
 
@@ -75,8 +77,15 @@ internal static class RuleFile
             IsRequired: traits.Contains("required"),
             IsReconfigurable: traits.Contains("reconfigurable"),
             Inherit: (string?)element.Attribute("inherit"),
-            Default: (string?)element.Attribute("default"));
+            Default: (string?)element.Attribute("default"))
+        {
+            NoEffect = (string?)element.Attribute("no-effect"),
+            Handled = (string?)element.Attribute("handled"),
+        };
     }
+
+    private static string OneLine(XElement element) =>
+        string.Join(' ', element.Value.Split([' ', '\n'], StringSplitOptions.RemoveEmptyEntries));
 
     private static IEnumerable<ResourceAction> Actions(XElement element, string file)
     {
@@ -109,6 +118,7 @@ internal static class RuleFile
             Provider = (string?)run.Attribute("provider") ?? "",
             Type = (string?)run.Attribute("type") ?? "",
             AgentAttribute = (string?)run.Attribute("agent-from") ?? "",
+            ReplacedBy = (string?)run.Attribute("replaced-by"),
             Maps =
             [
                 .. run.Elements("map").Select(map => new ParameterMap(

@@ -14,23 +14,13 @@ public sealed class When_the_resource_types_are_documented
 
         Generated from the rule files in `agents/` by the test `When_the_resource_types_are_documented`; not written by hand.
 
-        The types of rgmanager keep their names and attributes; a node runs them with the OCF agents of Debian's `resource-agents`. An attribute
-        that stays behind has no effect, because the agent knows nothing like it. Any other OCF agent is a resource of its own:
+        The types of rgmanager keep their names and attributes. Agents named `ocf:heartbeat` come from Debian's `resource-agents`;
+        those named `ocf:quorate` are shipped with Quorate. An attribute that stays behind has no effect; the type's section says why.
+        The last column names the real software that the tests run the type against. Any other OCF agent is a resource of its own:
         `<ocf agent="heartbeat:nginx" name="web" configfile="/etc/nginx/nginx.conf"/>`, and any init script is `<script file="/etc/init.d/x"/>`.
 
-        """;
-
-    private const string Instead = """
-
-        ## Where there is no agent that does the same
-
-        | type | instead |
-        |---|---|
-        | `samba`, `smb` | `<systemd name="samba" unit="smbd.service"/>` or `<script name="samba" file="/etc/init.d/smbd"/>`; the shares' file systems and address as before |
-        | `tomcat-5`, `tomcat-6` | `<ocf agent="heartbeat:tomcat" java_home="..." catalina_home="..."/>`: the agent needs both, and rgmanager's type had neither |
-        | `drbd` | a promoted DRBD device needs `ocf:linbit:drbd` of `drbd-utils`, which comes with a promoted role; not supported yet |
-        | `oracledb` with a listener | the database alone is started; the listener is `<ocf agent="heartbeat:oralsnr" sid="..." listener="..."/>` beside it |
-        | `netfs` with `fstype="cifs"` | `<ocf agent="heartbeat:Filesystem" device="//host/share" directory="..." fstype="cifs"/>` |
+        "In place of" refers to the copy in `/usr/lib/ocf`. The replacement receives every attribute. If you put an agent of that name
+        in an earlier `--agents` directory, it runs instead, with the parameters in the third column, and the sections below do not apply.
 
         """;
 
@@ -54,14 +44,27 @@ public sealed class When_the_resource_types_are_documented
     private static string Describe()
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
-        text.Append("| type | run by | attribute becomes parameter | stays behind |\n|---|---|---|---|\n");
+        StringBuilder sections = new();
+        text.Append("| type | run by | attribute becomes parameter | stays behind | tested with |\n|---|---|---|---|---|\n");
         foreach (ResourceType type in ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal))
         {
-            text.Append($"| `{type.Name}` | {RunBy(type)} | {string.Join(", ", Becomes(type))} | {string.Join(", ", StaysBehind(type))} |\n");
+            text.Append($"| `{type.Name}` | {RunBy(type)} | {string.Join(", ", Becomes(type))} | {string.Join(", ", StaysBehind(type))} |");
+            text.Append($" {type.TestedWith ?? (type.Agent is { Class: AgentClass.Group } ? "" : "no real software")} |\n");
+            if (Remarks(type) is { Length: > 0 } remarks)
+            {
+                sections.Append($"\n## {type.Name}\n\n- {string.Join("\n- ", remarks)}\n");
+            }
         }
 
-        return text.Append(Instead.ReplaceLineEndings("\n")).ToString();
+        return text.Append(sections).ToString();
     }
+
+    private static string[] Remarks(ResourceType type) =>
+    [
+        .. type.Notes,
+        .. type.Parameters.Where(each => each.Handled is not null).Select(each => $"`{each.Name}`: {each.Handled}."),
+        .. type.Parameters.Where(each => each.NoEffect is not null).Select(each => $"`{each.Name}` has no effect: {each.NoEffect}."),
+    ];
 
     private static string RunBy(ResourceType type) => type.Agent switch
     {
@@ -70,6 +73,7 @@ public sealed class When_the_resource_types_are_documented
         { Class: AgentClass.Lsb } => "the init script in `file`",
         { Class: AgentClass.Systemd } => "the systemd unit in `unit`",
         { AgentAttribute: { Length: > 0 } attribute } => $"the agent in `{attribute}`",
+        { ReplacedBy: { } own } agent => $"ocf:quorate:{own}, in place of ocf:{agent.Provider}:{agent.Type}",
         { } agent => $"ocf:{agent.Provider}:{agent.Type}",
     };
 
@@ -93,16 +97,17 @@ public sealed class When_the_resource_types_are_documented
 
     private static IEnumerable<string> StaysBehind(ResourceType type)
     {
-        if (type.Agent is not { Class: AgentClass.Ocf } agent || (agent.Maps.IsEmpty && agent.Splits.IsEmpty && agent.Joins.IsEmpty))
+        if (type.Agent is not { Class: AgentClass.Ocf, ReplacedBy: null } agent
+            || (agent.Maps.IsEmpty && agent.Splits.IsEmpty && agent.Joins.IsEmpty))
         {
-            return [];
+            return type.Parameters.Where(parameter => parameter.NoEffect is not null).Select(parameter => parameter.Name);
         }
 
         HashSet<string> used =
         [
             .. NotForAgents, .. agent.Maps.Select(map => map.Attribute), .. agent.Splits.Select(split => split.Attribute),
             .. agent.Joins.SelectMany(join => new[] { join.First, join.Rest }),
-            .. type.Parameters.Where(parameter => parameter.IsPrimary).Select(parameter => parameter.Name),
+            .. type.Parameters.Where(parameter => parameter.IsPrimary || parameter.Handled is not null).Select(parameter => parameter.Name),
         ];
         return type.Parameters.Select(parameter => parameter.Name).Where(name => !used.Contains(name) && !IsOfServices(type, name));
     }

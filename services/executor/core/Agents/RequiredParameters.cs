@@ -24,6 +24,7 @@ internal static class RequiredParameters
             return;
         }
 
+        ReplacementAgent.AddTo(variables, node);
         switch (agent.Type)
         {
             case "exportfs":

@@ -5,7 +5,7 @@ using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard.Agents;
 
-/// <summary>Finds the file of an agent, in the directories this guard was started with and nowhere else.</summary>
+/// <summary>Finds the file of an agent, in the directories this guard was started with, then among the shipped agents.</summary>
 /// <remarks>
 /// OCF: <c>DIR/resource.d/PROVIDER/TYPE</c>, <c>DIR/PROVIDER/TYPE</c>, and our own provider <c>quorate</c> also as <c>DIR/TYPE</c>.
 /// rgmanager: <c>DIR/TYPE.sh</c>, <c>DIR/TYPE</c>. LSB: the absolute path the resource names in the configuration. systemd: <c>systemctl</c>, of the machine
@@ -20,6 +20,9 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
 
     /// <summary>How much of a first line the kernel reads.</summary>
     private const int FirstLineMax = 256;
+
+    /// <summary>Quorate's own agents, which the build copies beside the guard.</summary>
+    private static readonly string ShippedDirectory = Path.Combine(AppContext.BaseDirectory, "agents");
 
     /// <summary>The agent's file; null, with the reason, where there is none that can run.</summary>
     public string? Find(AgentInvocation invocation, out string problem)
@@ -76,7 +79,7 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
         switch (invocation.Class)
         {
             case AgentClass.Ocf when IsFileName(invocation.Type) && (invocation.Provider.Length == 0 || IsFileName(invocation.Provider)):
-                return [.. directories.SelectMany(directory => OcfCandidates(directory, invocation))];
+                return [.. directories.Append(ShippedDirectory).SelectMany(directory => OcfCandidates(directory, invocation))];
             case AgentClass.Rgmanager when IsFileName(invocation.Type):
                 return [.. directories.SelectMany(directory => new[] { Path.Combine(directory, $"{invocation.Type}.sh"), Path.Combine(directory, invocation.Type) })];
             case AgentClass.Systemd:
@@ -94,6 +97,12 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
 
     private static IEnumerable<string> OcfCandidates(string directory, AgentInvocation invocation)
     {
+        if (directory.TrimEnd('/') == DefaultDirectory && ReplacementAgent.Of(invocation) is { } replacement && IsFileName(replacement))
+        {
+            yield return Path.Combine(ShippedDirectory, OwnProvider, replacement);
+            yield break;
+        }
+
         string provider = invocation.Provider.Length == 0 ? OwnProvider : invocation.Provider;
         yield return Path.Combine(directory, "resource.d", provider, invocation.Type);
         yield return Path.Combine(directory, provider, invocation.Type);

@@ -37,4 +37,7 @@ public sealed record OperateService
 
     /// <summary>Why, for the node's log.</summary>
     public string Reason { get; init; } = "";
+
+    /// <summary>True for a stop that an operator has confirmed. The node records the service as stopped and runs no agent.</summary>
+    public bool IsConfirmedStopped { get; init; }
 }

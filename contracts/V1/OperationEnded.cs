@@ -34,4 +34,10 @@ public sealed record OperationEnded
 
     /// <summary>What happened, in words a person can act on.</summary>
     public string Detail { get; init; } = "";
+
+    /// <summary>True for a failed stop whose verification only ran out of time. The scheduler retries the verification.</summary>
+    public bool IsVerificationTimedOut { get; init; }
+
+    /// <summary>True for a failed stop of a resource with <c>self_fence</c>. The scheduler fences the node if it has a device.</summary>
+    public bool RequestsFencing { get; init; }
 }

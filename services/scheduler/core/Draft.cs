@@ -38,6 +38,7 @@ internal sealed class Draft(ServiceSituation situation)
         Next = Next with
         {
             State = state,
+            ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
             Since = state == Next.State ? Next.Since : situation.Now,
             Reason = reason,
         };
@@ -67,6 +68,7 @@ internal sealed class Draft(ServiceSituation situation)
         {
             ConfigurationDigest = situation.Configuration.Digest,
             ConfigurationVersion = situation.Configuration.Version,
+            AwaitsDelivery = action == NodeAction.Start && Next.Journey is { Intent: Intent.Relocate or Intent.Failback },
         };
 
     /// <summary>
@@ -95,20 +97,22 @@ internal sealed class Draft(ServiceSituation situation)
     /// <param name="incarnation">In which life of that node.</param>
     /// <param name="above">The newest epoch that node has taken; it would refuse one that is not above it.</param>
     /// <param name="reason">For that node's log.</param>
-    public void StopBeside(NodeName node, Incarnation incarnation, long above, string reason)
+    /// <param name="isConfirmed">True when an operator has confirmed the stop, so that the node only records it.</param>
+    public void StopBeside(NodeName node, Incarnation incarnation, long above, string reason, bool isConfirmed = false)
     {
         Next = Next with { NewestEpoch = Math.Max(Next.NextEpoch, above + 1) };
-        Operate(PendingOn(NodeAction.Stop, node, incarnation, 1, situation.Now), Next.NewestEpoch, reason);
+        Operate(PendingOn(NodeAction.Stop, node, incarnation, 1, situation.Now), Next.NewestEpoch, reason, isConfirmed);
     }
 
     /// <summary>Sends the pending order, for the first time or again.</summary>
     public void Send(string reason)
     {
         PendingOperation pending = Next.Pending ?? throw new InvariantViolation($"{Next.Name}: nothing is pending");
+        StopConfirmation.Revoke(this, pending.Node);
         Operate(pending, Next.PendingEpoch, reason);
     }
 
-    private void Operate(PendingOperation order, long epoch, string reason) =>
+    private void Operate(PendingOperation order, long epoch, string reason, bool isConfirmed = false) =>
         _effects.Add(new Effect.Operate(new OperateService
         {
             Service = Next.Name,
@@ -120,6 +124,7 @@ internal sealed class Draft(ServiceSituation situation)
             ConfigurationDigest = order.ConfigurationDigest ?? situation.Configuration.Digest,
             ConfigurationVersion = order.ConfigurationDigest is null ? situation.Configuration.Version : order.ConfigurationVersion,
             Peer = order.Peer,
+            IsConfirmedStopped = isConfirmed,
             Generation = situation.Membership.Generation,
             Reason = reason,
         }));

@@ -15,4 +15,7 @@ public sealed record Hold(NodeName Node, Incarnation Incarnation)
 
     /// <summary>No probe is ordered before; null when none has failed yet.</summary>
     public DateTimeOffset? ProbeAt { get; init; }
+
+    /// <summary>The workflow that continues once the stop is verified; null unless the verification only timed out.</summary>
+    public Journey? Interrupted { get; init; }
 }

@@ -109,6 +109,7 @@ public static partial class Lifecycle
         }
 
         draft.Next = service with { Hold = null, Pending = null };
+        StopConfirmation.Record(draft, hold);
         ServiceState next = service.State == ServiceState.Failed ? ServiceState.Disabled : service.State;
         draft.Become(next, $"an operator says that it does not run on {hold.Node}; it may start anywhere");
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);

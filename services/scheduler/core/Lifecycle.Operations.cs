@@ -45,7 +45,7 @@ public static partial class Lifecycle
             case NodeAction.Stop when draft.Situation.Membership.IsHandingOver(report.Node):
                 AskAgainLater(draft, report, $"{report.Node} did not prove it stopped{Culprit(report)}; it ends with {report.Node}, which was told to stop");
                 break;
-            case NodeAction.Stop when MayFence(draft, report.Node):
+            case NodeAction.Stop when MayFence(draft, report.Node, report.RequestsFencing):
                 FenceForStop(draft, report);
                 break;
             case NodeAction.Stop:
@@ -136,7 +136,7 @@ public static partial class Lifecycle
         // What it is to get by a newer configuration may still be another's: then the planner says when (rgmanager.md 2.9).
         bool mayStart = !IsBehind(draft) && draft.Situation is { Membership: { IsQuorate: true, IsLocked: false }, Definition: not null }
             && !draft.Situation.Membership.IsDrained(report.Node) && draft.Situation.OwnerStanding == OwnerStanding.Online && !draft.Next.IsFrozen;
-        if (isLocal && mayStart)
+        if (isLocal && mayStart && Flapping.Delay(draft) is null)
         {
             StartAgainHere(draft, report);
             return;
@@ -195,6 +195,13 @@ public static partial class Lifecycle
                 return;
         }
 
+        if (Flapping.Delay(draft) is { } delay)
+        {
+            draft.Next = draft.Next with { RetryAt = draft.Situation.Now + delay };
+            draft.Become(ServiceState.Recovering, string.Join("; ", [.. journey.Reasons, Flapping.Reason(draft.Next)]));
+            return;
+        }
+
         bool afterFailedStart = journey.StartsFailed > 0;
         if (journey.StartsFailed == 1 && journey.Intent is Intent.Start or Intent.Restart or Intent.Recover)
         {
@@ -206,8 +213,9 @@ public static partial class Lifecycle
         draft.SeekPlacement();
     }
 
-    private static bool MayFence(Draft draft, NodeName node) =>
-        !draft.Situation.Membership.IsMaintenance && draft.Situation.Definition?.OnStopFailure == StopFailurePolicy.Fence && draft.Situation.Configuration.FindNode(node) is { HasFenceDevice: true };
+    private static bool MayFence(Draft draft, NodeName node, bool isRequested) =>
+        !draft.Situation.Membership.IsMaintenance && (isRequested || draft.Situation.Definition?.OnStopFailure == StopFailurePolicy.Fence)
+        && draft.Situation.Configuration.FindNode(node) is { HasFenceDevice: true };
 
     /// <summary>
     /// Nothing is released: the service keeps owner, hold, journey and the commands that wait. The end of the incarnation goes on with all
@@ -219,7 +227,7 @@ public static partial class Lifecycle
         string reason = $"could not prove that it stopped on {report.Node}{Culprit(report)}; {report.Node} is being fenced";
         draft.Become(draft.Next.State, reason);
         // However long the stop took to fail: the devices have their minute before it is ordered again.
-        draft.Next = draft.Next with { Pending = draft.Next.Pending! with { Attempt = 1 } };
+        draft.Next = draft.Next with { Pending = draft.Next.Pending! with { Attempt = 1, IsFencingRequested = report.RequestsFencing } };
         draft.Fence($"{draft.Next.Name}: could not prove that it stopped on {report.Node}{Culprit(report)}");
     }
 
@@ -233,7 +241,7 @@ public static partial class Lifecycle
         string reason = $"{report.Node} did not prove it stopped{Culprit(report)}";
         draft.Raise(CatalogueMessage.StopFailed, service.Name.Value);
         draft.ReleaseOwner();
-        draft.Next = draft.Next with { Hold = new(report.Node, report.Incarnation), Restarts = 0 };
+        draft.Next = draft.Next with { Hold = StopRetry.HoldAfter(draft, report), Restarts = 0 };
         if (wasHeld && journey?.Intent == Intent.Disable)
         {
             draft.Become(ServiceState.Disabled, $"disabled, but some resources may still be allocated: {reason}");
@@ -241,6 +249,7 @@ public static partial class Lifecycle
             return;
         }
 
+        reason += draft.Next.Hold.Interrupted is null ? "" : "; the verification is retried, and the operation continues if it succeeds";
         draft.Become(ServiceState.Failed, reason);
         if (!afterFailedStart)
         {
@@ -294,6 +303,11 @@ public static partial class Lifecycle
         draft.Next = draft.Next with { Pending = null };
         bool isProven = report is { Outcome: OperationOutcome.Succeeded, IsRunning: false };
         if (draft.Next.Hold is not { } hold || hold.Node != report.Node || hold.Incarnation != report.Incarnation)
+        {
+            return;
+        }
+
+        if (isProven && StopRetry.TryResume(draft))
         {
             return;
         }

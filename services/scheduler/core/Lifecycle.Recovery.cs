@@ -27,6 +27,7 @@ public static partial class Lifecycle
             _ => RestartOrElse(draft, definition, owner),
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
+        Flapping.CountFailure(draft);
         draft.BeginStop(ServiceState.Recoverable, $"{failure}; {reason}");
     }
 
@@ -69,6 +70,12 @@ public static partial class Lifecycle
             return draft.Done($"{report.Node} ({report.Incarnation}) is not a member; its inventory proves nothing");
         }
 
+        NoteProgress(draft, report);
+        if (StopConfirmation.TryResend(draft, report))
+        {
+            return draft.Done($"{report.Node} has not recorded the operator's confirmation; sending it again");
+        }
+
         if (IsMissed(draft, report))
         {
             return AskAgainAtOnce(draft, report.Node);
@@ -106,12 +113,28 @@ public static partial class Lifecycle
         if (service.Hold is { } hold && hold.Node == report.Node && hold.Incarnation == report.Incarnation)
         {
             bool mustWait = hold.ProbeAt is { } probeAt && !OperationTimeouts.IsRetryDue(probeAt, draft.Situation.Now);
-            return runs || service.Pending is not null || mustWait ? draft.Done("held, and nothing is known to have changed there") : ProbeHold(draft, hold);
+            return (runs && !service.IsRetryingStop) || service.Pending is not null || mustWait
+                ? draft.Done("held, and nothing is known to have changed there")
+                : ProbeHold(draft, hold);
         }
 
         return runs && service is { Owner: null, Hold: null } && report.Entry?.Epoch >= service.Epoch
             ? StopStray(draft, report)
             : draft.Done("nothing that changes this service");
+    }
+
+    /// <summary>Records that a start has reached its node, or that a flapping service has become stable.</summary>
+    private static void NoteProgress(Draft draft, ServiceEvent.InventoryReported report)
+    {
+        if (draft.Next.Pending is { AwaitsDelivery: true } start && start.Node == report.Node && report.Entry?.Epoch == draft.Next.Epoch)
+        {
+            draft.Next = draft.Next with { Pending = start with { AwaitsDelivery = false } };
+        }
+
+        if (Flapping.IsStable(draft))
+        {
+            Flapping.Reset(draft);
+        }
     }
 
     /// <summary>
@@ -180,7 +203,7 @@ public static partial class Lifecycle
 
     private static Decision ProbeHold(Draft draft, Hold hold)
     {
-        string reason = $"{hold.Node} says it does not run there; asking for proof";
+        string reason = $"checking whether the service has stopped on {hold.Node}";
         draft.Order(NodeAction.Probe, hold.Node, hold.Incarnation, reason);
         return draft.Done(reason);
     }

@@ -12,9 +12,6 @@ namespace Quorate.Scheduler.Core;
 /// <remarks>Source: rgmanager.md 3.3 to 3.8.</remarks>
 public static partial class Lifecycle
 {
-    /// <summary>The repetition at which #59 is raised: the first, and no other, so that it is said once.</summary>
-    private const int AttemptRaised = 2;
-
     /// <summary>
     /// The attempt, about a minute after the first, at which commands that wait for a lost node are answered: a fence device or time would have
     /// decided by then, and a person may take all night. A node that is online and still not fenced by then is asked to stop the service again.
@@ -60,6 +57,12 @@ public static partial class Lifecycle
         if (service.Hold is { } hold && HasEnded(draft, hold.Node, hold.Incarnation))
         {
             draft.Next = draft.Next with { Hold = null };
+            if (service.IsRetryingStop)
+            {
+                draft.Next = draft.Next with { Journey = hold.Interrupted };
+                AfterStop(draft, hold.Node, $"{hold.Node} was fenced or restarted, which confirms the stop");
+                service = draft.Next;
+            }
         }
 
         if (service.Receiver is { } receiver && HasEnded(draft, receiver.Node, receiver.Incarnation))
@@ -155,7 +158,7 @@ public static partial class Lifecycle
             AnswerBeforeFencing(draft, pending.Node);
         }
 
-        if (pending.AwaitsFencing && MayFence(draft, pending.Node))
+        if (pending.AwaitsFencing && MayFence(draft, pending.Node, pending.IsFencingRequested))
         {
             if (attempt >= AttemptAnswered && draft.Situation.Membership.Of(pending.Node, pending.Incarnation) == OwnerStanding.Online)
             {
@@ -167,8 +170,9 @@ public static partial class Lifecycle
         }
 
         string reason = $"{pending.Node} has not answered in time; asking again (attempt {attempt})";
-        if (attempt == AttemptRaised && pending.Action == NodeAction.Start && IsMoving(draft.Next))
+        if (draft.Next.Pending is { AwaitsDelivery: true } start && draft.Situation.Now - draft.Next.Since >= draft.Situation.Timeouts.Start)
         {
+            draft.Next = draft.Next with { Pending = start with { AwaitsDelivery = false } };
             draft.Raise(CatalogueMessage.RelocateRequestNotSent, IdOf(draft, pending.Node));
         }
 

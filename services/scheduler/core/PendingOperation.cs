@@ -36,4 +36,10 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
 
     /// <summary>How often in a row its node refused it; each time it is asked again later than before (rule S13).</summary>
     public int Refusals { get; init; }
+
+    /// <summary>True when the node asked to be fenced for this stop (<c>self_fence</c>).</summary>
+    public bool IsFencingRequested { get; init; }
+
+    /// <summary>True for the start of a relocation until the node reports working on it, or message #59 is raised.</summary>
+    public bool AwaitsDelivery { get; init; }
 }

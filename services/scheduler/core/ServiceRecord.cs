@@ -99,6 +99,18 @@ public sealed record ServiceRecord
     /// <summary>True since it was taken out of the configuration; should it come back, it begins as a new one.</summary>
     public bool IsRemoved { get; init; }
 
+    /// <summary>The incarnations on which an operator confirmed a failed stop; at most one for each node.</summary>
+    public ImmutableArray<Hold> ConfirmedStops { get; init; } = [];
+
+    /// <summary>How many consecutive runs failed soon after their start.</summary>
+    public int ShortRuns { get; init; }
+
+    /// <summary>True while recoveries are delayed because the service keeps failing soon after its start.</summary>
+    public bool IsFlapping => ShortRuns >= Flapping.Threshold;
+
+    /// <summary>True for a failed service whose stop verification timed out and is being retried.</summary>
+    public bool IsRetryingStop => State == ServiceState.Failed && Hold is { Interrupted: not null };
+
     /// <summary>True when its journey goes on with the planner's next word.</summary>
     public bool AwaitsPlacement => Journey is not null && Owner is null && IsIdle;
 

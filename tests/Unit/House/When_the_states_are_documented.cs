@@ -45,6 +45,8 @@ public sealed class When_the_states_are_documented
         ("partial", "it runs without a non-critical resource that failed", "`quorate convalesce SERVICE`, once the reason is removed"),
         ("held", "a stop was not proven: it may still run on its last node, and starts nowhere else",
             "by itself, when it is proven stopped or the node is fenced; or your word: `quorate disable SERVICE --confirm-stopped NODE`"),
+        ("flapping", "five consecutive runs failed within three minutes of their start, so [recovery is delayed](recovery.md)",
+            "automatically, after a run of three minutes; or `quorate disable SERVICE`"),
         ("parked", "Quorate met an error of its own over it, and nothing moves it (#1203)", "`quorate unpark SERVICE`, once you have looked where it runs"),
         ("unreadable", "its row in the database is damaged, or was written by a newer version", "start the newest version of the schedulers that this cluster has had"),
     ];

@@ -19,6 +19,8 @@ public static class Answers
         Incarnation = order.Incarnation,
         Outcome = result.Outcome,
         IsRunning = result.IsRunning,
+        IsVerificationTimedOut = result.IsVerificationTimedOut,
+        RequestsFencing = result.RequestsFencing,
         Resource = result.Resource,
         ExitCode = result.ExitCode,
         Detail = result.Detail.Length <= DetailMax ? result.Detail : result.Detail[..DetailMax],

@@ -217,10 +217,16 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         }
 
         _checks = null;
+        local = order.IsConfirmedStopped ? local with { Stop = [], Monitor = [] } : local;
         OperationResult result = await context.Runner.StopAsync(order, local, LetGo, cancellation);
         if (result.IsRunning == false && result.Outcome == OperationOutcome.Succeeded)
         {
             Volatile.Write(ref _mayRun, false);
+        }
+        else if (result.Outcome == OperationOutcome.Failed)
+        {
+            ImmutableArray<AgentInvocation> monitors = context.Runner.OwnOf(service, SelfFence.Monitors(local.Tree, local.Monitor));
+            return result with { RequestsFencing = SelfFence.IsRequired(await context.Runner.ProbeAsync(service, monitors, cancellation)) };
         }
 
         return result;

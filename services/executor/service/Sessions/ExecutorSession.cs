@@ -247,6 +247,13 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
 
     private void End(OperationEnded result)
     {
+        if (result.RequestsFencing && _greeting.IsSelfFencing && _lease.OnLoss.Applied == OnLeaseLoss.Stop)
+        {
+            // The guard stops all services and resets the node unless that succeeds. The end of the incarnation replaces the response.
+            EndIncarnation($"self_fence: cannot stop {result.Service}: {result.Detail}", isQuorumLost: false);
+            return;
+        }
+
         OperationEnded answer = result with { EndedAt = BootClock.Milliseconds };
         lock (_gate)
         {

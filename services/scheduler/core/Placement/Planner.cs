@@ -306,6 +306,8 @@ public static class Planner
         bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed;
         return record switch
         {
+            { IsRetryingStop: true } => @case.LeaveAlone("its stop verification timed out and is being retried"),
+            { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest => @case.LeaveAlone(Flapping.Reason(record)),
             { State: ServiceState.Failed } => @case.LeaveAlone("it has failed; only disable leaves that state"),
             { State: ServiceState.Disabled, Journey: null, IsRemoved: false } => @case.LeaveAlone("it is disabled"),
             { Journey: null } when (!record.WasEvaluated || record.IsRemoved) && !@case.Definition.IsAutostart =>

@@ -47,6 +47,7 @@ internal sealed class InventoryConsumer(
         HashSet<ServiceName> concerned = [.. here.Where(service => Disagree(service.Record, entries, message) || MayBeMissed(service.Record, entries, message)).Select(service => service.Record.Name)];
         HashSet<ServiceName> rightful = [.. here.Where(service => IsRecorded(service.Record, message)).Select(service => service.Record.Name)];
         concerned.UnionWith(message.Services.Where(entry => entry.IsRunning && !rightful.Contains(entry.Service)).Select(entry => entry.Service));
+        concerned.UnionWith(here.Select(service => service.Record).Where(AwaitsInventory).Select(record => record.Name));
         concerned.ExceptWith(skipped);
         if (concerned.Count == 0)
         {
@@ -69,6 +70,9 @@ internal sealed class InventoryConsumer(
             logger.InventorySkips(broken.Service, broken.Message);
         }
     }
+
+    private static bool AwaitsInventory(ServiceRecord record) =>
+        record is { IsFlapping: true } or { IsRetryingStop: true } or { Pending.AwaitsDelivery: true };
 
     private static bool IsRecorded(ServiceRecord record, NodeInventory inventory) =>
         record.OwnerIncarnation == inventory.Incarnation || IsHeld(record, inventory);

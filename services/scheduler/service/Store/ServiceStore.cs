@@ -194,6 +194,10 @@ internal static class ServiceStore
         {
             flags.Add("held");
         }
+        if (record.IsFlapping)
+        {
+            flags.Add("flapping");
+        }
         return flags;
     }
 

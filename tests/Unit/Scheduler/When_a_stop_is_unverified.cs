@@ -1,0 +1,116 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Scheduler.Core;
+
+namespace Quorate.Tests.Unit.Scheduler;
+
+public sealed class When_a_stop_is_unverified
+{
+    private readonly Cluster _cluster = new Cluster("a", "b", "c").Service("s").Running("s", "a");
+
+    [Theory]
+    [InlineData(CommandKind.Relocate, "c", "c")]
+    [InlineData(CommandKind.Restart, null, "a")]
+    [InlineData(CommandKind.Stop, null, null)]
+    [InlineData(CommandKind.Disable, null, null)]
+    public void A_timed_out_verification_is_retried_and_the_command_continues(CommandKind command, string? target, string? owner)
+    {
+        _cluster.Command("s", command, target);
+        Assert.NotNull(FailStop(isTimedOut: true).Answered());
+        Assert.Null(_cluster.Inventory("s", "a").Order());
+
+        Assert.Null(Probe(isRunning: true).Order());
+        Assert.Equal((NodeAction.Stop, "a"), Probe(isRunning: false).Ordered());
+        Assert.Null(_cluster.Place("s").Order());
+        Decision stopped = _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+
+        Assert.Equal((null, null), (stopped.Answered(), stopped.Next.Hold));
+        Assert.Equal(owner, _cluster.Place("s").Ordered()?.Node);
+    }
+
+    [Fact]
+    public void Recovery_continues_when_the_node_is_fenced_during_the_retries()
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+
+        _cluster.Node("a", NodeState.Fenced).Decide("s", new ServiceEvent.OwnerEnded(new("a"), Cluster.Life("a")));
+
+        Assert.Equal((NodeAction.Start, "b"), _cluster.Place("s").Ordered());
+    }
+
+    [Fact]
+    public void Recovery_waits_for_the_end_of_maintenance()
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+
+        _cluster.IsMaintenance = true;
+        Assert.Null(Probe(isRunning: false).Order());
+        _cluster.IsMaintenance = false;
+        Assert.Equal((NodeAction.Stop, "a"), Probe(isRunning: false).Ordered());
+    }
+
+    [Fact]
+    public void Any_other_failure_waits_for_an_operator()
+    {
+        _cluster.StatusFails("s");
+        FailStop();
+        _cluster.Now += TimeSpan.FromHours(1);
+
+        Assert.Null(_cluster.Inventory("s", "a").Order());
+    }
+
+    [Fact]
+    public void A_confirmation_is_sent_to_the_node_until_it_arrives()
+    {
+        _cluster.StatusFails("s");
+        FailStop();
+
+        OperateService first = _cluster.Command("s", CommandKind.ConfirmStopped, "a").Order()!;
+        OperateService second = _cluster.Inventory("s", "a").Order()!;
+
+        Assert.True(first.IsConfirmedStopped && second.IsConfirmedStopped && second.Epoch > first.Epoch);
+        Assert.Equal((ServiceState.Disabled, null), (_cluster["s"].State, _cluster["s"].Hold));
+        Assert.False(_cluster.Inventory("s", "b").Order()!.IsConfirmedStopped);
+    }
+
+    [Fact]
+    public void A_confirmation_does_not_cover_the_next_run()
+    {
+        _cluster.StatusFails("s");
+        FailStop();
+        _cluster.Command("s", CommandKind.ConfirmStopped, "a");
+
+        _cluster.Command("s", CommandKind.Enable, "a", "r2");
+        _cluster.Place("s");
+        _cluster.Ends("s", OperationOutcome.Succeeded);
+
+        Assert.Null(_cluster.Inventory("s", "a").Order());
+        Assert.False(_cluster.StatusFails("s").Order()!.IsConfirmedStopped);
+    }
+
+    [Fact]
+    public void Self_fence_uses_the_fence_device_of_a_node_that_cannot_reset_itself()
+    {
+        _cluster.Fenced("a").StatusFails("s");
+
+        Assert.Equal("a", FailStop(requestsFencing: true).Fences()?.Node.Value);
+        _cluster.Now += TimeSpan.FromSeconds(2);
+        Assert.NotNull(_cluster.Decide("s", new ServiceEvent.DeadlineDue()).Fences());
+    }
+
+    private Decision FailStop(bool isTimedOut = false, bool requestsFencing = false)
+    {
+        OperationEnded failed = Cluster.Report(_cluster["s"], OperationOutcome.Failed);
+        return _cluster.Decide(
+            "s", new ServiceEvent.OperationEnded(failed with { IsVerificationTimedOut = isTimedOut, RequestsFencing = requestsFencing }));
+    }
+
+    private Decision Probe(bool isRunning)
+    {
+        _cluster.Now += TimeSpan.FromMinutes(5);
+        Assert.Equal((NodeAction.Probe, "a"), _cluster.Inventory("s", "a").Ordered());
+        return _cluster.Ends("s", OperationOutcome.Succeeded, isRunning);
+    }
+}

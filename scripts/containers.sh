@@ -1,24 +1,9 @@
 # shellcheck shell=bash
 # Docker and the base images for ./test --containers. Sourced after build.sh.
 
-readonly CONTAINERS_SECONDS=185 # what their short stories take, with all images there; where it is more, they are cut short without harm
 readonly IMAGE_SECONDS_MAX=600 # several times what one takes, or all stand-ins
 readonly DOCKER_END_SECONDS_MAX=15
 readonly STANDINS=$ROOT/../shared/containers/standin-images # builds local images under the public names, and starts Docker
-
-# How many seconds images may still take, for their tests to come in time. QUORATE_TEST_UNTIL, in seconds since 1970, is when whoever started this run wants
-# its result.
-seconds_for_images() {
-  local left=$((${QUORATE_TEST_UNTIL:-$((1 << 40))} - $(date +%s) - CONTAINERS_SECONDS))
-  echo $((left < 1 ? 1 : left < IMAGE_SECONDS_MAX ? left : IMAGE_SECONDS_MAX)) # to timeout, 0 is no limit
-}
-
-is_time_left() {
-  (($(seconds_for_images) > 1)) || {
-    say "Containers are not tested: that takes about $CONTAINERS_SECONDS s, and less is left. What was made for it stays for the next run."
-    return 1
-  }
-}
 
 # The base images that compose.yaml, the Dockerfiles and the tests name.
 base_images() {
@@ -62,10 +47,11 @@ prepare_images() { # DIRECTORY
     # On a new machine apt has no lists yet, and the stand-ins' script reads the packages' address from them.
     apt-get indextargets 'Created-By: Packages' | grep -q . || apt-get update
     # Without the mark by which processes of this run are ended: somebody else may use Docker by then.
-    env --unset=QUORATE_TEST_RUN timeout "$(seconds_for_images)" "$STANDINS"
+    env --unset=QUORATE_TEST_RUN timeout "$IMAGE_SECONDS_MAX" "$STANDINS"
   } >"$1/images.log" 2>&1 || {
+    (($? != 124)) || die_with_log "$1/images.log" "building the base images timed out after $IMAGE_SECONDS_MAX s"
     tail -n 5 "$1/images.log" >&2
-    say "Containers are not tested: making stand-ins for the base images failed, or took too long (above). The next run goes on with what is there."
+    say "Containers are not tested: making stand-ins for the base images failed (above). The next run goes on with what is there."
     return 1
   }
 }
@@ -75,9 +61,9 @@ prepare_layers() { # DIRECTORY
   local target
   mkdir -p "$1/nothing"
   for target in quorum executor; do
-    timeout "$(seconds_for_images)" docker build --quiet --target "$target" --file "$1/Dockerfile" "$1/nothing" || return 1
+    timeout "$IMAGE_SECONDS_MAX" docker build --quiet --target "$target" --file "$1/Dockerfile" "$1/nothing" || return 1
   done
-  timeout "$(seconds_for_images)" docker build --quiet "$ROOT/examples/containers/docker-gate"
+  timeout "$IMAGE_SECONDS_MAX" docker build --quiet "$ROOT/examples/containers/docker-gate"
 }
 
 # Finds compose and all images, or says why not and fails. Sets QUORATE_TEST_COMPOSE, and without --long QUORATE_TEST_DOCKERFILE.
@@ -86,14 +72,12 @@ prepare_containers() { # DIRECTORY
     say "Containers are not tested: what they do is read from their networks and volumes, which takes root."
     return 1
   fi
-  is_time_left && prepare_images "$1" && find_compose || return 1
+  prepare_images "$1" && find_compose || return 1
   if [[ -z ${QUORATE_TEST_LONG:-} ]]; then
     export QUORATE_TEST_DOCKERFILE=$1/Dockerfile
     write_dockerfile "$QUORATE_TEST_DOCKERFILE"
-    is_time_left || return 1
     prepare_layers "$1" >"$1/layers.log" 2>&1 || tail -n 5 "$1/layers.log" >&2
   fi
-  is_time_left
 }
 
 # Ends the Docker that this run started, unless somebody has containers in it by now.

@@ -36,6 +36,8 @@ public sealed class BusConnection : IAsyncDisposable
         _prefix = options.BusPrefix;
         _replies = new ReplyChannel(options);
         _control = control;
+        control.ConnectSendObserver(new RejectionObserver());
+        control.ConnectPublishObserver(new RejectionObserver());
         _start = new BusStart(token => control.StartAsync(token), TimeProvider.System, logger);
     }
 
@@ -245,27 +247,30 @@ public sealed class BusConnection : IAsyncDisposable
         return true;
     }
 
-    private async Task SendAsync(
-        object message, Type type, Guid messageId, string? exchange, bool isMandatory, CancellationToken cancellationToken)
-    {
-        if (exchange is null)
-        {
-            await _control.Publish(message, type, Pipe.Execute<PublishContext>(context => context.MessageId = messageId), cancellationToken);
-            return;
-        }
-        // exchange:, never queue: - the latter declares the queue again with other arguments, which the broker refuses.
-        string address = IsRabbitMq ? exchange : exchange.Split('?')[0];
-        ISendEndpoint endpoint = await _control.GetSendEndpoint(new Uri($"exchange:{Prefixed(address)}"));
-        await endpoint.Send(
-            message, type,
-            Pipe.Execute<SendContext>(context =>
+    private Task SendAsync(
+        object message, Type type, Guid messageId, string? exchange, bool isMandatory, CancellationToken cancellationToken) =>
+        RejectionObserver.SendAsync(
+            async (observe, token) =>
             {
-                context.MessageId = messageId;
-                if (context is RabbitMqSendContext rabbit)
+                if (exchange is null)
                 {
-                    rabbit.Mandatory = isMandatory;
+                    await _control.Publish(message, type, Pipe.Execute<PublishContext>(Prepare), token);
+                    return;
                 }
-            }),
+                // exchange:, never queue: - the latter declares the queue again with other arguments, which the broker refuses.
+                string address = IsRabbitMq ? exchange : exchange.Split('?')[0];
+                ISendEndpoint endpoint = await _control.GetSendEndpoint(new Uri($"exchange:{Prefixed(address)}"));
+                await endpoint.Send(message, type, Pipe.Execute<SendContext>(Prepare), token);
+
+                void Prepare(SendContext context)
+                {
+                    observe(context);
+                    context.MessageId = messageId;
+                    if (exchange is not null && context is RabbitMqSendContext rabbit)
+                    {
+                        rabbit.Mandatory = isMandatory;
+                    }
+                }
+            },
             cancellationToken);
-    }
 }

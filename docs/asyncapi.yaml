@@ -1064,6 +1064,11 @@ components:
             isDrained: true
             isHandingOver: true
             onLeaseLoss: maintenance
+            problems:
+            - check: check in words
+              reason: started on n2 (best)
+              blocksStarts: true
+              movesServices: true
           services:
           - name: service:web
             state: started
@@ -1075,6 +1080,10 @@ components:
             restarts: 3
             since: 2026-01-31T12:00:00+00:00
             reason: started on n2 (best)
+          warnings:
+          - kind: kind in words
+            subject: subject in words
+            text: <cluster name="alpha" config_version="42">...</cluster>
     NotFound:
       name: NotFound
       summary: The answer to a query about something that does not exist, or that cannot be answered now.
@@ -1235,6 +1244,11 @@ components:
               isDrained: true
               isHandingOver: true
               onLeaseLoss: maintenance
+              problems:
+              - check: check in words
+                reason: started on n2 (best)
+                blocksStarts: true
+                movesServices: true
     MessageRaisedEvent:
       name: MessageRaised
       summary: A numbered message (contracts/Catalogue) was raised somewhere in the cluster.
@@ -2038,6 +2052,28 @@ components:
                 - keep
                 - maintenance
                 description: What its guard does when its lease runs out, as confirmed by the node.
+              problems:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    check:
+                      type: string
+                      description: Names the check, such as state-disk, heuristics or unfence. Unique per node.
+                    reason:
+                      type: string
+                      description: What failed, for an operator.
+                    blocksStarts:
+                      type: boolean
+                      description: True if no service may start on the node. If false, the node takes only services that no healthy node can take.
+                    movesServices:
+                      type: boolean
+                      description: True if running services move to healthy nodes. A service that no other node can take keeps running.
+                  required:
+                  - check
+                  - reason
+                  description: A failed health check of a node. The node reports it in every heartbeat until the check passes again.
+                description: The node's failed health checks.
             required:
             - name
             - id
@@ -2098,6 +2134,29 @@ components:
             - since
             - reason
             description: 'A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").'
+        warnings:
+          type:
+          - array
+          - "null"
+          items:
+            type: object
+            properties:
+              kind:
+                type: string
+                description: A stable identifier for programs, such as state-disk.
+              subject:
+                type:
+                - string
+                - "null"
+                description: The node, service or device concerned; null for the whole cluster.
+              text:
+                type: string
+                description: The complete message, including the subject.
+            required:
+            - kind
+            - text
+            description: A current condition that needs an operator's attention. It disappears when its cause is fixed.
+          description: Current conditions that need an operator's attention; omitted if there are none.
       required:
       - name
       - isQuorate
@@ -2389,6 +2448,30 @@ components:
                 - keep
                 - maintenance
                 description: What its guard does when its lease runs out, as confirmed by the node.
+              problems:
+                type:
+                - array
+                - "null"
+                items:
+                  type: object
+                  properties:
+                    check:
+                      type: string
+                      description: Names the check, such as state-disk, heuristics or unfence. Unique per node.
+                    reason:
+                      type: string
+                      description: What failed, for an operator.
+                    blocksStarts:
+                      type: boolean
+                      description: True if no service may start on the node. If false, the node takes only services that no healthy node can take.
+                    movesServices:
+                      type: boolean
+                      description: True if running services move to healthy nodes. A service that no other node can take keeps running.
+                  required:
+                  - check
+                  - reason
+                  description: A failed health check of a node. The node reports it in every heartbeat until the check passes again.
+                description: The node's failed health checks; null if there are none.
             required:
             - name
             - id

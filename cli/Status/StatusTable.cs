@@ -27,6 +27,11 @@ internal static class StatusTable
         AnsiConsole.Write(Nodes(cluster));
         AnsiConsole.WriteLine();
         AnsiConsole.Write(Services(cluster));
+        foreach (WarningView warning in cluster.Warnings ?? [])
+        {
+            // Not wrapped: a warning stays one line for grep.
+            Console.WriteLine($"Warning: {warning.Text}");
+        }
     }
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
@@ -51,7 +56,9 @@ internal static class StatusTable
             table.AddRow(
                 new Text(node.Name.Value),
                 new Text(node.Id.ToString(CultureInfo.InvariantCulture)),
-                new Text(Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]") + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : ""), node.State == NodeState.Online ? Color.Green : Color.Red),
+                new Text(Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]") + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
+                    + (node.Problems.Count > 0 ? " [unhealthy]" : ""),
+                    node.State != NodeState.Online ? Color.Red : node.Problems.Count > 0 ? Color.Yellow : Color.Green),
                 new Text(node.Votes.ToString(CultureInfo.InvariantCulture)),
                 new Text(Local(node.Since)),
                 new Text(node.Incarnation is { Value: var incarnation } ? incarnation[..Math.Min(8, incarnation.Length)] : "-"));

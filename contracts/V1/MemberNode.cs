@@ -28,4 +28,7 @@ public sealed record MemberNode
 
     /// <summary>What its guard does when its lease runs out, as confirmed by the node.</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }
+
+    /// <summary>The node's failed health checks; null if there are none.</summary>
+    public IReadOnlyList<NodeProblem>? Problems { get; init; }
 }

@@ -42,4 +42,7 @@ public sealed record NodeHeartbeat
 
     /// <summary>True on the last heartbeat of an incarnation that stopped everything it ran and proved it.</summary>
     public bool Leaving { get; init; }
+
+    /// <summary>The node's failed health checks; null if there are none.</summary>
+    public IReadOnlyList<NodeProblem>? Problems { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>The cluster at a glance.</summary>
@@ -26,4 +28,8 @@ public sealed record ClusterView
     public required IReadOnlyList<NodeView> Nodes { get; init; }
 
     public required IReadOnlyList<ServiceView> Services { get; init; }
+
+    /// <summary>Current conditions that need an operator's attention; omitted if there are none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<WarningView>? Warnings { get; init; }
 }

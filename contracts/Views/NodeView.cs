@@ -1,3 +1,5 @@
+using Quorate.Contracts.V1;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>A node as every interface shows it (DESIGN 5, "one schema").</summary>
@@ -23,4 +25,7 @@ public sealed record NodeView
 
     /// <summary>What its guard does when its lease runs out, as confirmed by the node.</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }
+
+    /// <summary>The node's failed health checks.</summary>
+    public IReadOnlyList<NodeProblem> Problems { get; init => field = value ?? []; } = []; // Older schedulers omit it.
 }

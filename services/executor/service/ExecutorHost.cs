@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Configuration;
 using Quorate.Executor.Service.Guard;
+using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting;
@@ -86,6 +87,7 @@ public static class ExecutorHost
             Instruments = instruments,
             Bus = bus,
             Quorum = provider.GetRequiredService<QuorumEndpoints>(),
+            Health = new NodeHealth(logger),
             Configurations = new ConfigurationCache(settings.StateDirectory, logger),
             Messages = new MessageRaiser(settings.Node, bus, instruments, provider.GetRequiredService<TimeProvider>(), logger),
             Crash = provider.GetRequiredService<ICrashPoint>(),

@@ -135,6 +135,13 @@ internal static partial class Log
     [LoggerMessage(EventId = 1364, Level = LogLevel.Warning, Message = "{Service}: the NFS clients of {Directory} could not be prepared: {Reason}; it is exported all the same")]
     public static partial void ExportNotPrepared(this ILogger logger, string service, string directory, string reason);
 
+    [LoggerMessage(EventId = 1390, Level = LogLevel.Warning,
+        Message = "Health check {Check} failed: {Reason}. Services avoid this node until the check passes")]
+    public static partial void HealthCheckFailed(this ILogger logger, string check, string reason);
+
+    [LoggerMessage(EventId = 1391, Level = LogLevel.Information, Message = "Health check {Check} passed")]
+    public static partial void HealthCheckPassed(this ILogger logger, string check);
+
     [LoggerMessage(EventId = 1351, Level = LogLevel.Error,
         Message = "Configuration {Digest} cannot be kept on or read from this node's disk: {Reason}. Make room in this executor's state directory")]
     public static partial void ConfigurationNotKept(this ILogger logger, string digest, string reason);

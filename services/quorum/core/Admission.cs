@@ -85,6 +85,7 @@ public static class Admission
             OnLeaseLoss = heartbeat.Promise.OnLeaseLoss ?? OnLeaseLoss.Stop,
             IsOnLeaseLossApplied = heartbeat.Promise.IsOnLeaseLossApplied,
             IsHandingOver = heartbeat.HandingOver,
+            Problems = ReportedProblems.Of(heartbeat),
         };
     }
 
@@ -200,6 +201,7 @@ public static class Admission
             IsSelfFencing = heartbeat.Promise.IsSelfFencing,
             OnLeaseLoss = heartbeat.Promise.OnLeaseLoss ?? OnLeaseLoss.Stop,
             IsOnLeaseLossApplied = heartbeat.Promise.IsOnLeaseLossApplied,
+            Problems = ReportedProblems.Of(heartbeat),
             Since = situation.Now,
             Reason = "joined",
         };

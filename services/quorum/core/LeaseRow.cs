@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 
 namespace Quorate.Quorum.Core;
 
@@ -46,6 +47,9 @@ public sealed record LeaseRow
 
     /// <summary>True once it was told to stop: its services are to leave it before it does.</summary>
     public bool IsHandingOver { get; init; }
+
+    /// <summary>The node's failed health checks; null if there are none.</summary>
+    public IReadOnlyList<NodeProblem>? Problems { get; init; }
 
     /// <summary>When it came into this state, by the clock of the replica that wrote it. For display; decides nothing (rule S2).</summary>
     public required DateTimeOffset Since { get; init; }

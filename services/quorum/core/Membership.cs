@@ -93,6 +93,7 @@ public static class Membership
             OnLeaseLoss = row?.ConfirmedOnLeaseLoss ?? OnLeaseLoss.Stop,
             IsDrained = isHandingOver || arbiter.Drained.Contains(node.Name),
             IsHandingOver = isHandingOver,
+            Problems = row is { State: LeaseState.Live } ? row.Problems : null,
             State = mustComeAnew ? NodeState.Lost : StateOf(row),
             Reason = mustComeAnew ? "it held a lease when quorum dissolved, and must end and join anew" : row?.Reason ?? "never heard of",
         };
@@ -142,9 +143,14 @@ public static class Membership
 
         Dictionary<NodeName, MemberNode> before = previous.Nodes.ToDictionary(node => node.Name);
         changes.AddRange(next.Nodes
-            .Where(node => before.GetValueOrDefault(node.Name) != node)
-            .Select(node => $"{node.Name} {node.State.ToString().ToLowerInvariant()}{(node.IsHandingOver ? ", handing over" : node.IsDrained ? ", drained" : "")} ({node.Reason})"));
+            .Where(node => !IsSame(before.GetValueOrDefault(node.Name), node))
+            .Select(node => $"{node.Name} {node.State.ToString().ToLowerInvariant()}{(node.IsHandingOver ? ", handing over" : node.IsDrained ? ", drained" : "")} ({node.Reason})"
+                + string.Concat((node.Problems ?? []).Select(problem => $", {problem.Reason}"))));
         changes.AddRange(before.Keys.Except(next.Nodes.Select(node => node.Name)).Order().Select(name => $"{name} removed"));
         return changes.ToImmutable();
     }
+
+    /// <summary>Record equality compares lists by reference.</summary>
+    private static bool IsSame(MemberNode? before, MemberNode node) =>
+        before is not null && before with { Problems = node.Problems } == node && (before.Problems ?? []).SequenceEqual(node.Problems ?? []);
 }

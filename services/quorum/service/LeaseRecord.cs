@@ -1,4 +1,6 @@
+using System.Text.Json;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
@@ -9,7 +11,8 @@ internal sealed class LeaseRecord
     public const string Columns =
         "quorum_lease.node, quorum_lease.incarnation, quorum_lease.state, quorum_lease.sequence, quorum_lease.granted_sequence, quorum_lease.granted_in, "
         + "quorum_lease.ttl_milliseconds, quorum_lease.stop_deadline_milliseconds, quorum_lease.watchdog_milliseconds, quorum_lease.is_self_fencing, "
-        + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason";
+        + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason, "
+        + "quorum_lease.problems";
 
     public NodeName Node { get; set; }
 
@@ -41,6 +44,12 @@ internal sealed class LeaseRecord
 
     public string Reason { get; set; } = "";
 
+    public string Problems { get; set; } = "";
+
+    /// <summary>Problems as the column holds them.</summary>
+    public static string TextOf(IReadOnlyList<NodeProblem>? problems) =>
+        problems is null ? "" : JsonSerializer.Serialize(problems, JsonSerializerOptions.Web);
+
     public LeaseRow ToRow() => new()
     {
         Node = Node,
@@ -56,6 +65,7 @@ internal sealed class LeaseRecord
         OnLeaseLoss = Enum.Parse<OnLeaseLoss>(OnLeaseLoss, ignoreCase: true),
         IsOnLeaseLossApplied = IsOnLeaseLossApplied != 0,
         IsHandingOver = IsHandingOver != 0,
+        Problems = Problems.Length == 0 ? null : JsonSerializer.Deserialize<NodeProblem[]>(Problems, JsonSerializerOptions.Web),
         Since = Since,
         Reason = Reason,
     };

@@ -57,7 +57,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         {
             NodeHeartbeat heartbeat = heartbeats[index];
             string at = index.ToString(CultureInfo.InvariantCulture);
-            rows.Append(index == 0 ? "" : ", ").Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @d{at}, @w{at}, @f{at}, @l{at}, @c{at}, @e{at}, @a{at}, @h{at}, @o{at})");
+            rows.Append(index == 0 ? "" : ", ").Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @d{at}, @w{at}, @f{at}, @l{at}, @c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at})");
             values.Add($"n{at}", heartbeat.Node.Value);
             values.Add($"i{at}", heartbeat.Incarnation.Value);
             values.Add($"s{at}", heartbeat.Sequence);
@@ -71,13 +71,14 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             values.Add($"a{at}", witnessed.Sequence);
             values.Add($"h{at}", heartbeat.HasHeldLease ? 1 : 0);
             values.Add($"o{at}", heartbeat.HandingOver ? 1 : 0);
+            values.Add($"p{at}", LeaseRecord.TextOf(ReportedProblems.Of(heartbeat)));
         }
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
         return Rows(await connection.QueryAsync<LeaseRecord>(
             $"""
-            WITH beat (node, incarnation, sequence, stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held, handing_over) AS (VALUES {rows}),
+            WITH beat (node, incarnation, sequence, stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held, handing_over, problems) AS (VALUES {rows}),
             held AS (
                 SELECT node, incarnation FROM quorum_lease WHERE (node, incarnation) IN (SELECT node, incarnation FROM beat)
                 ORDER BY node, incarnation{dialect.ForUpdate})
@@ -93,7 +94,8 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 is_self_fencing = CASE WHEN beat.self_fencing = 0 THEN 0 WHEN beat.on_lease_loss <> '' THEN 1 ELSE quorum_lease.is_self_fencing END,
                 on_lease_loss = CASE WHEN beat.on_lease_loss = '' THEN 'stop' ELSE beat.on_lease_loss END,
                 is_on_lease_loss_applied = beat.is_applied,
-                is_handing_over = beat.handing_over
+                is_handing_over = beat.handing_over,
+                problems = beat.problems
             FROM beat, held, quorum_state AS q
             WHERE held.node = beat.node AND held.incarnation = beat.incarnation
                 AND quorum_lease.node = beat.node AND quorum_lease.incarnation = beat.incarnation
@@ -157,9 +159,10 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         await connection.ExecuteAsync(
             """
             INSERT INTO quorum_lease (node, incarnation, state, is_current, sequence, granted_sequence, granted_in, ttl_milliseconds,
-                stop_deadline_milliseconds, watchdog_milliseconds, is_self_fencing, on_lease_loss, is_on_lease_loss_applied, since, reason)
+                stop_deadline_milliseconds, watchdog_milliseconds, is_self_fencing, on_lease_loss, is_on_lease_loss_applied, since, reason,
+                problems)
             VALUES (@Node, @Incarnation, @State, 1, @Sequence, @GrantedSequence, @GrantedIn, @Ttl, @StopDeadline, @Watchdog, @IsSelfFencing,
-                @OnLeaseLoss, @IsOnLeaseLossApplied, @Since, @Reason)
+                @OnLeaseLoss, @IsOnLeaseLossApplied, @Since, @Reason, @Problems)
             """,
             new
             {
@@ -177,6 +180,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 IsOnLeaseLossApplied = row.IsOnLeaseLossApplied ? 1 : 0,
                 row.Since,
                 row.Reason,
+                Problems = LeaseRecord.TextOf(row.Problems),
             },
             transaction);
     }

@@ -64,5 +64,7 @@ internal static class QuorumTables
         // All orders about nodes and the cluster are in this table since, with what they asked; only switched maintenance has its own.
         "ALTER TABLE quorum_restraint ADD COLUMN content TEXT",
         "ALTER TABLE quorum_lease ADD COLUMN is_handing_over INTEGER NOT NULL DEFAULT 0",
+        // Failed health checks as a JSON list; empty text for none.
+        "ALTER TABLE quorum_lease ADD COLUMN problems TEXT NOT NULL DEFAULT ''",
     ];
 }

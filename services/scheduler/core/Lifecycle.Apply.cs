@@ -133,6 +133,7 @@ public static partial class Lifecycle
             _ when membership.IsDrained(node) => $"{node} {membership.WhyDrained(node)}",
             _ when membership.Generation < service.Generation => "it was made from an older membership",
             _ when membership.OnlineIncarnation(node) is null => $"{node} is not online",
+            _ when !membership.CanStartOn(node) => $"{node} {membership.WhyUnhealthy(node)}",
             _ when draft.Situation.Definition is null => "the service is no longer configured",
             { IsFrozen: true } => "the service is frozen",
             { Owner: { } owner } => $"{owner} may run it",

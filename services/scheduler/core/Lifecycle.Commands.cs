@@ -133,6 +133,11 @@ public static partial class Lifecycle
                     : $"{node} is drained; put it into use first (quorate undrain {node})");
             }
 
+            if (membership.WhyUnhealthy(node) is { } why)
+            {
+                return (ResultCode.Domain, $"{node} {why}; choose another node");
+            }
+
             if (ScoreOf(draft, node) == Score.Illegal)
             {
                 return (ResultCode.Domain, $"{node} is not allowed by the service's failover domain");

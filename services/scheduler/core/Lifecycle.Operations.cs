@@ -135,7 +135,7 @@ public static partial class Lifecycle
         bool isLocal = journey is { Intent: Intent.Restart or Intent.Recover } && journey.Target == report.Node && !journey.HasTried(report.Node);
         // What it is to get by a newer configuration may still be another's: then the planner says when (rgmanager.md 2.9).
         bool mayStart = !IsBehind(draft) && draft.Situation is { Membership: { IsQuorate: true, IsLocked: false }, Definition: not null }
-            && !draft.Situation.Membership.IsDrained(report.Node) && draft.Situation.OwnerStanding == OwnerStanding.Online && !draft.Next.IsFrozen;
+            && draft.Situation.Membership.IsAvailable(report.Node) && draft.Situation.OwnerStanding == OwnerStanding.Online && !draft.Next.IsFrozen;
         if (isLocal && mayStart && Flapping.Delay(draft) is null)
         {
             StartAgainHere(draft, report);

@@ -9,6 +9,7 @@ namespace Quorate.Scheduler.Core;
 public sealed class MembershipView
 {
     private readonly FrozenDictionary<NodeName, MemberNode> _byName;
+    private readonly bool _hasHealthyNode;
 
     /// <param name="generation">Grows with every change of the membership.</param>
     /// <param name="isQuorate">Without quorum nothing may start.</param>
@@ -23,6 +24,7 @@ public sealed class MembershipView
         IsQuorate = isQuorate;
         Nodes = [.. nodes.OrderBy(node => node.Name)];
         _byName = Nodes.ToFrozenDictionary(node => node.Name);
+        _hasHealthyNode = Nodes.Any(node => CanStartOn(node.Name) && ProblemsOf(node.Name).Count == 0);
     }
 
     /// <summary>What a scheduler knows before quorum spoke: nothing, so nothing may start and nobody has ended.</summary>
@@ -77,6 +79,22 @@ public sealed class MembershipView
     /// <summary>Why services are kept from a drained node, as what follows its name.</summary>
     public string WhyDrained(NodeName node) => IsHandingOver(node) ? "was told to stop" : "is drained by an operator";
 
-    /// <summary>True for a node that services may be started on.</summary>
-    public bool IsAvailable(NodeName node) => IsOnline(node) && !IsDrained(node);
+    /// <summary>True for a node that services may be started on, and that no healthier node outranks.</summary>
+    public bool IsAvailable(NodeName node) => CanStartOn(node) && (!_hasHealthyNode || ProblemsOf(node).Count == 0);
+
+    /// <summary>True for a node that services may be started on, if only as a last resort.</summary>
+    public bool CanStartOn(NodeName node) => _byName.GetValueOrDefault(node) is
+    { State: NodeState.Online, Incarnation: not null, IsDrained: false } member
+        && member.Problems?.Any(problem => problem.BlocksStarts) != true;
+
+    /// <summary>The node's failed health checks.</summary>
+    public IReadOnlyList<NodeProblem> ProblemsOf(NodeName node) => _byName.GetValueOrDefault(node)?.Problems ?? [];
+
+    /// <summary>True while a failed health check asks for the node's services to move.</summary>
+    public bool IsEvacuating(NodeName node) => ProblemsOf(node).Any(problem => problem.MovesServices) && !IsAvailable(node);
+
+    /// <summary>Why failed health checks keep services from a node, as what follows its name; null if they do not.</summary>
+    public string? WhyUnhealthy(NodeName node) => ProblemsOf(node) is { Count: > 0 } problems && !IsAvailable(node)
+        ? $"is unhealthy ({string.Join("; ", problems.Select(problem => problem.Reason))})"
+        : null;
 }

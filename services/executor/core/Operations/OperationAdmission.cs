@@ -45,6 +45,16 @@ public static class OperationAdmission
         return NewEpoch(order, lease, now, mayWait);
     }
 
+    /// <summary>The problem that forbids an otherwise admitted operation; null if there is none.</summary>
+    /// <remarks>The scheduler may not know the problem yet. The start that completes a migration is allowed: the guest already runs.</remarks>
+    public static NodeProblem? FindBlocking(TakenOperation? newest, OperateService order, IReadOnlyList<NodeProblem>? problems)
+    {
+        bool hasArrived = newest is { Order.Action: NodeAction.Receive, Answer.Outcome: OperationOutcome.Succeeded };
+        return order.Action == NodeAction.Receive || (order.Action == NodeAction.Start && !hasArrived)
+            ? problems?.FirstOrDefault(problem => problem.BlocksStarts)
+            : null;
+    }
+
     private static Admission SameEpoch(TakenOperation newest, OperateService order)
     {
         if (order.Action != newest.Order.Action)

@@ -161,6 +161,9 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             TakenOperation? newest = _store.Find(order.Service);
             switch (OperationAdmission.Decide(newest, order, _greeting.Node, _greeting.Incarnation, _lease.Current, BootClock.Milliseconds, mayWait))
             {
+                case Admission.Run when OperationAdmission.FindBlocking(newest, order, _parts.Health.Problems) is { } problem:
+                    Refuse(order, takesEpoch: true, problem.Reason);
+                    break;
                 case Admission.Run:
                     Run(order);
                     break;

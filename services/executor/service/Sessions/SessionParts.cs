@@ -1,6 +1,7 @@
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Configuration;
 using Quorate.Executor.Service.Guard;
+using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Telemetry;
@@ -22,6 +23,8 @@ internal sealed record SessionParts
 
     /// <summary>Outlives every incarnation: a new one is a witness of what the last was told.</summary>
     public ArbiterMemory Arbiter { get; } = new();
+
+    public required NodeHealth Health { get; init; }
 
     public required ConfigurationCache Configurations { get; init; }
 

@@ -48,13 +48,17 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     }
 
     /// <summary>The best node above a score that can take it; among equals the one with the fewest services, then the first configured.</summary>
-    public NodeName? Choose(Score above)
+    /// <remarks>An unhealthy node is chosen only if no other node qualifies.</remarks>
+    public NodeName? Choose(Score above) => Choose(above, isLastResort: false) ?? Choose(above, isLastResort: true);
+
+    /// <summary>The same choice; unhealthy nodes are considered only if <paramref name="isLastResort"/> is true.</summary>
+    public NodeName? Choose(Score above, bool isLastResort)
     {
         int chosen = -1;
         for (int index = 0; index < Scores.Length; index++)
         {
             NodeScore candidate = Scores[index];
-            if (candidate.Score <= above || candidate.Objection is not null)
+            if (candidate.Score <= above || candidate.Objection is not null || (!isLastResort && !Membership.IsAvailable(candidate.Node)))
             {
                 continue;
             }
@@ -80,7 +84,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public bool CanReturnTo(NodeName origin)
     {
         int index = Scores.Select(score => score.Node).ToList().IndexOf(origin);
-        return index >= 0 && Membership.IsAvailable(origin) && Record.Journey?.HasTried(origin) == false
+        return index >= 0 && Membership.CanStartOn(origin) && Record.Journey?.HasTried(origin) == false
             && (Record.Hold is null || Record.Hold.Node == origin) && Board.Conflict(index, Definition, Record) is null
             && Board.BrokenBond(Record.Name, origin) is null;
     }
@@ -88,6 +92,9 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     /// <summary>The nodes that came up since it was placed, in name order: now, or while it was busy.</summary>
     public ImmutableArray<NodeName> Newcomers => Cause switch
     {
+        // When the owner becomes unhealthy, every healthy node is a new candidate.
+        PlacementEvent.NodeChanged change when Record.Owner is { } owner && change.Down.Contains(owner) && Membership.IsEvacuating(owner) =>
+            [.. Scores.Select(score => score.Node).Where(Membership.IsAvailable).Order()],
         PlacementEvent.NodeChanged change => [.. Record.Newcomers.Union(change.Up).Order()],
         PlacementEvent.QuorumFormed or PlacementEvent.ConfigurationChanged => [.. Scores.Select(score => score.Node).Where(Membership.IsAvailable).Order()],
         _ => Record.Newcomers,
@@ -104,6 +111,14 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     {
         bool anyLegal = Scores.Any(score => score.Score > Score.Illegal);
         FailoverDomain? domain = FailoverDomainScore.DomainOf(Definition, Board.Situation.Configuration);
+        string[] unhealthy = [.. Scores.Select(score => score.Node)
+            .Where(node => Membership.WhyUnhealthy(node) is not null && FailoverDomainScore.Allows(domain, node))
+            .Select(node => $"{node} {Membership.WhyUnhealthy(node)}")];
+        if (!anyLegal && unhealthy.Length > 0)
+        {
+            return (ResultCode.Domain, $"no node can take it: {string.Join("; ", unhealthy)}");
+        }
+
         if (!anyLegal)
         {
             return (ResultCode.Domain, domain is { IsRestricted: true }

@@ -19,7 +19,7 @@ public static class FailoverDomainScore
     /// <param name="service">Its record: nofailback asks who runs it.</param>
     public static Score Of(
         NodeName node, ServiceDefinition definition, ClusterConfiguration configuration, MembershipView membership, ServiceRecord service) =>
-        !membership.IsAvailable(node) ? Score.Illegal
+        !membership.IsAvailable(node) ? AsLastResort(node, DomainOf(definition, configuration), membership)
         : DomainOf(definition, configuration) is { } domain ? Of(node, domain, membership, OwnerThatCounts(domain, membership, service))
         : Score.Best;
 
@@ -33,7 +33,8 @@ public static class FailoverDomainScore
         int? best = domain is null ? null : BestPriorityOnline(domain, membership);
         foreach (ClusterNode node in configuration.Nodes)
         {
-            scores.Add(!membership.IsAvailable(node.Name) ? Score.Illegal : domain is null ? Score.Best : Of(node.Name, domain, best, owner));
+            scores.Add(!membership.IsAvailable(node.Name) ? AsLastResort(node.Name, domain, membership)
+                : domain is null ? Score.Best : Of(node.Name, domain, best, owner));
         }
 
         return scores.MoveToImmutable();
@@ -42,6 +43,13 @@ public static class FailoverDomainScore
     /// <summary>The service's failover domain; null when it names none, or one that does not exist.</summary>
     public static FailoverDomain? DomainOf(ServiceDefinition definition, ClusterConfiguration configuration) =>
         definition.Domain is { } name ? configuration.FailoverDomains.GetValueOrDefault(name) : null;
+
+    /// <summary>False for a node outside a restricted domain.</summary>
+    internal static bool Allows(FailoverDomain? domain, NodeName node) =>
+        domain is not { IsRestricted: true } || PriorityOf(node, domain) is not null;
+
+    private static Score AsLastResort(NodeName node, FailoverDomain? domain, MembershipView membership) =>
+        membership.CanStartOn(node) && Allows(domain, node) ? Score.Good : Score.Illegal;
 
     private static Score Of(NodeName node, FailoverDomain domain, MembershipView membership, NodeName? owner) =>
         Of(node, domain, BestPriorityOnline(domain, membership), owner);

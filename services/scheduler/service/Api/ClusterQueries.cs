@@ -13,7 +13,8 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>Reads for people and programs: rows only, nothing remembered.</summary>
-internal sealed class ClusterQueries(IDatabase database, UnitOfWorkFactory units, ConfigurationHolder configuration)
+internal sealed class ClusterQueries(
+    IDatabase database, UnitOfWorkFactory units, ConfigurationHolder configuration, IEnumerable<IWarningSource> warningSources)
 {
     /// <summary>Everything at a glance, from one moment.</summary>
     public Task<ClusterView> ClusterAsync(CancellationToken ct) => units.Create().RunAsync(
@@ -24,7 +25,7 @@ internal sealed class ClusterQueries(IDatabase database, UnitOfWorkFactory units
             List<ServiceView> unreadable = [];
             IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(
                 work.Connection, work.Transaction, broken => unreadable.Add(Unreadable(broken)), token);
-            return new ClusterView
+            ClusterView cluster = new()
             {
                 Name = current.ClusterName,
                 IsQuorate = membership?.IsQuorate ?? false,
@@ -39,6 +40,13 @@ internal sealed class ClusterQueries(IDatabase database, UnitOfWorkFactory units
                 Services = [.. services.Select(View).Concat(unreadable)
                     .Where(service => IsShown(current, service)).OrderBy(service => service.Name)],
             };
+            List<WarningView> warnings = [];
+            foreach (IWarningSource source in warningSources)
+            {
+                warnings.AddRange(await source.ReadAsync(work, cluster, token));
+            }
+
+            return cluster with { Warnings = warnings.Count > 0 ? warnings : null };
         },
         ct);
 
@@ -111,6 +119,7 @@ internal sealed class ClusterQueries(IDatabase database, UnitOfWorkFactory units
                 OnLeaseLoss = member.OnLeaseLoss,
                 IsDrained = member.IsDrained,
                 IsHandingOver = member.IsHandingOver,
+                Problems = member.Problems ?? [],
             }
             : new NodeView { Name = node.Name, Id = node.Id, State = NodeState.Absent, Votes = node.Votes, Since = default })];
     }

@@ -61,7 +61,8 @@ internal sealed class PlacementQueries(
     {
         Node = score.Node,
         Score = score.Score.ToString().ToLowerInvariant(),
-        Objection = score.Objection ?? (score.Score == Score.Illegal ? WhyIllegal(score.Node, membership) : null),
+        Objection = score.Objection ?? (membership.WhyUnhealthy(score.Node) is { } why ? $"it {why}"
+            : score.Score == Score.Illegal ? WhyIllegal(score.Node, membership) : null),
     };
 
     private static string WhyIllegal(NodeName node, MembershipView membership) => membership switch

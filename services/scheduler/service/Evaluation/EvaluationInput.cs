@@ -127,12 +127,18 @@ internal sealed record EvaluationInput(
         Dictionary<NodeName, MemberNode> before = Evaluated?.Nodes.ToDictionary(node => node.Name) ?? [];
         return [.. Newest.Nodes
             .Where(node => before.GetValueOrDefault(node.Name) is var old
-                && (old?.State != node.State || old?.Incarnation != node.Incarnation || old?.IsDrained != node.IsDrained)
+                && (old?.State != node.State || old?.Incarnation != node.Incarnation || old?.IsDrained != node.IsDrained
+                    || !EffectsOf(old).SetEquals(EffectsOf(node)))
                 && (cameUp ? IsInUse(node) : !IsInUse(node) || old?.State == NodeState.Online))
             .Select(node => node.Name)
             .Order()];
     }
 
     /// <summary>A drained node is gone for whoever looks for a place, and an undrained one has come.</summary>
-    private static bool IsInUse(MemberNode node) => node is { State: NodeState.Online, IsDrained: false };
+    private static bool IsInUse(MemberNode node) => node is { State: NodeState.Online, IsDrained: false }
+        && node.Problems?.Any(problem => problem.BlocksStarts) != true;
+
+    /// <summary>A problem whose reason alone changed is no node transition.</summary>
+    private static HashSet<(bool, bool)> EffectsOf(MemberNode? node) =>
+        [.. (node?.Problems ?? []).Select(problem => (problem.BlocksStarts, problem.MovesServices))];
 }

@@ -80,6 +80,10 @@ internal static class SimulationWarnings
             {
                 yield return $"{node.Name} {(node.IsHandingOver ? "was told to stop" : "is drained")}: nothing is started there";
             }
+            else if (!isDown && node.Problems is [var problem, ..])
+            {
+                yield return $"{node.Name} is unhealthy: {problem.Reason}";
+            }
         }
     }
 }

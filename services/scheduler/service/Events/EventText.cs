@@ -56,6 +56,9 @@ internal static class EventText
             before is null && after.State == NodeState.Absent ? null : $"{after.Name} is {after.State.ToString().ToLowerInvariant()}{(after.Reason.Length == 0 ? "" : $" ({after.Reason})")}",
         _ when after.IsHandingOver && !before.IsHandingOver => $"{after.Name} was told to stop, and hands over what it runs",
         _ when before.IsDrained != after.IsDrained => after.IsDrained ? $"{after.Name} is drained" : $"{after.Name} is in use again",
+        _ when !(before.Problems ?? []).SequenceEqual(after.Problems ?? []) => after.Problems is { Count: > 0 } problems
+            ? $"{after.Name} is unhealthy ({string.Join("; ", problems.Select(problem => problem.Reason))})"
+            : $"{after.Name} is healthy",
         _ => null,
     };
 

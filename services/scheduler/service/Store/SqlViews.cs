@@ -120,6 +120,8 @@ internal static class SqlViews
         FROM scheduler_operation
         """,
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"),
+        Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
+            + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems"),
     ];
 
     /// <summary>One row for each node.</summary>

@@ -1,0 +1,65 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Plans for a service that runs on an unhealthy node. Unlike a drain, this never stops a service that cannot move.</summary>
+internal static class Evacuation
+{
+    /// <summary>Null if the owner's health does not decide the plan.</summary>
+    public static ServicePlan? Plan(Case @case, NodeName owner)
+    {
+        MembershipView membership = @case.Membership;
+        if (membership.WhyUnhealthy(owner) is not { } why || membership.IsDrained(owner) || !Allows(@case.Board, @case.Definition, owner))
+        {
+            return null;
+        }
+
+        if (Concern.MissingDependency(@case.Board, @case.Record) is { } missing)
+        {
+            return @case.Stopped(missing);
+        }
+
+        // A service that failed to start elsewhere and came back has no new candidates. Another attempt would only interrupt it again.
+        if (!membership.IsEvacuating(owner) || (membership.CanStartOn(owner) && @case.Newcomers.IsEmpty))
+        {
+            return @case.LeaveBusy($"it keeps running on {owner}, which {why}");
+        }
+
+        return (@case.Choose(Score.Illegal, isLastResort: false) ?? ChooseForGroup(@case, owner)) is { } target
+            ? @case.Moved(target, $"{owner} {why}; moving to {target}", mustLeave: false)
+            : @case.LeaveBusy($"{owner} {why}; it keeps running there because no healthy node can take it");
+    }
+
+    /// <summary>Colocated services bar each other from every other node. One moves first if a node can take them all.</summary>
+    private static NodeName? ChooseForGroup(Case @case, NodeName owner)
+    {
+        Board board = @case.Board;
+        List<ServiceRecord> group = [@case.Record];
+        for (int index = 0; index < group.Count; index++)
+        {
+            group.AddRange(board.BondsOf(group[index].Name).Where(bond => bond.Colocate == Colocation.Always)
+                .Select(bond => board.Find(bond.Other)).OfType<ServiceRecord>()
+                .Where(other => other.Owner == owner).Except(group).ToList());
+        }
+
+        return Enumerable.Range(0, group.Count > 1 ? board.Nodes.Length : 0)
+            .Where(index => @case.Membership.IsAvailable(board.Nodes[index].Name) && group.All(member => CanMove(board, member, index)))
+            .OrderByDescending(index => @case.Scores[index].Score).ThenBy(board.ServicesOn)
+            .Select(index => (NodeName?)board.Nodes[index].Name).FirstOrDefault();
+    }
+
+    private static bool CanMove(Board board, ServiceRecord record, int index)
+    {
+        NodeName node = board.Nodes[index].Name;
+        NodeName? planned = board.WillBe(record);
+        return !record.IsFrozen && !board.IsParked(record.Name) && (planned == record.Owner || planned == node)
+            && board.Situation.Configuration.FindService(record.Name) is { } definition && Allows(board, definition, node)
+            && board.Objection(index, record, definition, isBondCounted: false) is null
+            && !board.BondsOf(record.Name)
+                .Any(bond => bond.Colocate == Colocation.Never && board.Find(bond.Other) is { } other && board.WillBe(other) == node);
+    }
+
+    private static bool Allows(Board board, ServiceDefinition definition, NodeName node) =>
+        FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(definition, board.Situation.Configuration), node);
+}

@@ -6,7 +6,7 @@
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="nfslock" default="0" />
-  <attribute name="nfs_client_cache" default="0" />
+  <attribute name="nfs_client_cache" default="0" no-effect="status checks always read the current export table" />
   <attribute name="recovery" is="reconfigurable" default="restart" />
   <attribute name="depend" />
   <attribute name="depend_mode" default="hard" />

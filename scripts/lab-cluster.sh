@@ -25,7 +25,7 @@ program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
 
 # The node names in a cluster.conf, one a line.
 nodes_in() { # FILE
-  perl -0777 -ne 's/<!--.*?-->//gs; while (/<clusternode\s+((?:[^<>"\x27]|"[^"]*"|\x27[^\x27]*\x27)*)>/gs) { my $a = $1;
+  perl -0777 -ne 'tr/\0//d; s/<!--.*?-->//gs; while (/<clusternode\s+((?:[^<>"\x27]|"[^"]*"|\x27[^\x27]*\x27)*)>/gs) { my $a = $1;
     print "$2\n" if $a =~ /(?:^|\s)name\s*=\s*(["\x27])(.*?)\1/s }' "$1"
 }
 

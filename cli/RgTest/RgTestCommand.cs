@@ -134,7 +134,7 @@ internal static class RgTestCommand
             error.WriteLine($"Error parsing {file.Path}");
         }
 
-        return configuration;
+        return configuration?.WithoutPlaceholders();
     }
 
     /// <summary>Every place of the trees that the resource stands in, with all below it, in the order of each tree.</summary>

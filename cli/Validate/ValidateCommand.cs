@@ -39,13 +39,13 @@ internal static class ValidateCommand
             return Unreadable;
         }
 
-        foreach (ConfigProblem problem in result.Problems)
+        foreach (ConfigProblem problem in result.Diagnostics)
         {
             output.WriteLine(ConfigurationFile.Format(file, problem));
         }
 
-        return result.Problems.IsEmpty ? Clean
-            : result.Problems.Any(problem => problem.Severity == ConfigSeverity.Error) ? HasErrors
+        return result.Diagnostics.IsEmpty ? Clean
+            : result.Diagnostics.Any(problem => problem.Severity == ConfigSeverity.Error) ? HasErrors
             : HasWarnings;
     }
 }

@@ -385,6 +385,15 @@ public enum CatalogueMessage
     /// <summary>#1061: A service stands within a service.</summary>
     ServiceWithinResource = 1061,
 
+    /// <summary>#1062: An attribute is unknown.</summary>
+    AttributeUnknown = 1062,
+
+    /// <summary>#1063: An attribute is known but has no effect.</summary>
+    AttributeIneffective = 1063,
+
+    /// <summary>#1064: An attribute has a value that cannot work.</summary>
+    ValueUnusable = 1064,
+
     /// <summary>#1120: A node was fenced by its devices.</summary>
     NodeFenced = 1120,
 

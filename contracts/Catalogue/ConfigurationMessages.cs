@@ -173,8 +173,8 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.ElementUnknown, Warning, Configuration,
             "<element>: no resource type of that name is known; it is ignored", ["Element"],
-            "No rule file describes this element, so it and all below it have no effect.",
-            "Correct its spelling, install the rule file, or run an OCF agent with the element ocf."),
+            "The element is unknown, so it is ignored with its content. A service that contains it is incomplete and cannot be started.",
+            "Correct its spelling, remove it, or run an OCF agent with the element ocf."),
 
         new(CatalogueMessage.ChildForbidden, Error, Configuration,
             "<element> must not stand below <element>; it was skipped", ["Element", "Parent"],
@@ -218,7 +218,7 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.ElementNotYetUsed, Warning, Configuration,
             "<element> is not used by this version", ["Element"],
-            "The element means something to rgmanager that this version does not do.",
+            "Quorate does not use this element or text, or does not use it in this place.",
             "Check that the cluster does what you need without it."),
 
         new(CatalogueMessage.DependencyCircle, Error, Configuration,
@@ -255,5 +255,20 @@ internal static class ConfigurationMessages
             "<element> stands below <element>, so it is no service of its own", ["Element", "Parent"],
             "A service within another is started, stopped and moved with the outer one, and its own domain, policies and dependencies have no effect.",
             "Move it directly below rm, and say in dependencies what the two have to do with each other."),
+
+        new(CatalogueMessage.AttributeUnknown, Warning, Configuration,
+            "<element>: unknown attribute <name> is ignored", ["Element", "Attribute"],
+            "The element has no attribute of this name. Names are case-sensitive.",
+            "Correct the name or remove the attribute. The warning gives the nearest known name."),
+
+        new(CatalogueMessage.AttributeIneffective, Warning, Configuration,
+            "<element>: <name> has no effect: <text>", ["Element", "Attribute", "Reason"],
+            "Quorate does not use the attribute, or does not use it in this place or combination.",
+            "Check that the cluster does what you need without the attribute, then move or remove it."),
+
+        new(CatalogueMessage.ValueUnusable, Warning, Configuration,
+            "<element>: the value of <name> cannot work: <text>", ["Element", "Attribute", "Reason"],
+            "The value is not a valid address, absolute path or keyword, so the resource will probably fail to start.",
+            "Correct the value in cluster.conf and apply the file."),
     ];
 }

@@ -13,6 +13,9 @@ public sealed record InventoryEntry
     /// <summary>True while something non-critical of it is left stopped.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>The resources, comma-separated, that an earlier release skipped when it started the service; null for none.</summary>
+    public string? NotStarted { get; init; }
+
     /// <summary>True while an operation of that epoch has not ended.</summary>
     public required bool IsBusy { get; init; }
 }

@@ -34,11 +34,14 @@ public sealed record ClusterConfiguration
     /// <summary>By name; names are compared without case, as the original did.</summary>
     public required ImmutableSortedDictionary<string, FailoverDomain> FailoverDomains { get; init; }
 
-    /// <summary>The roots of the resource trees (<c>service</c>, <c>vm</c>, any type), in document order, names unique.</summary>
+    /// <summary>The roots of the resource trees (<c>service</c>, <c>vm</c>, any type), in document order with placeholders last, names unique.</summary>
     public required ImmutableArray<ServiceDefinition> Services { get; init; }
 
     /// <summary>Every resource once: the shared ones in document order, then the inline ones in the order the trees were built.</summary>
     public ImmutableArray<ResourceDefinition> Resources { get; init; } = [];
+
+    /// <summary>The configuration without the services of unknown type, which have no resources to list or compare.</summary>
+    public ClusterConfiguration WithoutPlaceholders() => this with { Services = Services.RemoveAll(service => service.IsPlaceholder) };
 
     /// <summary>Finds a service by its full name; null when the configuration has none such.</summary>
     public ServiceDefinition? FindService(ServiceName name) => ServicesByName.GetValueOrDefault(name);

@@ -26,7 +26,7 @@ public static class ClusterConfigurationReader
     public static ConfigurationResult Read(string text, ResourceTypeCatalog types)
     {
         ProblemList problems = new();
-        if (Load(text, problems) is not { } root)
+        if (Load(ConfigurationText.Normalize(text), problems) is not { } root)
         {
             return new(null, problems.InLineOrder());
         }
@@ -39,7 +39,9 @@ public static class ClusterConfigurationReader
             return new(null, problems.InLineOrder());
         }
 
-        return new(Read(root, Digest(text), types, problems), problems.InLineOrder());
+        ClusterConfiguration configuration = Read(root, Digest(text), types, problems);
+        var ineffective = problems.InLineOrder().ToLookup(problem => problem.Code == ProblemCode.IneffectiveAttribute);
+        return new(configuration, [.. ineffective[false]]) { IneffectiveAttributes = [.. ineffective[true]] };
     }
 
     private static ClusterConfiguration Read(XElement root, string digest, ResourceTypeCatalog types, ProblemList problems)
@@ -51,6 +53,14 @@ public static class ClusterConfigurationReader
         ImmutableArray<ServiceDefinition> services = ServicesReader.Read(rm, trees, domains, problems);
         ClusterWideChecks.Check(root, nodes, services, problems);
         MisplacedElements.Report(root, types, problems);
+        SchemaCheck.Check(root, ClusterSchema.Cluster, problems);
+        if (rm is not null)
+        {
+            new ResourceAttributeCheck(types, problems).Check(rm);
+            IEnumerable<ServiceDefinition?> placeholders = rm.Elements().Select(element => MissingResources.Placeholder(element, types));
+            services = services.AddRange(placeholders.OfType<ServiceDefinition>().DistinctBy(service => service.Name));
+        }
+
         return new ClusterConfiguration
         {
             ClusterName = ClusterName(root, problems),

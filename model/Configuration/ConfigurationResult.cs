@@ -7,6 +7,12 @@ namespace Quorate.Model.Configuration;
 /// <param name="Problems">In line order.</param>
 public sealed record ConfigurationResult(ClusterConfiguration? Configuration, ImmutableArray<ConfigProblem> Problems)
 {
+    /// <summary>Warnings about valid attributes that have no effect, in line order. They are not in <see cref="Problems"/>.</summary>
+    public ImmutableArray<ConfigProblem> IneffectiveAttributes { get; init; } = [];
+
+    /// <summary>Everything to show to an operator, in line order.</summary>
+    public ImmutableArray<ConfigProblem> Diagnostics => [.. Problems.Concat(IneffectiveAttributes).OrderBy(problem => problem.Line)];
+
     /// <summary>The findings for which a resource, with all below it, was left out of its tree; a service may be left out whole. In line order.</summary>
     public IEnumerable<ConfigProblem> BrokenTrees => Problems.Where(problem => problem.Severity == ConfigSeverity.Error && problem.Code
         is ProblemCode.MissingAttribute or ProblemCode.Collision or ProblemCode.UnresolvedReference or ProblemCode.ReferenceToInline

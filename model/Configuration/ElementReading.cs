@@ -12,7 +12,9 @@ internal static class ElementReading
 
     /// <summary>The element as a person would point at it: its name and its own name, where it has one.</summary>
     public static string Label(this XElement element) =>
-        (element.Text("name") ?? element.Text("ref")) is { } name ? $"<{element.Name.LocalName}> \"{name}\"" : $"<{element.Name.LocalName}>";
+        (element.Text("name") ?? element.Text("ref") ?? element.Text("address")) is { } name
+            ? $"<{element.Name.LocalName}> \"{name}\""
+            : $"<{element.Name.LocalName}>";
 
     public static bool Boolean(this XElement element, string attribute, bool ifAbsent, ProblemList problems)
     {

@@ -73,6 +73,11 @@ internal static class FailoverDomainsReader
             }
         }
 
+        if (!isOrdered && listed.DistinctBy(member => member.Priority).Count() > 1)
+        {
+            problems.NoEffect(elements.Attributes("priority").First(), $"domain \"{name}\" lacks ordered=\"1\", so all rank equally");
+        }
+
         if (elements.Count == 0)
         {
             problems.Warning(ProblemCode.EmptyDomain, element, $"domain \"{name}\" has no node; add a <failoverdomainnode>");

@@ -37,6 +37,10 @@ internal static class MisplacedElements
     /// <summary>True for an element that has a place of its own: what is wrong with it is said by <see cref="Report"/>.</summary>
     public static bool HasPlace(XElement element) => Places.ContainsKey(element.Name.LocalName);
 
+    /// <summary>True if <see cref="Report"/> covers this element, which its parent does not allow.</summary>
+    public static bool IsReported(XElement element) => element.Name.Namespace == XNamespace.None
+        && (HasPlace(element) || element is { Name.LocalName: "service" or "vm", Parent.Name.LocalName: Cluster });
+
     /// <summary>Reports each of them with the place where it belongs, and services that stand where they are none.</summary>
     public static void Report(XElement root, ResourceTypeCatalog types, ProblemList problems)
     {

@@ -59,4 +59,7 @@ public static class ProblemCode
     public const string SharedNonCritical = "Q1059";
     public const string MisplacedElement = "Q1060";
     public const string ServiceWithinResource = "Q1061";
+    public const string UnknownAttribute = "Q1062";
+    public const string IneffectiveAttribute = "Q1063";
+    public const string BadValue = "Q1064";
 }

@@ -8,16 +8,17 @@ namespace Quorate.Model.Configuration;
 internal sealed class ProblemList
 {
     private readonly List<ConfigProblem> _problems = [];
+    private readonly Dictionary<XObject, string> _lastCodes = [];
 
     /// <summary>Something was skipped or cannot work.</summary>
-    public void Error(string code, XObject where, string text) => Add(ConfigSeverity.Error, code, LineOf(where), text);
+    public void Error(string code, XObject where, string text) => Add(ConfigSeverity.Error, code, where, text);
 
     /// <summary>The same for a message of the catalogue.</summary>
     public void Error(string code, XObject where, string text, params ImmutableArray<string> values) =>
         _problems.Add(new(ConfigSeverity.Error, code, LineOf(where), text) { Values = values });
 
     /// <summary>It works, perhaps not as meant.</summary>
-    public void Warning(string code, XObject where, string text) => Add(ConfigSeverity.Warning, code, LineOf(where), text);
+    public void Warning(string code, XObject where, string text) => Add(ConfigSeverity.Warning, code, where, text);
 
     public void Add(ConfigSeverity severity, string code, int line, string text) => _problems.Add(new(severity, code, line, text));
 
@@ -26,4 +27,13 @@ internal sealed class ProblemList
 
     /// <summary>From 1; 0 where the reader kept no positions.</summary>
     public static int LineOf(XObject where) => ((IXmlLineInfo)where).LineNumber;
+
+    /// <summary>The code of the latest finding about an element; null if there is none.</summary>
+    public string? LastCodeOf(XObject where) => _lastCodes.GetValueOrDefault(where);
+
+    private void Add(ConfigSeverity severity, string code, XObject where, string text)
+    {
+        _lastCodes[where] = code;
+        Add(severity, code, LineOf(where), text);
+    }
 }

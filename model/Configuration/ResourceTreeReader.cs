@@ -42,7 +42,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
     /// <summary>Source: rgmanager.md 2.2: a tree is built from what stands below the reference, never below the definition.</summary>
     private void ReportBelowShared(XElement shared)
     {
-        if (shared.Elements().FirstOrDefault(child => child.Name.LocalName != "action") is { } child)
+        foreach (XElement child in shared.Elements().Where(child => child.Name.LocalName != "action"))
         {
             problems.Warning(
                 ProblemCode.IgnoredBelowDefinition,
@@ -78,6 +78,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
         }
 
         ResourceDefinition definition = resource.Definition;
+        element.AddAnnotation(definition);
         ImmutableSortedDictionary<string, string> attributes = Inherit(definition, parent);
         Independence independence = IndependenceOf(element, parent);
         return new ResourceNode
@@ -279,13 +280,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
         return true;
     }
 
-    private void ReportUnknown(XElement element)
-    {
-        if (!MisplacedElements.HasPlace(element))
-        {
-            problems.Warning(ProblemCode.UnknownElement, element, $"{element.Label()}: no resource type of that name is known; it is ignored, with all below it");
-        }
-    }
+    private void ReportUnknown(XElement element) => MissingResources.ReportUnknownType(element, types, problems);
 
     private static ImmutableSortedDictionary<string, string> Inherit(ResourceDefinition definition, Ancestor? parent)
     {

@@ -42,6 +42,12 @@ public sealed record ServiceDefinition
     /// <summary>The resources, resolved: references looked up, attributes inherited.</summary>
     public required ResourceNode Tree { get; init; }
 
+    /// <summary>The configured resources that <see cref="Tree"/> lacks, each with its line and the cause.</summary>
+    public ImmutableArray<string> MissingResources { get; init; } = [];
+
+    /// <summary>True for a child of <c>rm</c> whose type is unknown. Status lists it, and it never starts.</summary>
+    public bool IsPlaceholder { get; init; }
+
     /// <summary>The line of its element in the configuration, from 1.</summary>
     public required int Line { get; init; }
 }

@@ -27,15 +27,13 @@ internal static class ServicesReader
         {
             switch (element.Name.LocalName)
             {
-                case "resources" or "resource-defaults" or "failoverdomains" or "dependencies":
-                    break;
-                case "events":
-                    problems.Warning(ProblemCode.NotYetUsed, element, $"<{element.Name.LocalName}> is not used by this version");
+                case "resources" or "resource-defaults" or "failoverdomains" or "dependencies" or "events":
                     break;
                 default:
                     if (trees.ReadRoot(element) is { } tree && IsFirst(tree, lines, problems))
                     {
                         services.Add(Service(element, tree, domains, problems));
+                        ReportIneffectivePolicies(element, services[^1], problems);
                     }
 
                     break;
@@ -90,8 +88,28 @@ internal static class ServicesReader
             Priority = root.Number("priority"),
             Dependencies = root.Text("depend") is { } depend ? [new ServiceDependency(ServiceName.Parse(depend), root.DependMode(), Colocation.None)] : [],
             Tree = tree,
+            MissingResources = MissingResources.Of(element, problems),
             Line = ProblemList.LineOf(element),
         };
+    }
+
+    private static void ReportIneffectivePolicies(XElement element, ServiceDefinition service, ProblemList problems)
+    {
+        bool restarts = service.Recovery is RecoveryPolicy.Restart or RecoveryPolicy.RestartDisable;
+        Report("max_restarts", service.MaxRestarts > 0 && !restarts, "it needs recovery=\"restart\" or \"restart-disable\"");
+        Report(
+            "restart_expire_time",
+            service.RestartExpireTime > TimeSpan.Zero && !(restarts && service.MaxRestarts > 0),
+            "it needs max_restarts above 0 and a recovery policy that restarts");
+        Report("depend_mode", service.Dependencies.IsEmpty && element.Text("depend_mode") == "soft", "depend is not set");
+
+        void Report(string name, bool isIneffective, string reason)
+        {
+            if (isIneffective && element.Attribute(name) is { } attribute)
+            {
+                problems.NoEffect(attribute, reason);
+            }
+        }
     }
 
     private static void ReportTypesNotYetRun(ImmutableArray<ServiceDefinition>.Builder services, ProblemList problems)

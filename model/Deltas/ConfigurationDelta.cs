@@ -33,7 +33,8 @@ public sealed class ConfigurationDelta
     public bool IsEmpty => Services.IsEmpty && Elements.IsEmpty;
 
     /// <summary>Compares two configurations that were read with the same resource types.</summary>
-    public static ConfigurationDelta Between(ClusterConfiguration before, ClusterConfiguration after) => new(before, after);
+    public static ConfigurationDelta Between(ClusterConfiguration before, ClusterConfiguration after) =>
+        new(before.WithoutPlaceholders(), after.WithoutPlaceholders());
 
     /// <summary>Finds what happens to a service; null when nothing does.</summary>
     public ServiceDelta? Find(ServiceName service) => _services.GetValueOrDefault(service);

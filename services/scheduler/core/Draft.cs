@@ -158,6 +158,7 @@ internal sealed class Draft(ServiceSituation situation)
             Owner = node,
             OwnerIncarnation = incarnation,
             IsPartial = false,
+            NotStarted = null,
             IsRemoved = false,
             RunsBy = situation.Configuration.Digest,
             PrunedFor = null,
@@ -197,6 +198,7 @@ internal sealed class Draft(ServiceSituation situation)
         OwnerIncarnation = null,
         Pending = null,
         IsPartial = false,
+        NotStarted = null,
         Newcomers = [],
     };
 

@@ -21,6 +21,12 @@ public static partial class Lifecycle
 
         Settle(draft);
         draft.StopSeeking();
+        string? incomplete = IncompleteServices.Describe(situation.Definition);
+        if (incomplete != draft.Next.IncompleteReason)
+        {
+            draft.Next = draft.Next with { IncompleteReason = incomplete };
+        }
+
         return plan.Action switch
         {
             PlacementAction.Start or PlacementAction.TakeOver => ApplyStart(draft, plan),

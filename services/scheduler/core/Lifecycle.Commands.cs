@@ -48,6 +48,12 @@ public static partial class Lifecycle
             return Refuse(draft, command, ResultCode.Again, "the cluster is locked: nothing is started; unlock it first (quorate unlock)");
         }
 
+        if (command.Kind is CommandKind.Enable or CommandKind.Restart or CommandKind.Relocate or CommandKind.Migrate
+            && IncompleteServices.Describe(draft.Situation.Definition) is { } incomplete)
+        {
+            return Refuse(draft, command, ResultCode.Invalid, incomplete);
+        }
+
         Settle(draft);
         return command.Kind switch
         {

@@ -50,13 +50,15 @@ public static partial class Lifecycle
     /// <summary>What its owner says about the run that the row knows.</summary>
     private static bool IsPartialNews(ServiceRecord service, InventoryEntry? entry) =>
         service is { State: ServiceState.Started, Pending: null } && entry is { IsRunning: true, IsBusy: false }
-        && entry.Epoch == service.Epoch && entry.IsPartial != service.IsPartial;
+        && entry.Epoch == service.Epoch && (entry.IsPartial != service.IsPartial || IncompleteServices.IsNews(service, entry));
 
     private static Decision TakePartial(Draft draft, InventoryEntry entry)
     {
-        draft.Next = draft.Next with { IsPartial = entry.IsPartial };
+        string? notStarted = IncompleteServices.IsNews(draft.Next, entry) ? entry.NotStarted : draft.Next.NotStarted;
+        draft.Next = draft.Next with { IsPartial = entry.IsPartial, NotStarted = notStarted };
         draft.Become(ServiceState.Started, entry.IsPartial
             ? $"runs on {draft.Next.Owner} without something that is not critical and has failed; convalesce starts that again"
+            : entry.NotStarted is not null ? $"runs on {draft.Next.Owner}"
             : $"all of it runs on {draft.Next.Owner}");
         return draft.Done(draft.Next.Reason);
     }

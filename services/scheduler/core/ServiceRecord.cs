@@ -39,6 +39,12 @@ public sealed record ServiceRecord
 
     public bool IsPartial { get; init; }
 
+    /// <summary>The resources that its definition lacked at the last evaluation, as status shows them; null if it was complete.</summary>
+    public string? IncompleteReason { get; init; }
+
+    /// <summary>The owner's latest <see cref="InventoryEntry.NotStarted"/>.</summary>
+    public string? NotStarted { get; init; }
+
     /// <summary>Starts for recovery since the last ordinary start.</summary>
     public int Restarts { get; init; }
 

@@ -59,7 +59,8 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
             FileInfo[] kept = Directory.Exists(_directory) ? new DirectoryInfo(_directory).GetFiles("*.conf") : [];
             ClusterConfiguration? last = kept.OrderByDescending(file => file.LastWriteTimeUtc)
                 .Select(file => Find(Path.GetFileNameWithoutExtension(file.Name))?.Configuration).OfType<ClusterConfiguration>().FirstOrDefault();
-            return last ?? (File.Exists(first) ? ClusterConfigurationReader.Read(File.ReadAllText(first), ResourceTypeCatalog.BuiltIn).Configuration : null);
+            string? text = last is null && File.Exists(first) ? ConfigurationText.DecodeLeniently(File.ReadAllBytes(first)) : null;
+            return text is null ? last : ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -37,6 +37,9 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     /// <summary>True while something non-critical of it is left stopped.</summary>
     public bool IsPartial => _checks is { IsPartial: true };
 
+    /// <inheritdoc cref="InventoryEntry.NotStarted"/>
+    public string? NotStarted { get; private set; }
+
     /// <summary>True while the service may run here, and that resource with it.</summary>
     /// <param name="resource">As <c>type:name</c>.</param>
     public bool Holds(string resource) => MayRun && Volatile.Read(ref _local) is { } local && local.Monitor.Any(run => run.Resource == resource);
@@ -326,6 +329,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         context.Exports.Note(service, _startEpoch, tree);
         _checks = new ServiceChecks(service, context, tree, _startEpoch);
         _pollInterval = context.Trees.PollIntervalOf(local.ConfigurationDigest);
+        NotStarted = context.Trees.NotStarted(service, local.ConfigurationDigest, tree);
     }
 
     /// <summary>Runs what is due, until an operation comes in between.</summary>

@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Bus;
@@ -77,6 +78,17 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
         }
 
         return new ChangeLookup(ConfigurationDelta.Between(old, wanted).Compare(running, tree), tree, "");
+    }
+
+    /// <summary>The resources that a running tree lacks because the release that started it did not know their types.</summary>
+    /// <returns>Their labels, comma-separated; null for none.</returns>
+    public string? NotStarted(ServiceName service, string digest, ResourceNode running)
+    {
+        ResourceNode configured = configurations.Find(digest)?.Configuration?.FindService(service)?.Tree ?? running;
+        string[] labels = [.. Labels(configured).Except(Labels(running))];
+        return labels.Length == 0 ? null : string.Join(", ", labels);
+
+        static IEnumerable<string> Labels(ResourceNode tree) => ResourceOrder.Start(tree).Select(node => node.Label);
     }
 
     /// <summary>How often due checks are looked for under a configuration.</summary>

@@ -17,5 +17,6 @@ internal static class InventoryOf
         IsRunning = actor is { MayRun: true },
         IsBusy = taken.IsBusy,
         IsPartial = actor is { IsPartial: true },
+        NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
     };
 }

@@ -13,7 +13,7 @@ internal static class ConfigurationFile
     {
         try
         {
-            text = File.ReadAllText(path);
+            text = ConfigurationText.DecodeLeniently(File.ReadAllBytes(path));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {

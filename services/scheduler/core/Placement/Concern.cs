@@ -60,6 +60,7 @@ internal static class Concern
         || (record.Owner is not null && situation.Changes.ContainsKey(record.Name))
         || MissingDependency(board, record) is not null
         || IsMisplaced(board, record)
+        || record.IncompleteReason != IncompleteServices.Describe(situation.Configuration.FindService(record.Name))
         || (record.State == ServiceState.Started && (!record.Newcomers.IsEmpty || situation.Configuration.ResourceManager.IsDisabled));
 
     /// <summary>True when it runs where another it is tied to must not be.</summary>

@@ -314,6 +314,8 @@ public static class Planner
                 @case.With(PlacementAction.MarkDisabled, null, "autostart is off and it never ran"),
             { Journey: null, AwaitsOperator: true } => @case.LeaveAlone("stopped by an operator until it is enabled"),
             { Journey: null, AwaitsTransition: true } when !nodesChanged => @case.LeaveAlone("stopped by an operator until the next node transition"),
+            _ when IncompleteServices.Describe(@case.Definition) is { } incomplete && !IncompleteServices.IsInUse(record) =>
+                record.Journey is null ? @case.LeaveAlone(incomplete) : @case.GaveUp(ResultCode.Invalid, incomplete),
             // Named by one it is tied to, it need not wait less: two that nobody can start would wake each other for ever (rule S13).
             { Journey: null } when @case.IsAskedAgain && @case.MustRest =>
                 @case.LeaveAlone("its last start failed everywhere; it is tried again later"),

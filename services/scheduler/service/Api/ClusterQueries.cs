@@ -151,7 +151,7 @@ internal sealed class ClusterQueries(
             Restarts = record.Restarts,
             Since = record.Since,
             // As SQL shows it, where no text holds a NUL.
-            Reason = SchedulerJson.Storable(stored.Parked ?? record.Reason),
+            Reason = SchedulerJson.Storable(stored.Parked ?? IncompleteServices.StatusReason(record)),
         };
     }
 

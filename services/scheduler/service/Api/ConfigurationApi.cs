@@ -6,6 +6,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Outbox;
+using Quorate.Model.Configuration;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
 
@@ -104,8 +105,9 @@ internal static class ConfigurationApi
                     ? new ApplyConfiguration { RequestId = body.RequestId ?? requestId ?? CommandIntake.NewRequestId(), Text = given }
                     : null;
             }
-            using StreamReader reader = new(http.Body);
-            string text = await reader.ReadToEndAsync(ct);
+            using MemoryStream content = new();
+            await http.Body.CopyToAsync(content, ct);
+            string text = ConfigurationText.DecodeLeniently(content.ToArray());
             return new ApplyConfiguration { RequestId = requestId ?? CommandIntake.NewRequestId(), Text = text };
         }
         catch (JsonException)

@@ -27,8 +27,11 @@ internal sealed class ConfigurationChange(
     /// <summary>The longest file, in characters.</summary>
     public const int TextLengthMax = 4 * 1024 * 1024;
 
-    /// <summary>How many lines an answer has; the rest is in <c>quorate config diff</c> and <c>quorate validate</c>.</summary>
+    /// <summary>How many changes an answer lists; <c>quorate config diff</c> shows all.</summary>
     private const int ReasonsMax = 50;
+
+    /// <summary>How many findings an answer lists; <c>quorate validate</c> shows all.</summary>
+    private const int FindingsMax = 500;
 
     /// <summary>Carries out one command, once for each request id.</summary>
     /// <returns>The operation with its answer, or that of another command that had the same id; and whether it was there before.</returns>
@@ -37,6 +40,7 @@ internal sealed class ConfigurationChange(
         // First of all: a copy that comes meanwhile waits here, and then finds the answer.
         await ConfigurationStore.TakeTurnAsync(work, ct);
         DateTimeOffset now = time.GetUtcNow();
+        command = command with { Text = ConfigurationText.Normalize(command.Text) };
         ConfigurationResult read = ClusterConfigurationReader.Read(command.Text, ResourceTypeCatalog.BuiltIn);
         OperationRow wanted = new()
         {
@@ -107,7 +111,8 @@ internal sealed class ConfigurationChange(
     {
         if (read.Configuration is not { } offered || read.Problems.Any(problem => problem.Severity == ConfigSeverity.Error))
         {
-            return (ResultCode.Invalid, Bounded(["it has errors, and nothing was changed: mend them (quorate validate FILE) and apply it again", .. read.Problems.Select(TextOf)]));
+            return (ResultCode.Invalid, [
+                "it has errors, and nothing was changed: mend them (quorate validate FILE) and apply it again", .. FindingsOf(read)]);
         }
         StoredConfiguration? newest = await ConfigurationStore.NewestAsync(work, ct);
         ClusterConfiguration current = newest?.Digest == holder.Current.Digest ? holder.Current : newest?.Read() ?? holder.Current;
@@ -126,7 +131,8 @@ internal sealed class ConfigurationChange(
             holder.Replace(offered);
             signals.NeedSweep();
         });
-        return (ResultCode.Success, Bounded([$"version {offered.Version} is in force, after version {current.Version}", .. ChangesOf(current, offered), .. read.Problems.Select(TextOf)]));
+        string applied = $"version {offered.Version} is in force, after version {current.Version}";
+        return (ResultCode.Success, [.. Bounded([applied, .. ChangesOf(current, offered)], ReasonsMax), .. FindingsOf(read)]);
     }
 
     /// <summary>What lies between two configurations, a sentence each.</summary>
@@ -173,7 +179,9 @@ internal sealed class ConfigurationChange(
                 return $"{gone} is taken out, and {holding.Record.Name} may still run there: see quorate status";
             }
         }
-        return null;
+        return offered.Services.All(service => service.MissingResources.IsEmpty) ? null
+            : (await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, static _ => { }, ct))
+                .Select(stored => IncompleteServices.ObjectionTo(offered, current, stored.Record)).OfType<string>().FirstOrDefault();
     }
 
     /// <summary>What does not count at once.</summary>
@@ -195,6 +203,9 @@ internal sealed class ConfigurationChange(
     public static string TextOf(ConfigProblem problem) =>
         $"line {problem.Line}: {problem.Severity.ToString().ToLowerInvariant()} {problem.Code}: {problem.Text}";
 
-    private static ImmutableArray<string> Bounded(ImmutableArray<string> lines) =>
-        lines.Length <= ReasonsMax ? lines : [.. lines.Take(ReasonsMax - 1), $"and {lines.Length - ReasonsMax + 1} more"];
+    private static ImmutableArray<string> FindingsOf(ConfigurationResult read) =>
+        Bounded([.. read.Diagnostics.Select(TextOf)], FindingsMax);
+
+    private static ImmutableArray<string> Bounded(ImmutableArray<string> lines, int most) =>
+        lines.Length <= most ? lines : [.. lines.Take(most - 1), $"and {lines.Length - most + 1} more"];
 }

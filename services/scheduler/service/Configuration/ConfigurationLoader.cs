@@ -29,7 +29,7 @@ internal sealed class ConfigurationLoader(
     {
         try
         {
-            text = File.ReadAllText(file);
+            text = ConfigurationText.DecodeLeniently(File.ReadAllBytes(file));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -48,7 +48,7 @@ internal sealed class ConfigurationLoader(
     public async Task LoadAsync(CancellationToken ct)
     {
         ConfigurationResult read = ReadFile(options.ConfigurationFile, out string text);
-        foreach (ConfigProblem problem in read.Problems)
+        foreach (ConfigProblem problem in read.Diagnostics)
         {
             logger.ConfigurationProblem(options.ConfigurationFile, problem.Line, problem.Severity.ToString(), problem.Code, problem.Text);
         }

@@ -45,10 +45,10 @@ internal static class ConfigurationStore
             """,
             configuration, uow.Transaction, cancellationToken: ct));
 
-    /// <summary>Writes the outline of one that was stored by a version of this program that wrote none.</summary>
+    /// <summary>Updates the outline of a configuration that an earlier release stored without one, or read differently.</summary>
     public static Task OutlineAsync(UnitOfWork uow, string digest, string outline, CancellationToken ct) =>
         uow.Connection.ExecuteAsync(new CommandDefinition(
-            "UPDATE scheduler_configuration SET outline = @outline WHERE digest = @digest AND outline IS NULL",
+            "UPDATE scheduler_configuration SET outline = @outline WHERE digest = @digest AND (outline IS NULL OR outline <> @outline)",
             new { digest, outline }, uow.Transaction, cancellationToken: ct));
 
     /// <summary>Waits for whoever puts a configuration into force, and keeps others waiting until this transaction ends.</summary>

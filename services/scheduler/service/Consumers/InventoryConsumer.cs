@@ -88,7 +88,8 @@ internal sealed class InventoryConsumer(
     private static bool Disagree(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory)
     {
         bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
-        if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch && there.IsPartial != record.IsPartial)
+        if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch
+            && (there.IsPartial != record.IsPartial || IncompleteServices.IsNews(record, there)))
         {
             return true;
         }

@@ -53,7 +53,7 @@ internal static class SimulationWarnings
         {
             yield return $"it had not come to rest after {Forecast.RoundsMax} looks of the planner: what is said of the services is not the end";
         }
-        foreach (ConfigProblem problem in offered?.Problems ?? [])
+        foreach (ConfigProblem problem in offered?.Diagnostics ?? [])
         {
             yield return ConfigurationChange.TextOf(problem);
         }

@@ -168,7 +168,7 @@ internal static class ServiceStore
         Flags = string.Join(',', Flags(record)),
         record.Restarts,
         Since = record.Since.ToUnixTimeMilliseconds(),
-        Reason = SchedulerJson.Storable(record.Reason),
+        Reason = SchedulerJson.Storable(IncompleteServices.StatusReason(record)),
         Deadline = record.Pending?.Deadline.ToUnixTimeMilliseconds(),
         RetryAt = record.RetryAt?.ToUnixTimeMilliseconds(),
         AwaitsTransition = record.AwaitsTransition ? 1 : 0,
@@ -189,6 +189,10 @@ internal static class ServiceStore
         if (record.IsPartial)
         {
             flags.Add("partial");
+        }
+        if (IncompleteServices.FlagReason(record) is not null)
+        {
+            flags.Add("incomplete");
         }
         if (record.Hold is not null)
         {

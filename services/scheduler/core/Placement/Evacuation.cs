@@ -31,6 +31,14 @@ internal static class Evacuation
             : @case.LeaveBusy($"{owner} {why}; it keeps running there because no healthy node can take it");
     }
 
+    /// <summary>Leaves a service alone for now. On an evacuating node, its candidates are remembered for later.</summary>
+    public static ServicePlan Defer(Case @case, string reason) =>
+        @case.Record.Owner is { } owner && @case.Membership.IsEvacuating(owner) ? @case.LeaveBusy(reason) : @case.LeaveAlone(reason);
+
+    /// <summary>The reconfiguration to apply now. It waits while the owner could not restart the resources that it stops.</summary>
+    public static ServiceChange? ChangeOf(Case @case, NodeName owner) =>
+        @case.Membership.ProblemsOf(owner).Any(problem => problem.BlocksStarts) ? null : @case.Change;
+
     /// <summary>Colocated services bar each other from every other node. One moves first if a node can take them all.</summary>
     private static NodeName? ChooseForGroup(Case @case, NodeName owner)
     {

@@ -100,7 +100,7 @@ public static class Planner
         if (ReasonToLeaveAlone(@case) is { } reason)
         {
             // Nobody knows whether it will ever be enabled again: whoever waits is told.
-            return configuration.ResourceManager.IsDisabled && Refused(@case, ResultCode.Invalid, reason) is { } answer ? answer : @case.LeaveAlone(reason);
+            return configuration.ResourceManager.IsDisabled && Refused(@case, ResultCode.Invalid, reason) is { } answer ? answer : Evacuation.Defer(@case, reason);
         }
 
         // What came up meanwhile is remembered: the sweep after the end of maintenance goes on from there.
@@ -214,8 +214,8 @@ public static class Planner
             return @case.LeaveBusy($"an operation is under way on {record.Owner}");
         }
 
-        ServicePlan plan = Stays(@case, owner);
-        return plan.Action == PlacementAction.LeaveAlone && @case.Change is { } change ? Changed(@case, change) : plan;
+        ServicePlan plan = Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
+        return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change ? Changed(@case, change) : plan;
     }
 
     /// <summary>It stays where it is, and follows a newer configuration there.</summary>
@@ -347,7 +347,7 @@ public static class Planner
             return plan;
         }
 
-        if (journey?.Target is { } target && @case.CanTake(target))
+        if (journey?.Target is { } target && @case.CanTake(target) && @case.Membership.IsAvailable(target))
         {
             return @case.PutOn(target, action, $"{target} was asked for ({Text(@case.ScoreOf(target))})");
         }

@@ -10,7 +10,7 @@ readonly INIT_START_SECONDS_MAX=10
 readonly TTL_DEFAULT=10000     # milliseconds, of the lease; the stop deadline is half of it
 readonly STOP_DEADLINE_MIN=500 # milliseconds
 readonly SHARE_ADDRESS=200     # its last number, above those of all nodes
-readonly CONTROL_PLANE=(quorum1 quorum2 scheduler1 scheduler2)
+CONTROL_PLANE=(quorum1 quorum2 scheduler1 scheduler2)
 
 # A test's own programs in place of the built ones.
 program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
@@ -106,24 +106,25 @@ extra_settings() { # QUORUM|SCHEDULER|NODE
   tr ' ' '\n' <<<"${!variable:-}" | grep . || true
 }
 
-common_settings() { # BUS
-  printf '%s\n' "QUORATE_LAB_ID=$LAB_ID" "Quorate__ConfigurationFile=$DIR/cluster.conf" "Quorate__Bus=$1"
+common_settings() { # ADDRESS_OF_THIS_MACHINE
+  printf '%s\n' "QUORATE_LAB_ID=$LAB_ID" "Quorate__ConfigurationFile=$DIR/cluster.conf" "Quorate__Bus=${BUS/127.0.0.1/"$1"}"
   [[ -z $BUS_PREFIX ]] || printf '%s\n' "Quorate__BusPrefix=$BUS_PREFIX"
-  [[ -z $BUS_NODES ]] || printf '%s\n' "Quorate__BusNodes=$BUS_NODES"
+  [[ -z $BUS_NODES ]] || printf '%s\n' "Quorate__BusNodes=${BUS_NODES//127.0.0.1/"$1"}"
   [[ -z $TTL ]] || printf '%s\n' "Quorate__TtlMilliseconds=$TTL"
 }
 
 # Starts one replica of quorum or scheduler and does not wait for it.
 start_service() { # quorum1|quorum2|scheduler1|scheduler2
-  local name=$1 kind=${1%[12]} port=PORT_${1^^} settings urls
+  local name=$1 kind=${1%[123]} port=PORT_${1^^} settings urls group=()
   urls=http://127.0.0.1:${!port}
   [[ -z $NETWORK || $kind != quorum ]] || urls="$urls;http://$(control_address):${!port}"
-  mapfile -t settings < <(common_settings "$BUS"
+  mapfile -t settings < <(common_settings 127.0.0.1
     printf '%s\n' "Quorate__Database=$DATABASE" "Quorate__Urls=$urls" "Quorate__Replica=$name" \
       "Quorate__StateDirectory=$DIR/state/$name" \
       "Quorate__FenceAgentDirectories=$ROOT/examples/fence:/usr/sbin"
     extra_settings "${kind^^}")
-  spawn "$name" "$DIR/log/$name.log" env -C "$DIR" "${settings[@]}" "$(program "quorate-$kind")"
+  [[ -z $NETWORK ]] || group=(setpriv --regid "${!port}" --keep-groups --) # see filter_replica
+  spawn "$name" "$DIR/log/$name.log" "${group[@]}" env -C "$DIR" "${settings[@]}" "$(program "quorate-$kind")"
 }
 
 await_service() { # NAME
@@ -160,9 +161,9 @@ start_node() { # NODE
     mkdir -p "$DIR/disk" "$DIR/exported" "$DIR/nodes/$node/server"
     nfs=("QUORATE_NFS_SERVER=$DIR/nodes/$node/server" "QUORATE_RMTAB=$(program quorate-rmtab)")
   fi
-  mapfile -t settings < <(common_settings "${BUS/127.0.0.1/"$address"}"
+  mapfile -t settings < <(common_settings "$address"
     printf '%s\n' "QUORATE_NODE=$node" "Quorate__Node=$node" "Quorate__StateDirectory=$DIR/nodes/$node/state" \
-      "Quorate__QuorumUrls=http://$address:$PORT_QUORUM1,http://$address:$PORT_QUORUM2"
+      "Quorate__QuorumUrls=http://$address:$PORT_QUORUM1,http://$address:$PORT_QUORUM2${HA:+,http://$address:$PORT_QUORUM3}"
     extra_settings NODE)
   spawn "node-$node" "$DIR/log/$node.log" env -C "$DIR" "${settings[@]}" "${nfs[@]}" \
     "${inside[@]}" unshare --pid --fork --kill-child --mount --uts --mount-proc -- \
@@ -201,8 +202,6 @@ cluster_has_settled() {
 
 # The broker's name; those of all members, one a line, where it is a cluster.
 brokers() { if ((BROKERS == 1)); then echo rabbitmq; else seq -f 'rabbitmq%.0f' 1 "$BROKERS"; fi; }
-
-is_broker() { [[ $'\n'$(brokers)$'\n' == *$'\n'"$1"$'\n'* ]]; }
 
 # Directory, AMQP port, distribution port, epmd's port, name, and the members of its cluster.
 broker_arguments() { # NAME
@@ -288,7 +287,10 @@ given_psql() { # SQL
 }
 
 choose_postgres() {
-  if [[ -z ${QUORATE_LAB_POSTGRES:-} ]]; then
+  if [[ -n $HA ]]; then
+    PRIVATE_POSTGRES=1
+    DATABASE="Host=$(ha_addresses postgres);Username=postgres;Database=postgres"
+  elif [[ -z ${QUORATE_LAB_POSTGRES:-} ]]; then
     PRIVATE_POSTGRES=1
     DATABASE=$(postgres_connection "$PORT_POSTGRES" postgres)
   else

@@ -48,7 +48,8 @@ network_up() {
 
 # Removes what is there of it; the cables go with their ends.
 network_down() {
-  local node
+  local node replica
+  for replica in "${CONTROL_PLANE[@]}"; do filter_replica "$replica" none; done
   for node in "${NODES[@]}"; do ip netns delete "$(namespace_of "$node")" 2>/dev/null; done
   ip link delete "$(bridge)" 2>/dev/null
   return 0
@@ -62,4 +63,23 @@ filter_node() { # NODE none|input|output|both
     [[ $2 != both && $2 != output ]] || echo '  chain out { type filter hook output priority 0; oifname eth0 drop; }'
     echo '}'
   } | nsenter --net="/run/netns/$(namespace_of "$1")" nft -f -
+}
+
+# What of a replica's traffic with the brokers is dropped. Replicas share this machine's loopback interface, so each runs in a group of
+# its own (its port number), by which the filter finds its connections. The rules match only the ports of this lab's brokers.
+filter_replica() { # REPLICA none|input|output|both
+  local table=quorate_${LAB_ID}_$1 ports own broker
+  ports=$(for broker in $(brokers); do port_of "$broker"; done | paste -sd,)
+  own="meta skgid $(port_of "$1") tcp dport { $ports }"
+  {
+    printf 'table inet %s\ndelete table inet %s\n' "$table" "$table"
+    if [[ $2 != none ]]; then
+      echo "table inet $table { set clients { type inet_service; flags dynamic; };"
+      echo "  chain out { type filter hook output priority 0; oifname lo $own add @clients { tcp sport }; }"
+      echo '  chain in { type filter hook input priority 0;'
+      [[ $2 == output ]] || echo "    iifname lo tcp sport { $ports } tcp dport @clients drop"
+      [[ $2 == input ]] || echo "    iifname lo tcp dport { $ports } tcp sport @clients drop"
+      printf '  }\n}\n'
+    fi
+  } | nft -f -
 }

@@ -1,6 +1,7 @@
 <resource-type name="SAPDatabase">
   <summary>The database below an SAP system, driven through the SAP host tools.</summary>
-  <run class="ocf" provider="heartbeat" type="SAPDatabase" />
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="SAPDatabase" replaced-by="SAPDatabase" />
   <attribute name="SID" is="primary unique required" default="" />
   <attribute name="DIR_EXECUTABLE" default="" />
   <attribute name="DBTYPE" is="required" default="" />

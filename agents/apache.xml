@@ -1,10 +1,13 @@
 <resource-type name="apache">
   <summary>An Apache HTTP server with a configuration of its own.</summary>
-  <run class="ocf" provider="heartbeat" type="apache">
+  <tested>Apache 2.4</tested>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="apache" replaced-by="apache">
     <join first="server_root" with="/" rest="config_file" to="configfile" />
     <map attribute="httpd_options" to="options" />
   </run>
   <attribute name="name" is="primary" />
+  <attribute name="httpd" />
   <attribute name="server_root" default="/etc/httpd" />
   <attribute name="config_file" default="conf/httpd.conf" />
   <attribute name="httpd_options" />

@@ -1,6 +1,8 @@
 <resource-type name="mysql">
   <summary>A MySQL server with a configuration of its own.</summary>
-  <run class="ocf" provider="heartbeat" type="mysql">
+  <tested>MariaDB 10.11</tested>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="mysql" replaced-by="mysql">
     <map attribute="config_file" to="config" />
     <map attribute="mysqld_options" to="additional_parameters" />
   </run>

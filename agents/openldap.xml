@@ -1,6 +1,8 @@
 <resource-type name="openldap">
   <summary>An OpenLDAP server with a configuration of its own.</summary>
-  <run class="ocf" provider="heartbeat" type="slapd">
+  <tested>OpenLDAP 2.5</tested>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="slapd" replaced-by="openldap">
     <map attribute="config_file" to="config" />
     <map attribute="url_list" to="services" />
     <map attribute="slapd_options" to="parameters" />
@@ -11,8 +13,8 @@
   <attribute name="slapd_options" />
   <attribute name="shutdown_wait" />
   <attribute name="service_name" inherit="service%name" />
-  <action name="start" timeout="20s" />
-  <action name="stop" timeout="20s" />
+  <action name="start" timeout="60s" />
+  <action name="stop" timeout="60s" />
   <action name="status monitor" every="1m" timeout="20s" />
   <action name="status monitor" depth="10" every="5m" timeout="30s" />
   <action name="meta-data" />

@@ -1,6 +1,7 @@
 <resource-type name="oracledb" references-max="1">
   <summary>An Oracle database with its listener.</summary>
-  <run class="ocf" provider="heartbeat" type="oracle">
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="oracle" replaced-by="oracledb">
     <map attribute="name" to="sid" />
     <map attribute="home" />
     <map attribute="user" />
@@ -10,6 +11,8 @@
   <attribute name="user" is="required" />
   <attribute name="home" is="required" />
   <attribute name="type" />
+  <attribute name="tns_admin" />
+  <attribute name="lockfile" />
   <attribute name="vhost" is="unique" />
   <action name="start" timeout="900s" />
   <action name="stop" timeout="120s" />

@@ -1,6 +1,8 @@
 <resource-type name="postgres-8">
   <summary>A PostgreSQL server with a configuration of its own.</summary>
-  <run class="ocf" provider="heartbeat" type="pgsql">
+  <tested>PostgreSQL 15</tested>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="heartbeat" type="pgsql" replaced-by="postgres">
     <map attribute="config_file" to="config" />
     <map attribute="config_file" to="pgdata" part="directory" />
     <map attribute="postmaster_user" to="pgdba" />
@@ -10,6 +12,7 @@
   <attribute name="config_file" default="/var/lib/pgsql/data/postgresql.conf" />
   <attribute name="postmaster_user" default="postgres" />
   <attribute name="postmaster_options" default="-D /var/lib/pgsql/data" />
+  <attribute name="startup_wait" />
   <attribute name="shutdown_wait" />
   <attribute name="service_name" inherit="service%name" />
   <action name="start" timeout="120s" />

@@ -1,5 +1,10 @@
 <resource-type name="tomcat-5">
   <summary>A Tomcat 5 servlet container with a configuration of its own.</summary>
+  <tested>Tomcat 10.1</tested>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="quorate" type="tomcat">
+    <fixed parameter="version" value="5" />
+  </run>
   <attribute name="name" is="primary" />
   <attribute name="config_file" default="/etc/tomcat5/tomcat5.conf" />
   <attribute name="tomcat_user" default="tomcat" />
@@ -7,8 +12,8 @@
   <attribute name="catalina_base" default="/usr/share/tomcat5" />
   <attribute name="shutdown_wait" default="30" />
   <attribute name="service_name" inherit="service%name" />
-  <action name="start" />
-  <action name="stop" />
+  <action name="start" timeout="120s" />
+  <action name="stop" timeout="60s" />
   <action name="status monitor" every="1m" timeout="10s" />
   <action name="status monitor" depth="10" every="5m" timeout="30s" />
   <action name="meta-data" />

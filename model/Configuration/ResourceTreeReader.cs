@@ -56,7 +56,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
     {
         if (types.FindInAnyCase(element.Name.LocalName) is { } type)
         {
-            return ReadNode(element, type, parent: null, depth: 1);
+            return ReadNode(element, type, parent: null, depth: 1) is { } root ? DaemonSettings.Resolve(root) : null;
         }
 
         ReportUnknown(element);

@@ -14,6 +14,9 @@ public sealed record ResourceNode
     /// <summary>What the agent gets as <c>OCF_RESKEY_*</c>: own, inherited and default values, by attribute name.</summary>
     public required ImmutableSortedDictionary<string, string> Attributes { get; init; }
 
+    /// <summary>Agent parameters derived from the service's other resources, such as its addresses; null for none.</summary>
+    public ImmutableSortedDictionary<string, string>? ServiceParameters { get; init; }
+
     /// <summary>In the stored order: typed children in metadata order, then untyped in document order.</summary>
     public required ImmutableArray<ResourceNode> Children { get; init; }
 

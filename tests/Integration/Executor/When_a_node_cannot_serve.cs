@@ -41,7 +41,7 @@ public sealed class When_a_node_cannot_serve
     {
         await using ExecutingNode node = new();
         await node.StartAsync();
-        string digest = node.Configure("<samba name='shares'/>");
+        string digest = node.Configure("<systemd name='shares' unit='/no/unit'/>");
 
         OperationEnded started = await node.OrderAsync(NodeAction.Start, 1, digest);
         OperationEnded stopped = await node.OrderAsync(NodeAction.Stop, 2, digest);

@@ -191,7 +191,7 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
     public async Task A_type_that_cannot_run_fails_its_start_by_name_and_its_stop_is_done()
     {
         await _node.StartAsync();
-        string digest = _node.Configure("<samba name='shares'/><drbd name='disk' resource='r0'/>");
+        string digest = _node.Configure("<systemd name='shares' unit='/no/unit'/>");
 
         OperationEnded started = await _node.OrderAsync(NodeAction.Start, 1, digest);
         OperationEnded stopped = await _node.OrderAsync(NodeAction.Stop, 2, digest);

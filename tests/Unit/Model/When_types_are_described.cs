@@ -12,8 +12,9 @@ public sealed class When_types_are_described
     {
         string[] expected =
         [
-            "apache", "ASEHAagent", "clusterfs", "drbd", "fs", "ip", "lsb", "lvm", "mysql", "named", "netfs", "nfsclient", "nfsexport", "nfsserver",
-            "ocf", "openldap", "oracledb", "postgres-8", "samba", "SAPDatabase", "SAPInstance", "script", "service", "smb", "systemd", "tomcat-5", "tomcat-6", "vm",
+            "apache", "ASEHAagent", "clusterfs", "db2", "drbd", "fs", "ip", "lsb", "lvm", "mysql", "named", "netfs", "nfsclient", "nfsexport", "nfsserver",
+            "ocf", "openldap", "oracledb", "oradg", "orainstance", "oralistener", "postgres-8", "samba", "SAPDatabase", "SAPInstance",
+            "script", "service", "smb", "systemd", "tomcat-10", "tomcat-5", "tomcat-6", "tomcat-7", "tomcat-8", "tomcat-9", "vm",
         ];
 
         Assert.Equal(expected, ResourceTypeCatalog.BuiltIn.Types.Select(type => type.Name));
@@ -25,10 +26,13 @@ public sealed class When_types_are_described
     public void Those_that_run_have_an_agent_and_the_others_say_so()
     {
         Assert.Equal(
-            ["drbd", "samba", "smb", "tomcat-5", "tomcat-6"],
+            ["drbd"],
             ResourceTypeCatalog.BuiltIn.Types.Where(type => type.Agent is null).Select(type => type.Name));
 
-        ConfigurationResult result = Conf.ReadRm("""<resources><drbd name="x" resource="r"/></resources><service name="s"><samba name="m"/></service>""");
+        ResourceTypeCatalog types = new(
+            ResourceTypeCatalog.BuiltIn.Types.Select(type => type.Name is "samba" or "smb" ? type with { Agent = null } : type));
+        ConfigurationResult result = ClusterConfigurationReader.Read(
+            Conf.WithRm("""<resources><smb name="x"/></resources><service name="s"><samba name="m"/></service>"""), types);
 
         ConfigProblem problem = Assert.Single(result.Problems);
         Assert.Equal((ProblemCode.NotYetRun, ConfigSeverity.Warning), (problem.Code, problem.Severity));

@@ -19,6 +19,11 @@ internal static class RequiredParameters
     /// <param name="variables">What the configuration gives.</param>
     public static void Add(ResourceNode node, AgentCall agent, ImmutableSortedDictionary<string, string>.Builder variables)
     {
+        foreach ((string name, string value) in node.ServiceParameters ?? ImmutableSortedDictionary<string, string>.Empty)
+        {
+            variables[Prefix + name] = value;
+        }
+
         if (agent is not { Class: AgentClass.Ocf, Provider: "heartbeat" })
         {
             return;

@@ -1,0 +1,17 @@
+<resource-type name="tomcat-8">
+  <summary>A Tomcat 8 servlet container with a configuration of its own.</summary>
+  <note>See [Daemons and databases](daemons.md).</note>
+  <run class="ocf" provider="quorate" type="tomcat">
+    <fixed parameter="version" value="8" />
+  </run>
+  <attribute name="name" is="primary" />
+  <attribute name="config_file" default="/etc/tomcat8/tomcat8.conf" />
+  <attribute name="shutdown_wait" default="30" />
+  <attribute name="service_name" inherit="service%name" />
+  <action name="start" timeout="120s" />
+  <action name="stop" timeout="60s" />
+  <action name="status monitor" every="1m" timeout="10s" />
+  <action name="status monitor" depth="10" every="5m" timeout="30s" />
+  <action name="meta-data" />
+  <action name="validate-all" />
+</resource-type>

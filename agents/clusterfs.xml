@@ -1,7 +1,7 @@
 <resource-type name="clusterfs">
   <summary>A cluster file system (GFS, GFS2): mounted on the owner, allowed to be mounted elsewhere too.</summary>
   <!-- A file system in use is not torn from its users unless the configuration says so; the OCF agent alone would. -->
-  <run class="ocf" provider="heartbeat" type="Filesystem">
+  <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="fs">
     <map attribute="device" />
     <map attribute="mountpoint" to="directory" />
     <map attribute="fstype" />
@@ -9,15 +9,19 @@
     <map attribute="force_unmount" />
     <fixed parameter="force_unmount" value="false" />
   </run>
+  <note>Works like `fs`, but `fsck` never runs, and a stop leaves it mounted unless `force_unmount` is set. Quorate does not provide the
+    lock manager that GFS2 needs.</note>
   <attribute name="name" is="primary" />
   <attribute name="mountpoint" is="unique required" />
   <attribute name="device" is="unique required" />
   <attribute name="fstype" />
   <attribute name="force_unmount" />
   <attribute name="options" />
-  <attribute name="self_fence" />
-  <attribute name="fsid" />
+  <attribute name="self_fence" handled="if the stop fails, the node is fenced and the service is recovered elsewhere" />
+  <attribute name="fsid" handled="inherited by the NFS exports below the file system" />
   <attribute name="nfslock" inherit="service%nfslock" />
+  <attribute name="nfsrestart" />
+  <attribute name="use_findmnt" no-effect="the kernel's mount table is always read directly" />
   <action name="start" timeout="900s" />
   <action name="stop" timeout="60s" />
   <action name="status monitor" every="1m" timeout="40s" />

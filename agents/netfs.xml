@@ -1,7 +1,7 @@
 <resource-type name="netfs">
   <summary>A network file system (NFS, CIFS), mounted from another machine.</summary>
   <!-- A file system in use is not torn from its users unless the configuration says so; the OCF agent alone would. -->
-  <run class="ocf" provider="heartbeat" type="Filesystem">
+  <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="netfs">
     <join first="host" with=":" rest="export" to="device" />
     <map attribute="mountpoint" to="directory" />
     <map attribute="fstype" />
@@ -10,14 +10,18 @@
     <fixed parameter="fstype" value="nfs" />
     <fixed parameter="force_unmount" value="false" />
   </run>
+  <note>`fstype` is `nfs` (default), `nfs4` or `cifs`. The default `options` are `sync,soft,noac` for NFS and `guest` for CIFS. Checks and
+    `force_unmount` work as for `fs`.</note>
   <attribute name="name" is="primary" />
   <attribute name="mountpoint" is="unique required" />
   <attribute name="host" is="required" />
   <attribute name="export" is="required" />
   <attribute name="fstype" />
-  <attribute name="no_unmount" />
+  <attribute name="no_unmount" handled="a stop leaves the file system mounted" />
   <attribute name="force_unmount" />
   <attribute name="options" />
+  <attribute name="self_fence" handled="if the stop fails, the node is fenced and the service is recovered elsewhere" />
+  <attribute name="use_findmnt" no-effect="the kernel's mount table is always read directly" />
   <action name="start" timeout="900s" />
   <action name="stop" timeout="60s" />
   <action name="status monitor" every="1m" timeout="40s" />

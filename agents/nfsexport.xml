@@ -1,6 +1,7 @@
 <resource-type name="nfsexport">
   <summary>Marks the file system around it as exported. Its clients are children.</summary>
   <run class="group" />
+  <note>Passes `path` and `fsid` to its `nfsclient` children, which also start and check the NFS server.</note>
   <attribute name="name" is="primary" />
   <attribute name="device" inherit="device" />
   <attribute name="path" inherit="mountpoint" />

@@ -1,11 +1,16 @@
 <resource-type name="nfsserver" references-max="1">
   <summary>An NFS server whose state lies on the file system around it.</summary>
-  <run class="ocf" provider="heartbeat" type="nfsserver">
+  <run class="ocf" provider="heartbeat" type="nfsserver" replaced-by="nfsserver">
     <join first="path" with="/" rest="nfspath" to="nfs_shared_infodir" />
   </run>
+  <note>The NFSv4 server scope is `krbhost`, or else the resource's name. It is the same on every node, so clients can reclaim their state
+    after a failover. For Kerberos, every node's keytab must have the `nfs/` principal of `krbhost`.</note>
+  <note>A check fails when the nfsd threads or `rpc.mountd` are gone. `statdport` applies when `rpc.statd` is not already running.</note>
   <attribute name="name" is="primary" />
   <attribute name="path" inherit="mountpoint" />
   <attribute name="nfspath" default=".clumanager/nfs" />
+  <attribute name="statdport" />
+  <attribute name="krbhost" />
   <action name="start" timeout="40s" />
   <action name="stop" timeout="20s" />
   <action name="recover" timeout="5s" />

@@ -18,7 +18,7 @@ fail_with() {
 
 fail() { fail_with "$OCF_ERR_GENERIC" "$@"; }
 
-is_true() { [[ ${1,,} =~ ^(1|y|yes|on|true)$ ]]; }
+is_true() { [[ ${1,,} =~ ^([1-9][0-9]*|y|yes|on|true)$ ]]; }
 
 is_false() { [[ ${1,,} =~ ^(0|n|no|off|false)$ ]]; }
 
@@ -39,6 +39,21 @@ require_parameters() {
 # Prints the whole seconds that remain of this action's timeout.
 seconds_left() { echo $((${OCF_RESKEY_CRM_meta_timeout:-20000} / 1000 - SECONDS)); }
 
+# within_timeout SECONDS: prints the number, reduced so that the action can still report its result in time.
+within_timeout() {
+  local available=$(($(seconds_left) - 2))
+  echo $((available < 0 ? 0 : available < $1 ? available : $1))
+}
+
+# True in a stop after the node has lost its lease, when only seconds remain.
+is_urgent() { [[ -n ${OCF_QUORATE_URGENT:-} ]]; }
+
+# must MESSAGE COMMAND...: runs the command; if it fails, ends the agent with the message and the command's output.
+must() {
+  local must_output
+  must_output=$("${@:2}" 2>&1) || fail "$1: ${must_output//$'\n'/ }"
+}
+
 # wait_until SECONDS COMMAND...: runs the command, at least once, until it succeeds. Returns 1 when the time is up.
 wait_until() {
   local wait_deadline=$((SECONDS + $1))
@@ -48,11 +63,10 @@ wait_until() {
   done
 }
 
-# Runs the function agent_ACTION and exits with its result. Rule files describe these agents, so there is no meta-data action.
+# Runs the function agent_ACTION and returns its result. Rule files describe these agents, so there is no meta-data action.
 dispatch() {
   local dispatched=${1:-}
   [[ $dispatched != status ]] || dispatched=monitor
   declare -F "agent_${dispatched//-/_}" >/dev/null || fail_with "$OCF_ERR_UNIMPLEMENTED" "${0##*/} has no action '$dispatched'"
   "agent_${dispatched//-/_}"
-  exit
 }

@@ -221,6 +221,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
         Epoch = epoch,
         Attempt = attempt,
         Action = action,
+        Peer = action == NodeAction.Migrate ? new NodeName("n2") : null,
         Node = new NodeName("n1"),
         Incarnation = View.Incarnation!.Value,
         ConfigurationDigest = digest,

@@ -13,6 +13,10 @@ public sealed class When_a_check_fails
     [Fact]
     public void Of_an_ordinary_resource_the_whole_service_has_failed() => Assert.IsType<InlineStep.Fail>(Of("").Failed(1, 0).Step);
 
+    [Fact]
+    public void An_export_with_allow_recover_off_fails_the_service() => Assert.IsType<InlineStep.Fail>(
+        InlineRecovery.Of(Tree("""<nfsclient name="c" target="*" path="/x" allow_recover="0"/>""")).Failed(1, 0).Step);
+
     /// <summary>What its own recover gives is how the check ended: 0 and nothing is recovered.</summary>
     [Fact]
     public void Scenario_09_a_resource_with_a_recover_action_is_recovered_by_that()

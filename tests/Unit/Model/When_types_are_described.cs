@@ -12,7 +12,8 @@ public sealed class When_types_are_described
     {
         string[] expected =
         [
-            "apache", "ASEHAagent", "clusterfs", "db2", "drbd", "fs", "ip", "lsb", "lvm", "mysql", "named", "netfs", "nfsclient", "nfsexport", "nfsserver",
+            "apache", "ASEHAagent", "bind-mount", "clusterfs", "db2", "drbd", "fs", "ip", "lsb", "lvm", "mysql", "named",
+            "netfs", "nfsclient", "nfsexport", "nfsserver",
             "ocf", "openldap", "oracledb", "oradg", "orainstance", "oralistener", "postgres-8", "samba", "SAPDatabase", "SAPInstance",
             "script", "service", "smb", "systemd", "tomcat-10", "tomcat-5", "tomcat-6", "tomcat-7", "tomcat-8", "tomcat-9", "vm",
         ];
@@ -25,9 +26,7 @@ public sealed class When_types_are_described
     [Fact, Trait("Message", "1050")]
     public void Those_that_run_have_an_agent_and_the_others_say_so()
     {
-        Assert.Equal(
-            ["drbd"],
-            ResourceTypeCatalog.BuiltIn.Types.Where(type => type.Agent is null).Select(type => type.Name));
+        Assert.DoesNotContain(ResourceTypeCatalog.BuiltIn.Types, type => type.Agent is null);
 
         ResourceTypeCatalog types = new(
             ResourceTypeCatalog.BuiltIn.Types.Select(type => type.Name is "samba" or "smb" ? type with { Agent = null } : type));

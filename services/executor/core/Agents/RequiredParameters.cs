@@ -12,6 +12,7 @@ internal static class RequiredParameters
     private const string GuestDirectory = "/etc/libvirt/qemu";
     private const string FsidOption = "fsid=";
     private const int UuidBytes = 16;
+    private const int HostNameMax = 64;
 
     /// <summary>Adds what is missing.</summary>
     /// <param name="node">The resource.</param>
@@ -35,13 +36,34 @@ internal static class RequiredParameters
             case "exportfs":
                 // The agent would copy the table of clients by itself, without mountd's lock; the rmtab service does it with.
                 variables.TryAdd($"{Prefix}rmtab_backup", "none");
+                if (node.Type.Name == "nfsclient" && FsidIn(node.Attributes.GetValueOrDefault("options", "")) is { } option)
+                {
+                    variables[$"{Prefix}fsid"] = option;
+                }
+
                 AddMissing(variables, "fsid", () => FsidIn(variables.GetValueOrDefault($"{Prefix}options", "")) ?? FsidOf(variables.GetValueOrDefault($"{Prefix}directory", "")));
                 break;
             case "VirtualDomain":
                 AddMissing(variables, "config", () => $"{node.Attributes.GetValueOrDefault("path", GuestDirectory).Split(':')[0].TrimEnd('/')}/{node.Name}.xml");
+                if (node.Type.Agent?.ReplacedBy is not null && node.Attributes.GetValueOrDefault("hypervisor") is "qemu" or "xen")
+                {
+                    AddMissing(variables, "hypervisor", () => $"{node.Attributes["hypervisor"]}:///system");
+                }
+
+                break;
+            case "nfsserver" when node.Type.Agent?.ReplacedBy is not null:
+                // The default scope is the node's host name, and NFSv4.1 clients reclaim nothing from a server with another scope.
+                string scope = node.Attributes.GetValueOrDefault("krbhost") is { Length: > 0 } host ? host : node.Name;
+                AddMissing(variables, "nfs_server_scope", () => AsHostName(scope));
                 break;
         }
     }
+
+    /// <summary>The nfsserver agent passes the scope to hostname(1) through a shell. Other text is replaced by its digest.</summary>
+    private static string AsHostName(string text) =>
+        text.Length <= HostNameMax && text.Split('.', '-').All(part => part.Length > 0 && part.All(char.IsAsciiLetterOrDigit))
+            ? text
+            : FsidOf(text);
 
     private static void AddMissing(ImmutableSortedDictionary<string, string>.Builder variables, string parameter, Func<string> value)
     {

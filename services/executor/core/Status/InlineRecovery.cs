@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Status;
@@ -62,7 +63,8 @@ public sealed record InlineRecovery
             return (new InlineStep.Tolerate(count + 1, tolerated.Max), Count(failed.Path + Tolerated, tolerated, now));
         }
 
-        bool canRecover = failed.Node.Actions.Any(action => action.Name == "recover");
+        bool canRecover = failed.Node.Actions.Any(action => action.Name == "recover")
+            && BooleanText.Parse(failed.Node.Attributes.GetValueOrDefault("allow_recover", "1")) != false;
         return canRecover ? (new InlineStep.Recover(failed.Node), this) : FailedAfterRecover(step, now);
     }
 

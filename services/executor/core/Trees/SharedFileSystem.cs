@@ -30,7 +30,11 @@ public static class SharedFileSystem
     public static ImmutableHashSet<string> MountPointsOf(ResourceNode tree) =>
         [.. ResourceOrder.Start(tree).Select(InvocationOf.Monitor).OfType<AgentInvocation>().Select(MountPointOf).OfType<string>()];
 
-    /// <summary>True for what a stop leaves mounted: a cluster's file system, unless the configuration has it unmounted by force.</summary>
-    public static bool StaysMounted(ResourceNode node) =>
-        node.Type.Name == ClusterType && BooleanText.Parse(node.Attributes.GetValueOrDefault(ForceAttribute, "0")) != true;
+    /// <summary>True if a stop leaves it mounted: clusterfs without <c>force_unmount</c>, netfs with <c>no_unmount</c>.</summary>
+    public static bool StaysMounted(ResourceNode node) => node.Type.Name switch
+    {
+        ClusterType => BooleanText.Parse(node.Attributes.GetValueOrDefault(ForceAttribute, "0")) != true,
+        NetworkType => BooleanText.Parse(node.Attributes.GetValueOrDefault("no_unmount", "0")) == true,
+        _ => false,
+    };
 }

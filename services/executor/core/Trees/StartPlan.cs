@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Exports;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Trees;
@@ -9,6 +10,7 @@ namespace Quorate.Executor.Core.Trees;
 public static class StartPlan
 {
     /// <summary>The runs of a start, groups left out.</summary>
-    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) =>
-        [.. ResourceOrder.Start(tree).Where(node => Listed.Has(node, "start")).Select(node => InvocationOf.Action(node, "start")).OfType<AgentInvocation>()];
+    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) => NfsServerStart.LeaveToServerResource(
+        [.. ResourceOrder.Start(tree).Where(node => Listed.Has(node, "start"))
+            .Select(node => InvocationOf.Action(node, "start")).OfType<AgentInvocation>()]);
 }

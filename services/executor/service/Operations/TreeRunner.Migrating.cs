@@ -57,7 +57,14 @@ internal sealed partial class TreeRunner
 
         string told = Told(order.Service, run, left);
         TreeProbe probe = await ProbeAsync(order.Service, local, cancellation);
-        OperationResult failed = new() { Outcome = OperationOutcome.Failed, IsRunning = probe.IsRunning, Resource = run.Resource, ExitCode = left.ExitCode, Detail = $"{told}; {probe.Detail}" };
+        OperationResult failed = new()
+        {
+            Outcome = OperationOutcome.Failed,
+            IsRunning = probe.IsRunning,
+            Resource = run.Resource,
+            ExitCode = Migration.ResultOfFailure(left, probe.IsRunning),
+            Detail = $"{told}; {probe.Detail}",
+        };
         return await FinishAsync(order, local, failed, isStopProven: false, cancellation);
     }
 

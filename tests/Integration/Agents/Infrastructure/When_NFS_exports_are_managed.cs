@@ -1,0 +1,82 @@
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Trees;
+using Quorate.Model.Resources;
+using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
+
+namespace Quorate.Tests.Integration.Agents.Infrastructure;
+
+/// <summary>The types nfsclient and nfsserver. exportfs is real; the kernel's NFS server is simulated.</summary>
+public sealed class When_NFS_exports_are_managed : IDisposable
+{
+    private readonly AgentSandbox _node = new();
+
+    public When_NFS_exports_are_managed()
+    {
+        _node.Shell("""
+            mount -t tmpfs tmpfs /var/lib/nfs; : >/var/lib/nfs/etab; mkdir /srv/a '/srv/b 1'
+            mount -t tmpfs tmpfs /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads
+            echo '192.0.2.7 yellow.example yellow' >/run/hosts; mount --bind /run/hosts /etc/hosts
+            cp /bin/sleep /run/rpc.mountd; /run/rpc.mountd 600 &
+            """);
+        _node.Mock("rpc.nfsd", "echo ${1:-8} >/proc/fs/nfsd/threads");
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void A_client_of_two_exports_is_removed_from_each()
+    {
+        foreach (string target in new[] { "192.0.2.0/24", "192.0.2.0/255.255.255.0", "*", "@users", "yellow", "2001:db8::/64" })
+        {
+            ResourceNode first = Resource($"<nfsclient name='lan' target='{target}' path='/srv/a/'/>");
+            ResourceNode second = Resource($"<nfsclient name='lan' target='{target}' path='/srv/b 1'/>");
+            _node.Expect(0, first, "start");
+            _node.Expect(0, second, "start");
+
+            _node.Expect(0, first, "stop");
+            _node.Expect(7, first, "monitor");
+            _node.Expect(0, second, "monitor");
+            _node.Expect(0, second, "stop");
+
+            Assert.Empty(_node.Shell("exportfs"));
+        }
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void An_fsid_in_the_options_overrides_the_attribute()
+    {
+        _node.Expect(0, Resource("<nfsclient name='c' target='*' path='/srv/a' fsid='77' options='rw,fsid=0'/>"), "start");
+
+        Assert.Contains(",fsid=0,", _node.Shell("exportfs -v"), StringComparison.Ordinal);
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void A_dead_nfsd_fails_the_check_and_is_started_unless_the_service_has_an_nfsserver()
+    {
+        const string Client = "<nfsclient name='c' target='*' path='/srv/a'/>";
+        _node.Expect(0, WithHeartbeatAgent(Resource(Client)), "start");
+        _node.Shell("rpc.nfsd 0");
+
+        _node.Expect(0, StartPlan.Of(Tree($"<service name='s'>{Client}<nfsserver name='n'/></service>"))[0]);
+        _node.Expect(1, Resource(Client), "monitor", "nfsd");
+
+        _node.Expect(0, Resource(Client), "start");
+        _node.Expect(0, Resource(Client), "monitor");
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void The_server_has_a_fixed_scope_and_fails_without_threads()
+    {
+        ResourceNode server = Resource("<nfsserver name='files' path='/srv/a' statdport='662'/>");
+        _node.Mock("agent", "echo $OCF_RESKEY_nfs_server_scope $STATDARG");
+        _node.Shell("mount --bind /run/bin/agent /usr/lib/ocf/resource.d/heartbeat/nfsserver");
+
+        _node.Expect(0, server, "start", "files -p 662");
+        _node.Expect(0, Resource("<nfsserver name='files' krbhost='nfs.example'/>"), "start", "nfs.example");
+        _node.Shell("rpc.nfsd 0");
+
+        _node.Expect(1, server, "monitor", "nfsd");
+        AgentInvocation unsafeName = InvocationOf.Monitor(Resource("<nfsserver name='my files; x'/>"))!;
+        Assert.Matches("^[0-9a-f-]+$", unsafeName.Environment["OCF_RESKEY_nfs_server_scope"]);
+    }
+
+    public void Dispose() => _node.Dispose();
+}

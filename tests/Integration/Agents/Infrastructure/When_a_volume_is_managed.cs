@@ -1,0 +1,80 @@
+using Quorate.Model.Resources;
+using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
+
+namespace Quorate.Tests.Integration.Agents.Infrastructure;
+
+/// <summary>The types lvm and drbd. LVM's metadata is real; the device mapper and DRBD are simulated.</summary>
+public sealed class When_a_volume_is_managed : IDisposable
+{
+    private readonly AgentSandbox _node = new();
+
+    [SandboxFact("/sbin/lvm")]
+    public void A_volume_carries_the_tag_of_its_owner_only()
+    {
+        CreateGroup("volume_list = [\"@n1\"]");
+
+        foreach ((string attribute, string report) in new[] { ("", "vgs"), ("lv_name='lv'", "lvs") })
+        {
+            ResourceNode lvm = Resource($"<lvm name='l' vg_name='vg' {attribute}/>");
+            string tags = $"{report} --noheadings -o tags vg 2>/dev/null";
+            _node.Expect(0, lvm, "start", node: "n2");
+            _node.Expect(1, lvm, "monitor", "tagged for n2");
+            _node.Expect(0, lvm, "stop");
+            Assert.Equal("n2", _node.Shell(tags));
+
+            _node.Expect(0, lvm, "start");
+            _node.Expect(0, lvm, "monitor");
+            Assert.Equal("n1", _node.Shell(tags));
+
+            _node.Expect(0, lvm, "stop");
+            _node.Expect(7, lvm, "monitor");
+            Assert.Empty(_node.Shell(tags));
+        }
+    }
+
+    [SandboxFact("/sbin/lvm")]
+    public void A_group_activated_by_LVM_activate_is_healthy_and_a_start_needs_a_volume_list()
+    {
+        ResourceNode lvm = Resource("<lvm name='l' vg_name='vg'/>");
+        CreateGroup("");
+        _node.Shell("vgchange --addtag pacemaker vg; vgchange -ay vg");
+
+        _node.Expect(0, lvm, "monitor");
+        _node.Expect(0, lvm, "stop");
+
+        Assert.Empty(_node.Shell("vgs --noheadings -o tags vg 2>/dev/null"));
+        _node.Expect(1, lvm, "start", "volume_list");
+    }
+
+    [SandboxFact]
+    public void A_DRBD_resource_is_promoted_and_demoted()
+    {
+        ResourceNode drbd = Resource("<drbd name='d' resource='r0'/>");
+        _node.Mock("drbdadm", "if [ $1 = role ]; then cat /run/role; else echo ${1^}/Secondary >/run/role; fi");
+        _node.Shell("echo Secondary/Primary >/run/role");
+
+        _node.Expect(7, drbd, "monitor");
+        _node.Expect(0, drbd, "start");
+        _node.Expect(0, drbd, "monitor");
+        _node.Expect(0, drbd, "stop");
+        _node.Expect(7, drbd, "monitor");
+    }
+
+    private void CreateGroup(string activation)
+    {
+        string device = _node.LoopDevice();
+        _node.Shell($$"""
+            mount -t tmpfs tmpfs /etc/lvm
+            echo 'global { activation = 0 use_aio = 0 } devices { global_filter = ["a|^{{device}}$|", "r|.*|"] }
+              activation { {{activation}} }' >/etc/lvm/lvm.conf
+            vgcreate vg {{device}}; lvcreate -an -Zn -l 1 -n lv vg; : >/run/active
+            """);
+        const string Change = "lvm ${0##*/} \"$@\" && case $1 in -ay) echo vg-lv >/run/active ;; -an) : >/run/active ;; esac";
+        _node.Mock("vgchange", Change);
+        _node.Mock("lvchange", Change);
+        _node.Mock("dmsetup", "cat /run/active");
+        _node.Mock("lvs", "lvm lvs \"$@\" | sed 's/-wi-./-wi-a/'");
+    }
+
+    public void Dispose() => _node.Dispose();
+}

@@ -89,6 +89,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             Children = ReadChildren(element, type, new(type, attributes, parent), depth + 1),
             Actions = definition.Actions,
             EnforceTimeouts = element.Text("__enforce_timeouts") is { } text ? BooleanText.Parse(text) ?? false : null,
+            TrustsStop = TrustsStop(element) ?? definition.TrustsStop,
             Independence = independence,
             InlineRestarts = independence == Independence.None ? null : WindowOf(element, "__max_restarts", "__restart_expire_time"),
             ToleratedFailures = WindowOf(element, "__max_failures", "__failure_expire_time"),
@@ -125,6 +126,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
 
         return read;
     }
+
+    private static bool? TrustsStop(XElement element) => element.Text("__trust_stop") is { } text ? BooleanText.Parse(text) == true : null;
 
     private static bool IsShared(XElement element) => element.Text("ref") is { } reference
         && element.Document?.Descendants(element.Name).Count(other => other.Text("ref") == reference) > 1;
@@ -253,7 +256,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
 
         if (_pool.FindCollision(definition) is not var (parameter, holder))
         {
-            return _pool.Add(definition);
+            return _pool.Add(definition with { TrustsStop = TrustsStop(element) == true });
         }
 
         problems.Error(

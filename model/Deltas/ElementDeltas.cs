@@ -190,6 +190,7 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
     private static string[] Differences(ResourceNode old, ResourceNode present) =>
     [
         .. Difference("__enforce_timeouts", old.EnforceTimeouts, present.EnforceTimeouts),
+        .. Difference("__trust_stop", old.TrustsStop, present.TrustsStop),
         .. Difference("__independent_subtree", Shown(old.Independence), Shown(present.Independence)),
         .. Difference("__max_restarts and __restart_expire_time", old.InlineRestarts, present.InlineRestarts),
         .. Difference("__max_failures and __failure_expire_time", old.ToleratedFailures, present.ToleratedFailures),

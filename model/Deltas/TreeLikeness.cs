@@ -12,7 +12,7 @@ public static class TreeLikeness
     /// <summary>True where running one is running the other.</summary>
     public static bool AreAlike(ResourceNode left, ResourceNode right) =>
         ReferenceEquals(left, right)
-        || (left.Type.Name == right.Type.Name && left.Name == right.Name
+        || (left.Type.Name == right.Type.Name && left.Name == right.Name && left.TrustsStop == right.TrustsStop
             && left.EnforceTimeouts == right.EnforceTimeouts && left.Independence == right.Independence
             && left.InlineRestarts == right.InlineRestarts && left.ToleratedFailures == right.ToleratedFailures
             && left.Attributes.SequenceEqual(right.Attributes) && left.Actions.SequenceEqual(right.Actions)

@@ -16,4 +16,8 @@ public sealed record ResourceDefinition(
     ImmutableSortedDictionary<string, string> Attributes,
     ImmutableArray<ResourceAction> Actions,
     bool IsShared,
-    int Line);
+    int Line)
+{
+    /// <summary><c>__trust_stop</c> on the definition; a reference may override it.</summary>
+    public bool TrustsStop { get; init; }
+}

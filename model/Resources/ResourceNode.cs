@@ -26,6 +26,9 @@ public sealed record ResourceNode
     /// <summary><c>__enforce_timeouts</c>: null where the configuration says nothing (then timeouts are enforced, DESIGN 9).</summary>
     public bool? EnforceTimeouts { get; init; }
 
+    /// <summary><c>__trust_stop</c>: a stop that returns 0 counts as verified, without a status check.</summary>
+    public bool TrustsStop { get; init; }
+
     /// <summary>What a failure in it, or below it, may cost; never set at the root of a service.</summary>
     public Independence Independence { get; init; }
 

@@ -177,15 +177,10 @@ internal sealed partial class Guard
         }
 
         TimeSpan limit = TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds);
-        AgentResult result = await _runner.RunAsync(run.Service, run.Invocation, limit, cancellation);
+        AgentResult result = await _verifying.RunAsync(run.Service, _journal.Find(run.Service), run.Invocation, limit, null, cancellation);
         if (run.Invocation.Action == "stop" && result.IsSuccess)
         {
             _journal.NoteStopped(run.Service, run.Invocation.Resource);
-        }
-
-        if (result.End == AgentEnd.Missing || result.ExitCode == (int)OcfExitCode.NotInstalled)
-        {
-            result = result with { NeverStarted = _journal.WasNeverStarted(run.Service, run.Invocation) };
         }
 
         session.Send(new GuardReport.Ran { Id = run.Id, Result = result });

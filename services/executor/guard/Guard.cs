@@ -7,6 +7,7 @@ using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
+using Quorate.Executor.Guard.Verification;
 using Quorate.Executor.Guard.Watchdogs;
 
 namespace Quorate.Executor.Guard;
@@ -28,6 +29,7 @@ internal sealed partial class Guard
     private readonly StateDirectory _state;
     private readonly IContainment _containment;
     private readonly AgentRunner _runner;
+    private readonly VerifyingRunner _verifying;
     private readonly ServiceJournal _journal;
     private readonly StopDeadlineFile _stopDeadline;
     private readonly IncarnationEnding _incarnationEnding;
@@ -56,6 +58,7 @@ internal sealed partial class Guard
         _state = state;
         _containment = containment;
         _runner = runner;
+        _verifying = new VerifyingRunner(runner, log);
         _journal = new ServiceJournal(state);
         _stopDeadline = new StopDeadlineFile(state.Location, options.IsRebooting, log);
         if (_stopDeadline.IsOfEarlierLife)
@@ -64,7 +67,7 @@ internal sealed partial class Guard
         }
 
         _incarnationEnding = new IncarnationEnding(
-            new ServiceStopping(runner, containment, log), containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
+            new ServiceStopping(_verifying, containment, log), containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
         {
             DeadlineChanged = _stopDeadline.Keep,
         };

@@ -48,6 +48,12 @@ internal sealed class Log : IDisposable
 
     public void IncarnationEnding(Incarnation incarnation, string reason) => Add("warn", 1405, $"incarnation {incarnation} ends: {reason}");
 
+    public void RemovingLeftover(ServiceName service, string resource, string found) =>
+        Add("warn", 1460, $"{service}: the stop action of {resource} has ended, but {found}; the guard is completing the stop");
+
+    public void ForcingStop(ServiceName service, string resource, string found) =>
+        Add("warn", 1461, $"{service}: force-stopping {resource} to meet the stop deadline: {found}");
+
     public void AgentFailed(string service, string what) => Add("warn", 1406, $"{service}: {what}");
 
     public void StopUnproven(string reason) => Add("err", 1407, $"not proven stopped: {reason}");

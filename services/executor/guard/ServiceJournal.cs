@@ -112,10 +112,6 @@ internal sealed class ServiceJournal(StateDirectory state)
     }
 
     /// <summary>True where the resource cannot run here: nothing was begun, its agent was missing then and since, or it was stopped since.</summary>
-    public bool WasNeverStarted(ServiceName service, AgentInvocation invocation) =>
-        Find(service) is not { } entry || WasNeverStarted(entry, invocation);
-
-    /// <summary>As above, by that entry.</summary>
     public static bool WasNeverStarted(JournalEntry entry, AgentInvocation invocation) =>
         entry.StartEpoch == 0 || entry.Missing.Contains(invocation.Resource);
 }

@@ -3,9 +3,10 @@ using System.Runtime.CompilerServices;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
+using Quorate.Executor.Guard.Verification;
+using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard;
 
@@ -13,12 +14,15 @@ namespace Quorate.Executor.Guard;
 /// Stops one journalled service and proves it: the stop actions in order, then the death of all its processes, then a monitor of
 /// each resource. Only the monitors' word counts (rule S9).
 /// </summary>
-internal sealed class ServiceStopping(AgentRunner runner, IContainment containment, Log log) : IServiceStopping
+internal sealed class ServiceStopping(VerifyingRunner runner, IContainment containment, Log log) : IServiceStopping
 {
     private const int MonitorsAtOnceMax = 4;
 
     /// <summary>What a kill or a monitor gets even where the deadline is nearly over: less could never succeed.</summary>
     private static readonly TimeSpan StepTimeMin = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>With less time than this, Quorate's own agents are asked to skip their optional pauses.</summary>
+    private static readonly TimeSpan UrgentBelow = TimeSpan.FromSeconds(10);
 
     /// <summary>What the rounds of one ending have stopped. An agent that lies on the service's own file system is not there to be asked in a second one.</summary>
     private readonly ConditionalWeakTable<JournalEntry, HashSet<string>> _stopped = [];
@@ -30,20 +34,10 @@ internal sealed class ServiceStopping(AgentRunner runner, IContainment containme
         HashSet<string> stopped = _stopped.GetOrCreateValue(entry);
         foreach (AgentInvocation stop in entry.Stop)
         {
-            if (BootClock.Until(times().StopsEnd) <= TimeSpan.Zero)
+            await StopResourceAsync(entry, stop, stopped, times);
+            if (VerifyingRunner.NeedsForce(stop))
             {
-                log.AgentFailed(entry.Service.Value, $"no time is left for {stop.Action} of {stop.Resource}");
-                continue;
-            }
-
-            AgentResult result = await RunUntilStopsEndAsync(entry, stop, times);
-            if (result.IsSuccess)
-            {
-                stopped.Add(stop.Resource);
-            }
-            else if (!AgentMeaning.IsStopped(result))
-            {
-                log.AgentFailed(entry.Service.Value, AgentMeaning.Describe(stop, result));
+                await runner.ForceAsync(entry.Service, stop, Left(times().Deadline));
             }
         }
 
@@ -63,12 +57,43 @@ internal sealed class ServiceStopping(AgentRunner runner, IContainment containme
         Detail = entry.Outcome is null ? "the incarnation ended meanwhile" : entry.Detail,
     };
 
-    private async Task<AgentResult> RunUntilStopsEndAsync(JournalEntry entry, AgentInvocation stop, Func<EndingTimes> times)
+    private async Task StopResourceAsync(JournalEntry entry, AgentInvocation stop, HashSet<string> stopped, Func<EndingTimes> times)
+    {
+        // Killing a unit is quick, so the last resource of a service may use all the time. Destroying a guest is not.
+        bool isLastUnit = stop.Class == AgentClass.Systemd && ReferenceEquals(stop, entry.Stop[^1]);
+        long End() => VerifyingRunner.NeedsForce(stop) && !isLastUnit ? times().GraceEnds : times().StopsEnd;
+        if (BootClock.Until(End()) <= TimeSpan.Zero)
+        {
+            log.AgentFailed(entry.Service.Value, $"no time is left for {stop.Action} of {stop.Resource}");
+            return;
+        }
+
+        long timeout = BootClock.NowMilliseconds() + StopRules.WindowMilliseconds(stop);
+        AgentInvocation urgent = stop with { Environment = stop.Environment.SetItem("OCF_QUORATE_URGENT", "1") };
+        AgentResult result = await RunUntilAsync(entry, BootClock.Until(End()) < UrgentBelow ? urgent : stop, End, times);
+        if (!AgentMeaning.IsStopped(result))
+        {
+            log.AgentFailed(entry.Service.Value, AgentMeaning.Describe(stop, result));
+        }
+
+        if (result.IsSuccess && stopped.Add(stop.Resource) && stop.Class == AgentClass.Lsb
+            && entry.Monitor.FirstOrDefault(run => run.Resource == stop.Resource) is { } status && !StopRules.IsTrusted(status))
+        {
+            // Many init scripts only signal their daemon. Give it time to exit before its cgroup is killed.
+            long WaitEnds() => Math.Min(timeout, times().GraceEnds);
+            while (BootClock.Until(WaitEnds()) > TimeSpan.Zero && (await RunUntilAsync(entry, status, WaitEnds, times)).IsSuccess)
+            {
+                await Task.Delay(StepTimeMin);
+            }
+        }
+    }
+
+    private async Task<AgentResult> RunUntilAsync(JournalEntry entry, AgentInvocation action, Func<long> end, Func<EndingTimes> times)
     {
         using CancellationTokenSource isOver = new();
-        Task<AgentResult> run = runner.RunAsync(
-            entry.Service, stop, TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds), isOver.Token, Left(times().Deadline));
-        while (BootClock.Until(times().StopsEnd) is var left && left > TimeSpan.Zero)
+        TimeSpan limit = TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds);
+        Task<AgentResult> run = runner.RunAsync(entry.Service, entry, action, limit, Left(times().Deadline), isOver.Token);
+        while (BootClock.Until(end()) is var left && left > TimeSpan.Zero)
         {
             if (await Task.WhenAny(run, Task.Delay(left)) == run)
             {
@@ -84,17 +109,18 @@ internal sealed class ServiceStopping(AgentRunner runner, IContainment containme
     private async Task<string?> ProveAsync(JournalEntry entry, HashSet<string> stopped, Func<EndingTimes> times)
     {
         string?[] problems = new string?[entry.Monitor.Length];
+        JournalEntry known = entry with { Missing = entry.Missing.AddRange(stopped) };
         ParallelOptions bound = new() { MaxDegreeOfParallelism = MonitorsAtOnceMax };
         await Parallel.ForEachAsync(Enumerable.Range(0, entry.Monitor.Length), bound, async (index, cancellation) =>
         {
             AgentInvocation monitor = entry.Monitor[index];
-            AgentResult result = await runner.RunAsync(entry.Service, monitor, Left(times().Deadline), cancellation, StepTimeMin);
-            AgentResult judged = result with { NeverStarted = ServiceJournal.WasNeverStarted(entry, monitor) };
+            AgentResult judged = await runner.RunAsync(entry.Service, known, monitor, Left(times().Deadline), StepTimeMin, cancellation);
+            string advice = stopped.Contains(monitor.Resource) ? StopRules.Advice(monitor, judged) : "";
             problems[index] = AgentMeaning.Judge(monitor.Class, judged, stopped.Contains(monitor.Resource)) switch
             {
                 ResourceRunState.NotRunning => null,
-                ResourceRunState.Running => $"{monitor.Resource} still runs",
-                _ => AgentMeaning.Describe(monitor, judged),
+                ResourceRunState.Running => $"{monitor.Resource} still runs{advice}",
+                _ => AgentMeaning.Describe(monitor, judged) + advice,
             };
         });
 

@@ -103,6 +103,12 @@ internal static partial class Log
     [LoggerMessage(EventId = 1340, Level = LogLevel.Debug, Message = "{Service}: {Resource} {Action}: {End} {ExitCode} after {Milliseconds} ms")]
     public static partial void AgentRan(this ILogger logger, string service, string resource, string action, AgentEnd end, int? exitCode, long milliseconds);
 
+    [LoggerMessage(EventId = 1368, Level = LogLevel.Warning, Message = "Waiting for {Service} to stop, for up to {Seconds} s: {Detail}")]
+    public static partial void StopPending(this ILogger logger, string service, long seconds, string detail);
+
+    [LoggerMessage(EventId = 1369, Level = LogLevel.Warning, Message = "{Service} is degraded and keeps running: {Detail}")]
+    public static partial void ResourceDegraded(this ILogger logger, string service, string detail);
+
     [LoggerMessage(EventId = 1341, Level = LogLevel.Warning, Message = "{Service}: {Said}. Its errors: {Errors} ({DroppedBytes} bytes dropped)")]
     public static partial void AgentFailed(this ILogger logger, string service, string said, string errors, long droppedBytes);
 

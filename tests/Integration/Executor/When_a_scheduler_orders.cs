@@ -229,14 +229,17 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
     {
         _node.Agent("liar", "exit 0");
         await _node.StartAsync();
-        string digest = _node.Configure("<ocf agent='test:liar' name='w'/>");
+        string digest = _node.Configure("<ocf agent='test:liar' name='w'><action name='stop' timeout='2s'/></ocf>");
         await _node.OrderAsync(NodeAction.Start, 1, digest);
 
         OperationEnded stopped = await _node.OrderAsync(NodeAction.Stop, 2, digest);
         _node.Agent("liar", "exit 7");
 
         Assert.Equal((OperationOutcome.Failed, "ocf:w", (int?)null), (stopped.Outcome, stopped.Resource, stopped.ExitCode));
-        Assert.Equal("not proven stopped: the monitor of ocf:w says that it still runs, although its stop returned 0", stopped.Detail);
+        Assert.Equal(
+            "not proven stopped: the monitor of ocf:w says that it still runs, although its stop returned 0. "
+                + "If ocf:w cannot report that it is stopped (a hook script), set __trust_stop=\"1\" on it",
+            stopped.Detail);
     }
 
     [Theory]

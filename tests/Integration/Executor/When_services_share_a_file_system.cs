@@ -71,7 +71,9 @@ public sealed class When_services_share_a_file_system : IAsyncLifetime, IAsyncDi
     {
         _node.Agent("stuck", $"[ $1 != monitor ] || [ -e {PathOf("stuck")} ] || exit 7");
         File.WriteAllText(PathOf("stuck"), "");
-        string digest = await StartedAsync("""<netfs ref="data"/><ocf name="stuck" agent="test:stuck"/>""", """<netfs ref="data"/>""");
+        string digest = await StartedAsync(
+            """<netfs ref="data"/><ocf name="stuck" agent="test:stuck"><action name="stop" timeout="2"/></ocf>""",
+            """<netfs ref="data"/>""");
 
         OperationEnded failed = await _node.OrderAsync(NodeAction.Stop, 2, digest);
         OperationEnded other = await _node.OrderAsync(NodeAction.Stop, 2, digest, service: Mail);

@@ -15,7 +15,7 @@ public sealed record AgentInvocation
     /// <summary>The agent's type, the name of its file; empty for <see cref="AgentClass.Lsb"/>; the unit for <see cref="AgentClass.Systemd"/>.</summary>
     public string Type { get; init; } = "";
 
-    /// <summary>The absolute path of an LSB script, from the resource's own attribute <c>file</c>; empty for other classes.</summary>
+    /// <summary>The path or name of an LSB script, from the resource's own attribute <c>file</c>; empty for other classes.</summary>
     public string File { get; init; } = "";
 
     /// <summary>The action as this class calls it (an OCF agent's status is <c>monitor</c>).</summary>
@@ -29,6 +29,9 @@ public sealed record AgentInvocation
 
     /// <summary>Variables whose names begin with <c>OCF_</c>; the guard refuses any other and adds the machine's own (PATH, HA_RSCTMP...).</summary>
     public required ImmutableSortedDictionary<string, string> Environment { get; init; }
+
+    /// <summary>On a probe of a resource with <c>__trust_stop</c>: the guard skips the agent unless the resource is started.</summary>
+    public bool TrustsStop { get; init; }
 
     /// <summary>After this time the run is killed with all it forked. From 1; at most <see cref="AgentTimeouts.CeilingMilliseconds"/>.</summary>
     public required long TimeoutMilliseconds { get; init; }

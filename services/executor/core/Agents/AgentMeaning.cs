@@ -10,10 +10,11 @@ public static class AgentMeaning
     private const int LsbDeadWithPidFile = 1;
     private const int LsbDeadWithLockFile = 2;
     private const int LsbNotRunning = 3;
+    private const int LsbStatusUnknown = 4;
 
     /// <summary>What a monitor (OCF) or status (others) run says about its resource.</summary>
     /// <remarks>
-    /// Source: OCF, 0 and 8 running, 7 not running; 5 (the software is not installed) says that the agent cannot look, which is no
+    /// Source: OCF, 0, 8, 190 and 191 running, 7 not running; 5 (the software is not installed) says that the agent cannot look, which is no
     /// proof where the resource was started and not stopped since: its software, or the agent itself, may lie on a file system that is not mounted now. LSB status, 0 running, 1 to 3
     /// not; rgmanager.md 2.6, an rgmanager agent knows only 0 and non-0.
     /// </remarks>
@@ -22,6 +23,12 @@ public static class AgentMeaning
     /// <param name="hasStopped">True where the resource's own stop returned 0 just before.</param>
     public static ResourceRunState Judge(AgentClass agentClass, AgentResult monitor, bool hasStopped = false) => monitor switch
     {
+        { SystemState: SystemState.Present or SystemState.Unknown } => ResourceRunState.Unknown,
+        { SystemState: SystemState.Absent } => ResourceRunState.NotRunning,
+
+        // rgmanager took any failing status for "not running", so scripts use any code. Only 4 states that the script cannot tell.
+        { End: AgentEnd.Exited, ExitCode: > LsbStatusUnknown } when agentClass == AgentClass.Lsb && (hasStopped || monitor.NeverStarted) =>
+            ResourceRunState.NotRunning,
         { End: AgentEnd.Exited, ExitCode: (int)OcfExitCode.NotInstalled } when agentClass == AgentClass.Ocf =>
             hasStopped || monitor.NeverStarted ? ResourceRunState.NotRunning : ResourceRunState.Unknown,
         { End: AgentEnd.Missing } when hasStopped || monitor.NeverStarted => ResourceRunState.NotRunning,
@@ -32,6 +39,13 @@ public static class AgentMeaning
 
     /// <summary>True when a start action did what it should.</summary>
     public static bool IsStarted(AgentResult start) => start.IsSuccess;
+
+    /// <summary>As above; an OCF agent whose start ends with its monitor may also report "degraded".</summary>
+    public static bool IsStarted(AgentClass agentClass, AgentResult start) => IsStarted(start) || IsDegraded(agentClass, start);
+
+    /// <summary>True if an OCF agent reports that the resource works but is more likely to fail (OCF 1.1).</summary>
+    public static bool IsDegraded(AgentClass agentClass, AgentResult result) =>
+        agentClass == AgentClass.Ocf && result.ExitCode is (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted;
 
     /// <summary>
     /// True when a stop action has nothing to complain about. It is not the proof: that is each resource's monitor (rule S9).
@@ -78,7 +92,8 @@ public static class AgentMeaning
             _ => "could not be started",
         };
         string line = $"{invocation.Action} of {invocation.Resource} {end}";
-        return result.Reason.Length > 0 ? $"{line}: {result.Reason}" : line;
+        string separator = result.SystemState is SystemState.Present or SystemState.Unknown ? ", but" : ":";
+        return result.Reason.Length > 0 ? $"{line}{separator} {result.Reason}" : line;
     }
 
     private static bool IsLook(string action) => action is "monitor" or "status";
@@ -88,13 +103,14 @@ public static class AgentMeaning
         AgentClass.Ocf => code switch
         {
             (int)OcfExitCode.Success or (int)OcfExitCode.RunningPromoted => ResourceRunState.Running,
+            (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted => ResourceRunState.Running,
             (int)OcfExitCode.NotRunning => ResourceRunState.NotRunning,
             _ => ResourceRunState.Unknown,
         },
         AgentClass.Lsb => code switch
         {
             0 => ResourceRunState.Running,
-            LsbDeadWithPidFile or LsbDeadWithLockFile or LsbNotRunning => ResourceRunState.NotRunning,
+            LsbDeadWithPidFile or LsbDeadWithLockFile or LsbNotRunning or (int)OcfExitCode.NotRunning => ResourceRunState.NotRunning,
             _ => ResourceRunState.Unknown,
         },
         AgentClass.Rgmanager => code == 0 ? ResourceRunState.Running : ResourceRunState.NotRunning,
@@ -105,6 +121,8 @@ public static class AgentMeaning
     {
         (_, _, 0) => "ok",
         (AgentClass.Lsb, "status", LsbDeadWithPidFile or LsbDeadWithLockFile or LsbNotRunning) => "not running",
+        (AgentClass.Lsb, "status", LsbStatusUnknown) => "status unknown",
+        (AgentClass.Ocf, _, (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted) => "running, degraded",
         (_, _, (int)OcfExitCode.GenericError) => "generic error",
         (_, _, (int)OcfExitCode.BadArguments) => "invalid arguments",
         (_, _, (int)OcfExitCode.Unimplemented) => "action not implemented",

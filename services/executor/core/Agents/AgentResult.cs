@@ -11,8 +11,11 @@ public sealed record AgentResult
     /// <summary>The signal's number; null where none ended it.</summary>
     public int? Signal { get; init; }
 
-    /// <summary>For a missing agent, or one that says "not installed": no start of the service was journalled, the agent was missing then and since, or the resource's own stop has returned 0 since, so it cannot run.</summary>
+    /// <summary>For an init script, a missing agent, or one that says "not installed": no start of the service was journalled, the agent was missing then and since, or the resource's own stop has returned 0 since, so it cannot run.</summary>
     public bool NeverStarted { get; init; }
+
+    /// <summary>For a probe: the guard's own check of the resource. <see cref="Reason"/> names what it found.</summary>
+    public SystemState SystemState { get; init; }
 
     /// <summary>The last <c>ocf-exit-reason:</c> line, or what the guard has to say; empty where there is none.</summary>
     public string Reason { get; init; } = "";

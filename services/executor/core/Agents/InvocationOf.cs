@@ -29,7 +29,7 @@ public static class InvocationOf
         }
 
         string called = NameFor(agent.Class, action);
-        long timeout = AgentTimeouts.Effective(TimeoutOf(node, action, depth), node.EnforceTimeouts ?? true);
+        long timeout = AgentTimeouts.Effective(TimeoutOf(node, action, depth, interval), node.EnforceTimeouts ?? true);
         return new AgentInvocation
         {
             Class = agent.Class,
@@ -40,6 +40,7 @@ public static class InvocationOf
             Resource = node.Label,
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
             TimeoutMilliseconds = timeout,
+            TrustsStop = node.TrustsStop && action == MonitorAction && interval == TimeSpan.Zero,
         };
     }
 
@@ -52,6 +53,14 @@ public static class InvocationOf
         (AgentClass.Rgmanager or AgentClass.Lsb, MonitorAction) => StatusAction,
         _ => action,
     };
+
+    /// <summary>A periodic check has its configured timeout. A probe has at least as long.</summary>
+    private static TimeSpan TimeoutOf(ResourceNode node, string action, int depth, TimeSpan interval)
+    {
+        TimeSpan own = TimeoutOf(node, action, depth);
+        TimeSpan check = action is StatusAction or MonitorAction ? CheckActions.TimeoutOf(node, depth) : TimeSpan.Zero;
+        return check > own || (interval > TimeSpan.Zero && check > TimeSpan.Zero) ? check : own;
+    }
 
     /// <summary>The timeout of the action itself, else of its other name, at the greatest depth not above the asked one.</summary>
     private static TimeSpan TimeoutOf(ResourceNode node, string action, int depth)
@@ -70,7 +79,7 @@ public static class InvocationOf
     {
         ImmutableSortedDictionary<string, string>.Builder variables =
             ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach ((string parameter, string value) in agent.Parameters)
+        foreach ((string parameter, string value) in agent.Class == AgentClass.Lsb ? node.Attributes : agent.Parameters)
         {
             variables[$"OCF_RESKEY_{parameter}"] = value;
         }
@@ -80,7 +89,7 @@ public static class InvocationOf
         variables["OCF_RA_VERSION_MAJOR"] = "1";
         variables["OCF_RA_VERSION_MINOR"] = agent.Class == AgentClass.Ocf ? "1" : "0";
         variables["OCF_RESOURCE_TYPE"] = agent.Class == AgentClass.Ocf && agent.Type.Length > 0 ? agent.Type : node.Type.Name;
-        variables["OCF_CHECK_LEVEL"] = Math.Min(depth, DeepestOf(agent)).ToString(CultureInfo.InvariantCulture);
+        variables["OCF_CHECK_LEVEL"] = Math.Min(depth, DeepestOf(node, agent)).ToString(CultureInfo.InvariantCulture);
         if (agent.Class == AgentClass.Ocf)
         {
             variables["OCF_RESOURCE_PROVIDER"] = agent.Provider;
@@ -100,8 +109,18 @@ public static class InvocationOf
     }
 
     /// <summary>The deepest check that makes sense: a file system that is mounted read-only takes no test file.</summary>
-    private static int DeepestOf(AgentCall agent) =>
-        agent is { Class: AgentClass.Ocf, Type: "Filesystem" } && agent.Parameters.GetValueOrDefault("options", "").Split(',').Contains("ro") ? ReadDepth : int.MaxValue;
+    /// <remarks>
+    /// rgmanager's depths mean something else to most heartbeat agents: at 10, apache requires a test URL and mysql a test table.
+    /// Such an agent gets a depth only where the configuration names the agent itself.
+    /// </remarks>
+    private static int DeepestOf(ResourceNode node, AgentCall agent) => agent switch
+    {
+        { Class: AgentClass.Ocf, Type: "Filesystem" } =>
+            agent.Parameters.GetValueOrDefault("options", "").Split(',').Contains("ro") ? ReadDepth : int.MaxValue,
+        { Provider: "heartbeat" } when node.Type.Agent is { AgentAttribute: "", ReplacedBy: null } =>
+            agent.Type == "LVM-activate" ? ReadDepth : 0,
+        _ => int.MaxValue,
+    };
 
     /// <summary>
     /// OCF agents build file names from the instance (state files, pid files), so it holds only characters safe in one, and the

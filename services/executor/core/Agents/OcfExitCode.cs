@@ -14,4 +14,6 @@ public enum OcfExitCode
     NotRunning = 7,
     RunningPromoted = 8,
     FailedPromoted = 9,
+    Degraded = 190,
+    DegradedPromoted = 191,
 }

@@ -9,6 +9,12 @@ public readonly record struct EndingTimes(long StopsEnd, long Deadline)
     private const long Percent = 100;
 
     /// <summary>
+    /// Until then the guard waits for a guest, unit or daemon to shut down: half of the time for stop actions. The other half is for
+    /// force-stopping it and for the resources it depends on.
+    /// </summary>
+    public long GraceEnds => StopsEnd - ((Deadline - StopsEnd) * StopsPercent / (Percent - StopsPercent) / 2);
+
+    /// <summary>
     /// The first round. An incarnation that ends while its lease still holds has the rest of the lease too, and one that comes late, for a guard that
     /// died, its share of what is left.
     /// </summary>

@@ -11,6 +11,9 @@ namespace Quorate.Executor.Core.Operations;
 /// <param name="Detail">In words.</param>
 public sealed record TreeProbe(bool? IsRunning, bool IsWhole, string? Resource, int? ExitCode, string Detail)
 {
+    /// <summary>True if the kernel, libvirt or systemd has a resource that its agent does not report as running.</summary>
+    public bool HasLeftover { get; init; }
+
     /// <summary>Sums up. A tree without monitors (a mere group) holds nothing: it neither runs nor fails.</summary>
     /// <param name="answers">What each monitor said.</param>
     /// <param name="isAfterStop">True where every resource ought to be stopped: then the one that still runs is named, else the one that does not.</param>
@@ -39,7 +42,10 @@ public sealed record TreeProbe(bool? IsRunning, bool IsWhole, string? Resource, 
         string detail = state == ResourceRunState.Unknown ? AgentMeaning.Describe(run, result)
             : isAfterStop ? $"the monitor of {run.Resource} says that it still runs"
             : $"{run.Resource} does not run, others of the service do";
-        return new TreeProbe(isRunning, answers.All(answer => answer.State == ResourceRunState.Running), run.Resource, result.ExitCode, detail);
+        return new TreeProbe(isRunning, answers.All(answer => answer.State == ResourceRunState.Running), run.Resource, result.ExitCode, detail)
+        {
+            HasLeftover = answers.Any(answer => answer.Result.SystemState == SystemState.Present),
+        };
     }
 
     /// <summary>The answer to a probe: it succeeds whenever something definite can be said.</summary>

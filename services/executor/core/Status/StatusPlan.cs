@@ -9,19 +9,15 @@ namespace Quorate.Executor.Core.Status;
 /// <remarks>Source: rgmanager.md 2.4 STATUS, 2.7.</remarks>
 public static class StatusPlan
 {
-    private const string StatusAction = "status";
-    private const string MonitorAction = "monitor";
-
-    /// <summary>The checks of a tree: every listed <c>status</c> with an interval, or <c>monitor</c> where a type lists no status.</summary>
+    /// <summary>The checks of a tree: every depth of <c>status</c> or <c>monitor</c> that has an interval.</summary>
     public static ImmutableArray<(StatusCheck Check, AgentInvocation Run)> Of(ResourceNode tree) =>
         [.. ResourceOrder.Start(tree).SelectMany(ChecksOf)];
 
     private static IEnumerable<(StatusCheck Check, AgentInvocation Run)> ChecksOf(ResourceNode node, int step)
     {
-        string name = node.Actions.Any(row => row.Name == StatusAction) ? StatusAction : MonitorAction;
-        foreach (ResourceAction row in node.Actions.Where(row => row.Name == name && row.Interval > TimeSpan.Zero))
+        foreach (ResourceAction row in CheckActions.Of(node).Where(row => row.Interval > TimeSpan.Zero))
         {
-            if (InvocationOf.Action(node, name, row.Depth, row.Interval) is { } run)
+            if (InvocationOf.Action(node, row.Name, row.Depth, row.Interval) is { } run)
             {
                 yield return (new StatusCheck(step, node.Label, row.Depth, row.Interval), run);
             }

@@ -8,7 +8,7 @@ namespace Quorate.Executor.Guard.Agents;
 /// <summary>Finds the file of an agent, in the directories this guard was started with, then among the shipped agents.</summary>
 /// <remarks>
 /// OCF: <c>DIR/resource.d/PROVIDER/TYPE</c>, <c>DIR/PROVIDER/TYPE</c>, and our own provider <c>quorate</c> also as <c>DIR/TYPE</c>.
-/// rgmanager: <c>DIR/TYPE.sh</c>, <c>DIR/TYPE</c>. LSB: the absolute path the resource names in the configuration. systemd: <c>systemctl</c>, of the machine
+/// rgmanager: <c>DIR/TYPE.sh</c>, <c>DIR/TYPE</c>. LSB: see <see cref="InitScript"/>. systemd: <c>systemctl</c>, of the machine
 /// where none of the directories has one.
 /// </remarks>
 internal sealed class AgentLookup(IReadOnlyList<string> directories)
@@ -20,6 +20,8 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
 
     /// <summary>How much of a first line the kernel reads.</summary>
     private const int FirstLineMax = 256;
+
+    private static readonly string[] SystemDirectories = AgentRunner.SearchPath.Split(':');
 
     /// <summary>Quorate's own agents, which the build copies beside the guard.</summary>
     private static readonly string ShippedDirectory = Path.Combine(AppContext.BaseDirectory, "agents");
@@ -49,6 +51,11 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
         problem = $"no agent {NameOf(invocation)} here: looked for {string.Join(", ", candidates)}";
         return null;
     }
+
+    /// <summary>A system program, from the agent directories or the agents' PATH; null if it is not installed.</summary>
+    public string? FindProgram(string name) =>
+        (name == SystemdUnit.Program ? directories.Concat(SystemDirectories) : SystemDirectories.Concat(directories))
+            .Select(directory => Path.Combine(directory, name)).FirstOrDefault(File.Exists);
 
     /// <summary>What its first line names and this machine lacks (a line feed of Windows included); null where nothing is missing.</summary>
     private static string? MissingInterpreter(string file)
@@ -83,12 +90,9 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
             case AgentClass.Rgmanager when IsFileName(invocation.Type):
                 return [.. directories.SelectMany(directory => new[] { Path.Combine(directory, $"{invocation.Type}.sh"), Path.Combine(directory, invocation.Type) })];
             case AgentClass.Systemd:
-                return [.. directories.Append("/usr/bin").Append("/bin").Select(directory => Path.Combine(directory, SystemdUnit.Program))];
-            case AgentClass.Lsb when invocation.File.StartsWith('/') && Path.GetFullPath(invocation.File) == invocation.File:
-                return [invocation.File];
+                return [.. directories.Concat(SystemDirectories).Select(directory => Path.Combine(directory, SystemdUnit.Program))];
             case AgentClass.Lsb:
-                problem = $"the script's file '{invocation.File}' is not an absolute path: set file=\"/...\" in the configuration";
-                return [];
+                return InitScript.Candidates(invocation.File);
             default:
                 problem = $"'{NameOf(invocation)}' is no name of an agent";
                 return [];

@@ -11,6 +11,9 @@ namespace Quorate.Executor.Guard.Agents;
 /// <summary>Runs one agent: contained, bounded in time and output, with an environment of its own.</summary>
 internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, Children children, OutputPump pump, string temporaryDirectory)
 {
+    /// <summary>The PATH of every agent.</summary>
+    public const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
     /// <summary>How long a killed agent may take to be gone; longer only in uninterruptible sleep.</summary>
     private static readonly TimeSpan KillTimeMax = TimeSpan.FromSeconds(5);
 
@@ -31,6 +34,12 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
 
     /// <summary>The agent's file; null, with the reason, where it cannot run.</summary>
     public string? Find(AgentInvocation invocation, out string problem) => lookup.Find(invocation, out problem);
+
+    /// <summary>The agents' HA_RSCTMP.</summary>
+    public string TemporaryDirectory => temporaryDirectory;
+
+    /// <inheritdoc cref="AgentLookup.FindProgram"/>
+    public string? FindProgram(string name) => lookup.FindProgram(name);
 
     /// <summary>What is wrong with a request to run; null where nothing is.</summary>
     public static string? Refusal(AgentInvocation invocation)
@@ -75,6 +84,27 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
             return new AgentResult { End = AgentEnd.Missing, ExitCode = (int)OcfExitCode.NotInstalled, Reason = problem };
         }
 
+        string[] command = invocation switch
+        {
+            { Class: AgentClass.Systemd } => [file, .. SystemdUnit.Arguments(invocation.Action, invocation.Type)],
+            { Class: AgentClass.Lsb } => [.. InitScript.Command(invocation.File, file), invocation.Action],
+            { Argument: { } argument } => [file, invocation.Action, argument],
+            _ => [file, invocation.Action],
+        };
+        return await ExecuteAsync(service, invocation, command, limit, killLimit, cancellation);
+    }
+
+    /// <summary>Runs a system program for a resource, with the containment and environment of its agent.</summary>
+    public Task<AgentResult> RunProgramAsync(
+        ServiceName service, AgentInvocation owner, string[] command, TimeSpan limit, TimeSpan killLimit, CancellationToken cancellation) =>
+        FindProgram(command[0]) is { } file
+            ? ExecuteAsync(service, owner, [file, .. command[1..]], limit, killLimit, cancellation)
+            : Task.FromResult(new AgentResult { End = AgentEnd.Missing, Reason = $"{command[0]} is not installed" });
+
+    private async Task<AgentResult> ExecuteAsync(
+        ServiceName service, AgentInvocation invocation, string[] command, TimeSpan limit, TimeSpan? killLimit,
+        CancellationToken cancellation)
+    {
         if (cancellation.IsCancellationRequested)
         {
             return new AgentResult { End = AgentEnd.Cancelled, Reason = "cancelled before it began" };
@@ -86,7 +116,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         Started run;
         try
         {
-            run = Start(group, file, invocation);
+            run = Start(group, command, invocation);
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -100,11 +130,9 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         return ToResult(run, killed, bound, Stopwatch.GetElapsedTime(started));
     }
 
-    private Started Start(ContainedGroup group, string file, AgentInvocation invocation)
+    private Started Start(ContainedGroup group, string[] agent, AgentInvocation invocation)
     {
         string? entrance = containment.Open(group);
-        string[] agent = invocation.Class == AgentClass.Systemd ? [file, .. SystemdUnit.Arguments(invocation.Action, invocation.Type)]
-            : invocation.Argument is { } argument ? [file, invocation.Action, argument] : [file, invocation.Action];
         string[] arguments = entrance is null ? agent : ["/bin/sh", "-c", EnterAndBecome, EntranceName, entrance, .. agent];
         PipePair output = PipePair.Create(isReadNonBlocking: true);
         PipePair errors = PipePair.Create(isReadNonBlocking: true);
@@ -112,7 +140,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         OutputSink errorSink = pump.Add(errors.ReadEnd);
         try
         {
-            Child child = children.Spawn(arguments, EnvironmentOf(group, file, invocation), _noInput, output.WriteEnd, errors.WriteEnd);
+            Child child = children.Spawn(arguments, EnvironmentOf(group, agent[0], invocation), _noInput, output.WriteEnd, errors.WriteEnd);
             return new Started(child, outputSink, errorSink);
         }
         finally
@@ -126,7 +154,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
     {
         List<string> environment =
         [
-            "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            $"PATH={SearchPath}",
             "LC_ALL=C",
             "HOME=/",
             "HA_logfacility=none",

@@ -36,13 +36,13 @@ internal sealed partial class ServiceActor
     {
         ImmutableArray<AgentInvocation> monitors = Own(ProbePlan.Of(tree));
         TreeProbe probe = await context.Runner.ProbeAsync(service, monitors, cancellation);
-        if (probe.IsRunning != true)
+        if (probe.IsRunning != true && !probe.HasLeftover)
         {
             return probe.IsRunning == false || monitors.All(run => run.Class != AgentClass.Systemd);
         }
 
         context.Messages.Raise(CatalogueMessage.RanWithoutOrder, service, service, context.Node);
-        if (await context.Runner.StopAsync(service, Own(StopPlan.Of(tree)), monitors, cancellation) is { } problem)
+        if (await context.Runner.StopStrayAsync(service, Own(StopPlan.Of(tree)), monitors, cancellation) is { } problem)
         {
             context.Logger.StrayNotStopped(service.Value, context.Node.Value, problem);
         }

@@ -18,6 +18,7 @@ internal sealed class ServiceChecks
     private readonly long _startEpoch;
     private readonly ImmutableArray<ResourceNode> _steps;
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
+    private readonly HashSet<StatusCheck> _degraded = [];
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
 
@@ -81,6 +82,15 @@ internal sealed class ServiceChecks
         }
 
         _schedule = _schedule.Ended(check, BootClock.Milliseconds);
+        if (!AgentMeaning.IsDegraded(run.Class, result))
+        {
+            _degraded.Remove(check);
+        }
+        else if (_degraded.Add(check))
+        {
+            _context.Logger.ResourceDegraded(_service.Value, AgentMeaning.Describe(run, result));
+        }
+
         if (result.End == AgentEnd.Cancelled || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running)
         {
             return result.End != AgentEnd.Cancelled;

@@ -25,38 +25,15 @@ internal sealed partial class TreeRunner
     public async Task<OperationResult> CondstopAsync(
         OperateService order, ImmutableArray<ResourceOperation> down, LocalTree kept, Action<string> letGo, CancellationToken cancellation)
     {
-        HashSet<string> stopped = [];
-        HashSet<string> mounted = [];
         // A clusterfs too, which a stop of the whole service may leave mounted: it may have another device from now on.
-        foreach (ResourceNode node in down.Select(operation => operation.Node).Where(node => Listed.Has(node, StopAction)))
+        ImmutableArray<AgentInvocation> stops = [.. down.Select(operation => operation.Node).Where(node => Listed.Has(node, StopAction))
+            .Select(node => InvocationOf.Action(node, StopAction)).OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node))];
+        ImmutableArray<AgentInvocation> monitors = [.. down.Select(operation => InvocationOf.Monitor(operation.Node))
+            .OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node))];
+        OperationResult stopped = await StopAndVerifyAsync(order.Service, stops, monitors, letGo, waitMax: null, cancellation);
+        if (stopped.IsRunning != false)
         {
-            if (InvocationOf.Action(node, StopAction) is not { } stop)
-            {
-                continue;
-            }
-
-            if (await ReleaseAsync(order.Service, OnNode.Named(stop, order.Node), letGo, cancellation) is not { } result)
-            {
-                mounted.Add(node.Label);
-            }
-            else if (result.IsSuccess)
-            {
-                stopped.Add(node.Label);
-            }
-        }
-
-        ImmutableArray<AgentInvocation> monitors = [.. down.Where(operation => !mounted.Contains(operation.Node.Label))
-            .Select(operation => InvocationOf.Monitor(operation.Node)).OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node))];
-        TreeProbe probe = await ProveAsync(order.Service, monitors, stopped, cancellation);
-        if (probe.IsRunning != false && !monitors.IsEmpty)
-        {
-            return new OperationResult
-            {
-                Outcome = OperationOutcome.Failed,
-                IsRunning = probe.IsRunning,
-                Resource = probe.Resource,
-                Detail = NotProven(probe, stopped),
-            };
+            return stopped;
         }
 
         OperationResult done = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = $"{down.Length} resources are proven stopped; the rest runs on" };
@@ -83,7 +60,7 @@ internal sealed partial class TreeRunner
         foreach (AgentInvocation run in up.Select(RunOf).OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node)))
         {
             AgentResult ended = await StartAsync(order.Service, run, cancellation);
-            if (!AgentMeaning.IsStarted(ended))
+            if (!AgentMeaning.IsStarted(run.Class, ended))
             {
                 result = new OperationResult { Outcome = OperationOutcome.Failed, Resource = run.Resource, ExitCode = ended.ExitCode, Detail = Told(order.Service, run, ended) };
                 break;

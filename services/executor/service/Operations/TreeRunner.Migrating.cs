@@ -71,14 +71,14 @@ internal sealed partial class TreeRunner
     /// <summary>Finds out whether the service has left.</summary>
     public async Task<OperationResult> SettleMigrationAsync(OperateService order, LocalTree local, string known, CancellationToken cancellation)
     {
-        TreeProbe probe = await ProveAsync(order.Service, local.Monitor, [], cancellation);
+        OperationResult probe = await StopAndVerifyAsync(order.Service, stops: [], local.Monitor, letGo: null, waitMax: null, cancellation);
         bool hasLeft = probe.IsRunning == false;
         OperationResult result = new()
         {
             Outcome = hasLeft ? OperationOutcome.Succeeded : OperationOutcome.Failed,
             IsRunning = probe.IsRunning,
             Resource = hasLeft ? null : probe.Resource,
-            Detail = hasLeft ? $"{known}, and it is proven not to run here" : $"{known}; not proven to have left: {probe.Detail}",
+            Detail = hasLeft ? $"{known}, and it is proven not to run here" : $"{known}; {probe.Detail}",
         };
         return await FinishAsync(order, local, result, isStopProven: hasLeft, cancellation);
     }

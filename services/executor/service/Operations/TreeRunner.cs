@@ -5,6 +5,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
+using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Guard;
 using Quorate.Model.Resources;
 
@@ -13,13 +14,11 @@ namespace Quorate.Executor.Service.Operations;
 /// <summary>Runs one service's tree through the guard: start, stop with proof, probe (rules S9 and S10).</summary>
 internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Func<ServiceName, string, bool> isUsedByOthers, ILogger logger)
 {
-    /// <summary>How often the monitors are asked after a stop before it counts as unproven: some daemons end after their stop returned.</summary>
-    private const int ProofRoundsMax = 3;
-
     private const string StopAction = "stop";
     private const string MonitorAction = "monitor";
 
-    private static readonly TimeSpan ProofPause = TimeSpan.FromMilliseconds(300);
+    /// <summary>Operations on the service queue behind the stop of a stray, and a hook script always looks like one.</summary>
+    private const long StrayWaitMilliseconds = 1_000;
 
     /// <summary>Starts the tree, journalled first. The first failure ends it; undoing is the scheduler's next order.</summary>
     /// <param name="begun">Called once the guard has it on disk, before anything runs.</param>
@@ -51,67 +50,29 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
             return refused;
         }
 
-        List<string> complaints = [];
-        HashSet<string> stopped = [];
-        HashSet<string> kept = [];
-        foreach (AgentInvocation stop in local.Stop)
-        {
-            if (await ReleaseAsync(order.Service, stop, letGo, cancellation) is not { } result)
-            {
-                kept.Add(stop.Resource);
-            }
-            else if (result.IsSuccess)
-            {
-                stopped.Add(stop.Resource);
-            }
-            else if (!AgentMeaning.IsStopped(result))
-            {
-                complaints.Add(Told(order.Service, stop, result));
-            }
-        }
-
-        TreeProbe probe = await ProveAsync(order.Service, local.Monitor.RemoveAll(run => kept.Contains(run.Resource)), stopped, cancellation);
-        OperationResult ended = probe.IsRunning == false
-            ? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false, Detail = Joined(complaints, "every resource is proven stopped") }
-            : new OperationResult
-            {
-                Outcome = OperationOutcome.Failed,
-                IsRunning = probe.IsRunning,
-                Resource = probe.Resource,
-                Detail = Joined(complaints, NotProven(probe, stopped)),
-            };
-        return await FinishAsync(order, local, ended, isStopProven: probe.IsRunning == false, cancellation);
+        OperationResult ended = await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation);
+        return await FinishAsync(order, local, ended, isStopProven: ended.IsRunning == false, cancellation);
     }
 
     /// <summary>Stops one subtree of a running service, children first; every stop is tried, and then each monitor must say that it does not run.</summary>
     /// <returns>What is not proven stopped; null when all is.</returns>
     /// <exception cref="IOException">The guard is gone.</exception>
-    public Task<string?> StopSubtreeAsync(ServiceName service, ResourceNode subtree, NodeName node, CancellationToken cancellation) => StopAsync(
-        service, [.. StopPlan.Of(subtree).Select(run => OnNode.Named(run, node))], [.. ProbePlan.Of(subtree).Select(run => OnNode.Named(run, node))], cancellation);
+    public async Task<string?> StopSubtreeAsync(ServiceName service, ResourceNode subtree, NodeName node, CancellationToken cancellation)
+    {
+        ImmutableArray<AgentInvocation> stops = [.. StopPlan.Of(subtree).Select(run => OnNode.Named(run, node))];
+        ImmutableArray<AgentInvocation> monitors = [.. ProbePlan.Of(subtree).Select(run => OnNode.Named(run, node))];
 
-    /// <summary>Runs each of these stops; then each of the monitors must say that it does not run.</summary>
+        // The service does not let go: what stops here mostly starts again.
+        return ProblemOf(await StopAndVerifyAsync(service, stops, monitors, letGo: null, waitMax: null, cancellation));
+    }
+
+    /// <summary>Stops and verifies resources that the cluster did not start.</summary>
     /// <returns>What is not proven stopped; null when all is.</returns>
     /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<string?> StopAsync(ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors, CancellationToken cancellation)
-    {
-        HashSet<string> stopped = [];
-        HashSet<string> kept = [];
-        foreach (AgentInvocation stop in stops)
-        {
-            // The service does not let go: what stops here mostly starts again.
-            if (await ReleaseAsync(service, stop, letGo: null, cancellation) is not { } result)
-            {
-                kept.Add(stop.Resource);
-            }
-            else if (result.IsSuccess)
-            {
-                stopped.Add(stop.Resource);
-            }
-        }
-
-        TreeProbe probe = await ProveAsync(service, monitors.RemoveAll(run => kept.Contains(run.Resource)), stopped, cancellation);
-        return probe.IsRunning == false ? null : NotProven(probe, stopped);
-    }
+    public async Task<string?> StopStrayAsync(
+        ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors,
+        CancellationToken cancellation) =>
+        ProblemOf(await StopAndVerifyAsync(service, stops, monitors, letGo: null, StrayWaitMilliseconds, cancellation));
 
     /// <summary>Starts one subtree of a running service; the first failure ends it.</summary>
     /// <returns>What did not start; null when all did.</returns>
@@ -121,7 +82,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         foreach (AgentInvocation start in StartPlan.Of(subtree).Select(run => OnNode.Named(run, node)))
         {
             AgentResult result = await StartAsync(service, start, cancellation);
-            if (!AgentMeaning.IsStarted(result))
+            if (!AgentMeaning.IsStarted(start.Class, result))
             {
                 return Told(service, start, result);
             }
@@ -137,19 +98,16 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
 
     /// <summary>Asks these monitors.</summary>
     /// <exception cref="IOException">The guard is gone.</exception>
-    public Task<TreeProbe> ProbeAsync(ServiceName service, ImmutableArray<AgentInvocation> monitors, CancellationToken cancellation) =>
-        ProbeAsync(service, monitors, stopped: [], isAfterStop: false, cancellation);
-
-    private async Task<TreeProbe> ProbeAsync(ServiceName service, ImmutableArray<AgentInvocation> monitors, HashSet<string> stopped, bool isAfterStop, CancellationToken cancellation)
+    public async Task<TreeProbe> ProbeAsync(ServiceName service, ImmutableArray<AgentInvocation> monitors, CancellationToken cancellation)
     {
         List<(AgentInvocation Run, AgentResult Result, ResourceRunState State)> answers = [];
         foreach (AgentInvocation monitor in monitors)
         {
             AgentResult result = await RunAsync(service, monitor, cancellation);
-            answers.Add((monitor, result, AgentMeaning.Judge(monitor.Class, result, stopped.Contains(monitor.Resource))));
+            answers.Add((monitor, result, AgentMeaning.Judge(monitor.Class, result)));
         }
 
-        return TreeProbe.Of(answers, isAfterStop);
+        return TreeProbe.Of(answers);
     }
 
     /// <summary>What the guard does not take down did not happen: a stop it refuses is not proven, a start it refuses failed.</summary>
@@ -178,7 +136,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         foreach (AgentInvocation start in StartPlan.Of(tree).Select(run => OnNode.Named(run, order.Node)))
         {
             AgentResult result = await StartAsync(order.Service, start, cancellation);
-            if (!AgentMeaning.IsStarted(result))
+            if (!AgentMeaning.IsStarted(start.Class, result))
             {
                 return new OperationResult
                 {
@@ -193,20 +151,38 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         return new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true };
     }
 
-    private async Task<TreeProbe> ProveAsync(ServiceName service, ImmutableArray<AgentInvocation> monitors, HashSet<string> stopped, CancellationToken cancellation)
+    /// <summary>Runs every stop in order, waits for each resource before stopping the next, and verifies all at the end.</summary>
+    private async Task<OperationResult> StopAndVerifyAsync(
+        ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors, Action<string>? letGo,
+        long? waitMax, CancellationToken cancellation)
     {
-        for (int round = 1; ; round++)
+        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), logger);
+        List<string> complaints = [];
+        foreach ((int index, AgentInvocation stop) in stops.Index())
         {
-            // What was unmounted may be mounted again by now, for a service that starts.
-            monitors = OwnOf(service, monitors);
-            TreeProbe probe = await ProbeAsync(service, monitors, stopped, isAfterStop: true, cancellation);
-            if (probe.IsRunning == false || round == ProofRoundsMax)
+            long deadline = BootClock.Milliseconds + (waitMax ?? StopRules.WindowMilliseconds(stop));
+            if (await ReleaseAsync(service, stop, letGo, cancellation) is not { } result)
             {
-                return probe;
+                monitors = monitors.RemoveAll(run => run.Resource == stop.Resource);
+                continue;
             }
 
-            await Task.Delay(ProofPause, cancellation);
+            if (!AgentMeaning.IsStopped(result))
+            {
+                complaints.Add(Told(service, stop, result));
+            }
+
+            verification.Record(stop, result, deadline);
+            if (index < stops.Length - 1 && !SharedFileSystem.Is(stop)
+                && monitors.FirstOrDefault(run => StopRules.AreSameResource(run, stop)) is { } monitor)
+            {
+                await verification.WaitForAsync(monitor, cancellation);
+            }
         }
+
+        OperationResult ended = await verification.ConcludeAsync(() => OwnOf(service, monitors), cancellation)
+            ?? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false, Detail = "every resource is proven stopped" };
+        return ended with { Detail = Joined(complaints, ended.Detail) };
     }
 
     private async Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation)
@@ -232,12 +208,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         return said;
     }
 
-    /// <summary>
-    /// Says which action said what. No exit code stands beside it: the last one is the monitor's, and its 0 means that the resource still
-    /// runs, which reads like a success.
-    /// </summary>
-    private static string NotProven(TreeProbe probe, HashSet<string> stopped) =>
-        $"not proven stopped: {probe.Detail}{(probe.Resource is { } resource && stopped.Contains(resource) ? ", although its stop returned 0" : "")}";
+    private static string? ProblemOf(OperationResult stop) => stop.IsRunning == false ? null : stop.Detail;
 
     private static string Joined(List<string> complaints, string conclusion) => string.Join("; ", [.. complaints, conclusion]);
 

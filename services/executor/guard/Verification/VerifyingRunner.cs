@@ -1,0 +1,136 @@
+using System.Net.NetworkInformation;
+using Quorate.Contracts;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Guard.Agents;
+using Quorate.Model.Resources;
+
+namespace Quorate.Executor.Guard.Verification;
+
+/// <summary>
+/// Runs agents and checks their stops and probes against the kernel, libvirt or systemd (rule S9). The check follows from the
+/// invocation alone, so it covers the executor's requests, the guard's own stops and journals of older versions alike.
+/// </summary>
+internal sealed class VerifyingRunner(AgentRunner runner, Log log)
+{
+    private readonly GuestNames _guests = new(runner.TemporaryDirectory);
+
+    /// <summary>True for guests and units. They run outside the service's cgroup, so killing the cgroup does not end them.</summary>
+    public static bool NeedsForce(AgentInvocation run) => run.Class == AgentClass.Systemd || IsVirtualDomain(run);
+
+    /// <summary>As <see cref="AgentRunner.RunAsync"/>. A stop also removes leftovers, and a probe also reports them.</summary>
+    public async Task<AgentResult> RunAsync(
+        ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
+        CancellationToken cancellation)
+    {
+        bool wasStarted = journal is { StartEpoch: > 0, IsStopProven: false };
+        bool cannotRun = journal is null || ServiceJournal.WasNeverStarted(journal, run);
+        bool isProbe = run.Action is "monitor" or "status"
+            && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0";
+        TimeSpan bound = TimeSpan.FromMilliseconds(Math.Min(run.TimeoutMilliseconds, limit.TotalMilliseconds));
+        CheckContext context = new(runner, service, run, bound, cancellation);
+        if (isProbe && StopRules.IsTrusted(run) && (cannotRun || !wasStarted))
+        {
+            Finding seen = run.Class == AgentClass.Systemd ? Finding.Absent : await InspectAsync(context, wasStarted);
+            AgentResult trusted = new() { End = AgentEnd.Exited, ExitCode = (int)OcfExitCode.NotRunning };
+            return Combine(trusted, seen);
+        }
+
+        if (IsVirtualDomain(run) && run.Action is "start" or "migrate_from" or "validate-all")
+        {
+            await TryAsync(service, $"cannot record the guest name of {run.Resource}", () => _guests.RecordAsync(context));
+        }
+
+        AgentResult result = await runner.RunAsync(service, run, limit, cancellation, killLimit);
+        if (result.End == AgentEnd.Missing || result.ExitCode == (int)OcfExitCode.NotInstalled || run.Class == AgentClass.Lsb)
+        {
+            result = result with { NeverStarted = cannotRun };
+        }
+
+        if (result.End is AgentEnd.TimedOut or AgentEnd.Cancelled)
+        {
+            return result;
+        }
+
+        if (run.Action == "stop" && await InspectAsync(context, wasStarted) is { RemoveAsync: { } remove } leftover)
+        {
+            log.RemovingLeftover(service, run.Resource, leftover.Detail);
+            await TryAsync(service, $"cannot complete the stop of {run.Resource}", remove);
+        }
+
+        return isProbe && AgentMeaning.Judge(run.Class, result) != ResourceRunState.Running
+            ? Combine(result, await InspectAsync(context, wasStarted))
+            : result;
+    }
+
+    /// <summary>Destroys the guest or kills the units of a resource, if any is left.</summary>
+    public async Task ForceAsync(ServiceName service, AgentInvocation stop, TimeSpan limit)
+    {
+        CheckContext context = new(runner, service, stop, limit, CancellationToken.None);
+        Finding finding = ReplacementAgent.Of(stop) is null
+            ? Finding.Inconclusive
+            : await new GuestCheck(context, context["hypervisor"]).InspectAsync(context["name"]);
+        if (finding.ForceAsync is null)
+        {
+            finding = await QueryAsync(context, wasStarted: true);
+        }
+
+        if (finding.ForceAsync is { } force)
+        {
+            log.ForcingStop(service, stop.Resource, finding.Detail);
+            await TryAsync(service, $"cannot force-stop {stop.Resource}", force);
+        }
+    }
+
+    private static bool IsVirtualDomain(AgentInvocation run) => run is { Provider: "heartbeat", Type: "VirtualDomain" };
+
+    private static AgentResult Combine(AgentResult result, Finding finding) =>
+        result with { SystemState = finding.State, Reason = finding.Detail.Length > 0 ? finding.Detail : result.Reason };
+
+    /// <summary>Quorate's own agents query the system themselves, and know options such as <c>no_kill</c> that forbid a removal.</summary>
+    private Task<Finding> InspectAsync(CheckContext context, bool wasStarted) =>
+        ReplacementAgent.Of(context.Run) is { } own
+        && runner.Find(context.Run, out _)?.EndsWith($"/quorate/{own}", StringComparison.Ordinal) == true
+            ? Task.FromResult(Finding.Inconclusive)
+            : QueryAsync(context, wasStarted);
+
+    private async Task<Finding> QueryAsync(CheckContext context, bool wasStarted)
+    {
+        Finding finding;
+        try
+        {
+            finding = context.Run switch
+            {
+                { Class: AgentClass.Systemd } => await UnitCheck.InspectAsync(context),
+                { Provider: not "heartbeat" } => Finding.Inconclusive,
+                { Type: "IPaddr2" or "IPaddr" } => AddressCheck.Inspect(context, "ip"),
+                { Type: "IPv6addr" } => AddressCheck.Inspect(context, "ipv6addr"),
+                { Type: "Filesystem" } => await MountCheck.InspectAsync(context),
+                { Type: "exportfs" } => await ExportCheck.InspectAsync(context),
+                { Type: "LVM-activate" } => VolumeCheck.Inspect(context, context["vgname"], context["lvname"]),
+                { Type: "LVM" } => VolumeCheck.Inspect(context, context["volgrpname"], ""),
+                { Type: "VirtualDomain" } => await new GuestCheck(context, context["hypervisor"]).InspectDefinedAsync(_guests, wasStarted),
+                _ => Finding.Inconclusive,
+            };
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or NetworkInformationException)
+        {
+            finding = new Finding(SystemState.Unknown, $"the system check failed: {failure.Message}");
+        }
+
+        return finding.State == SystemState.Unknown && !wasStarted ? Finding.Inconclusive : finding;
+    }
+
+    /// <summary>A failure is only logged: the probe that follows decides whether the resource is stopped.</summary>
+    private async Task TryAsync(ServiceName service, string problem, Func<Task> action)
+    {
+        try
+        {
+            await action();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            log.AgentFailed(service.Value, $"{problem}: {failure.Message}");
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Service.Clocks;
+
+namespace Quorate.Executor.Service.Operations;
+
+/// <summary>Verifies one stop operation by polling each resource's monitor until its stop timeout (rule S9).</summary>
+internal sealed class StopVerification(ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, ILogger logger)
+{
+    /// <summary>Even a failed stop is checked this often.</summary>
+    private const int RoundsMin = 3;
+    private const int PauseMilliseconds = 300;
+    private const int PauseMaxMilliseconds = 1_000;
+
+    private readonly List<StopAttempt> _stops = [];
+
+    /// <summary>Records a stop action and the CLOCK_BOOTTIME millisecond until which its verification may poll.</summary>
+    public void Record(AgentInvocation stop, AgentResult result, long deadline) => _stops.Add(new StopAttempt(stop, result, deadline));
+
+    /// <summary>Waits for one resource, so that a daemon which is still flushing keeps its file system and address.</summary>
+    public async Task WaitForAsync(AgentInvocation monitor, CancellationToken cancellation)
+    {
+        for (int round = 1; ; round++)
+        {
+            Check check = await CheckAsync(monitor);
+
+            // A leftover in the kernel may belong to a resource that stops later, such as a bind mount.
+            if (!check.IsPending || check.Result.SystemState != SystemState.NotChecked)
+            {
+                return;
+            }
+
+            await PauseAsync(round, check, cancellation);
+        }
+    }
+
+    /// <summary>Checks all resources after the last stop action.</summary>
+    /// <param name="monitors">Called each round, because another service may have taken over a shared file system.</param>
+    /// <param name="cancellation">Ends the polling.</param>
+    /// <returns>The failure; null if every resource is stopped.</returns>
+    public async Task<OperationResult?> ConcludeAsync(Func<ImmutableArray<AgentInvocation>> monitors, CancellationToken cancellation)
+    {
+        for (int round = 1; ; round++)
+        {
+            List<Check> open = [];
+            foreach (AgentInvocation monitor in monitors())
+            {
+                open.Add(await CheckAsync(monitor));
+            }
+
+            open.RemoveAll(check => check.State == ResourceRunState.NotRunning);
+            if (open.Count == 0)
+            {
+                return null;
+            }
+
+            if (round >= RoundsMin && !open.TrueForAll(check => check.IsPending))
+            {
+                return FailureOf(open);
+            }
+
+            await PauseAsync(round, open[0], cancellation);
+        }
+    }
+
+    private async Task<Check> CheckAsync(AgentInvocation monitor)
+    {
+        StopAttempt? stop = _stops.FindLast(attempt => StopRules.AreSameResource(attempt.Run, monitor));
+        AgentResult result = await run(monitor);
+        ResourceRunState state = AgentMeaning.Judge(monitor.Class, result, stop?.Result.IsSuccess == true);
+        if (stop is not null && state != ResourceRunState.Unknown)
+        {
+            stop.IsVerified = state == ResourceRunState.NotRunning;
+        }
+
+        // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
+        bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && result.SystemState == SystemState.NotChecked;
+        return new Check(monitor, result, staysVerified ? ResourceRunState.NotRunning : state, stop);
+    }
+
+    private Task PauseAsync(int round, Check check, CancellationToken cancellation)
+    {
+        if (round == RoundsMin && check.Stop is { } stop)
+        {
+            logger.StopPending(service.Value, (stop.Deadline - BootClock.Milliseconds) / 1000, FailureOf([check]).Detail);
+        }
+
+        return Task.Delay(round < RoundsMin ? PauseMilliseconds : PauseMaxMilliseconds, cancellation);
+    }
+
+    private static OperationResult FailureOf(List<Check> open)
+    {
+        TreeProbe probe = TreeProbe.Of([.. open.Select(check => (check.Run, check.Result, check.State))], isAfterStop: true);
+        Check named = open.First(check => check.Run.Resource == probe.Resource);
+        string contradiction = named.Stop is { Result.IsSuccess: true }
+            ? $", although its stop returned 0{StopRules.Advice(named.Run, named.Result)}"
+            : "";
+
+        // No exit code: it would be the monitor's, whose 0 reads like a successful stop.
+        return new OperationResult
+        {
+            Outcome = OperationOutcome.Failed,
+            IsRunning = probe.IsRunning,
+            Resource = probe.Resource,
+            Detail = $"not proven stopped: {probe.Detail}{contradiction}",
+            IsVerificationTimedOut = open.TrueForAll(check => check.MayStillSucceed),
+        };
+    }
+
+    private sealed record StopAttempt(AgentInvocation Run, AgentResult Result, long Deadline)
+    {
+        public bool IsVerified { get; set; }
+    }
+
+    private sealed record Check(AgentInvocation Run, AgentResult Result, ResourceRunState State, StopAttempt? Stop)
+    {
+        public bool MayStillSucceed => Stop is not null && StopRules.MayStillSucceed(Stop.Result, Result);
+
+        public bool IsPending => State != ResourceRunState.NotRunning && MayStillSucceed && BootClock.Milliseconds < Stop?.Deadline;
+    }
+}

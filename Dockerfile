@@ -81,7 +81,9 @@ ENTRYPOINT ["quorate-rmtab"]
 FROM runtime AS quorum
 # With what the agents for management boards, power supplies and switches call. Without the descriptions of a cloud's hundreds of services, half of the image:
 # fence_aws needs them, and an image of its own.
-RUN apt-get update && apt-get install --yes --no-install-recommends fence-agents ipmitool openssh-client snmp && rm -rf /var/lib/apt/lists/* /usr/lib/python3/dist-packages/botocore/data
+RUN apt-get update && apt-get install --yes --no-install-recommends \
+      fence-agents fence-virt gnutls-bin ipmitool iputils-ping openssh-client sg3-utils snmp telnet \
+ && rm -rf /var/lib/apt/lists/* /usr/lib/python3/dist-packages/botocore/data
 COPY --from=build /opt/quorate /opt/quorate
 ARG VERSION=0.1.0
 ARG REVISION=unknown
@@ -93,6 +95,9 @@ ENTRYPOINT ["quorate-quorum"]
 
 # A node: the guard is the first process, so that nothing outlives it, and the executor its child. Resource agents act for root.
 FROM runtime AS executor
+# A node runs the agents of its own <unfence> devices.
+RUN apt-get update && apt-get install --yes --no-install-recommends fence-agents openssh-client sg3-utils snmp telnet \
+ && rm -rf /var/lib/apt/lists/* /usr/lib/python3/dist-packages/botocore/data
 RUN apt-get update && apt-get install --yes --no-install-recommends resource-agents iproute2 kmod procps psmisc && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/quorate /opt/quorate
 ARG VERSION=0.1.0

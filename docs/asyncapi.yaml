@@ -1233,6 +1233,11 @@ components:
             configurationDigest: 9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08
             databaseCreatedAt: 7
             trace: trace in words
+            fenceWarnings:
+            - node: n2
+              device: device in words
+              replica: replica in words
+              text: <cluster name="alpha" config_version="42">...</cluster>
             nodes:
             - name: n2
               id: 3
@@ -2404,6 +2409,33 @@ components:
           - string
           - "null"
           description: The W3C traceparent of what led to this generation, the loss of a node for one; null when nobody records it. It is here beside the message's own, since whoever heard of a generation when it was said again goes on from its cause all the same.
+        fenceWarnings:
+          type:
+          - array
+          - "null"
+          items:
+            type: object
+            properties:
+              node:
+                type: string
+                minLength: 1
+                description: The node that the device fences.
+              device:
+                type: string
+                description: fencedevice/@name.
+              replica:
+                type: string
+                description: The quorum replica that ran the check.
+              text:
+                type: string
+                description: The problem, its effect and the remedy. Contains no secrets.
+            required:
+            - node
+            - device
+            - replica
+            - text
+            description: A finding of the periodic check of a fence device, in MembershipChanged.
+          description: The findings of the periodic fence device checks; null if there are none.
         nodes:
           type: array
           items:

@@ -123,6 +123,8 @@ start_service() { # quorum1|quorum2|scheduler1|scheduler2
       "Quorate__StateDirectory=$DIR/state/$name" \
       "Quorate__FenceAgentDirectories=$ROOT/examples/fence:/usr/sbin"
     extra_settings "${kind^^}")
+  # Nodes unfence with the agents that the replicas fence with.
+  [[ $kind != quorum ]] || printf '%s\n' "${settings[@]}" | grep ^Quorate__Fence >"$DIR/fence-settings"
   [[ -z $NETWORK ]] || group=(setpriv --regid "${!port}" --keep-groups --) # see filter_replica
   spawn "$name" "$DIR/log/$name.log" "${group[@]}" env -C "$DIR" "${settings[@]}" "$(program "quorate-$kind")"
 }
@@ -164,6 +166,7 @@ start_node() { # NODE
   mapfile -t settings < <(common_settings "$address"
     printf '%s\n' "QUORATE_NODE=$node" "Quorate__Node=$node" "Quorate__StateDirectory=$DIR/nodes/$node/state" \
       "Quorate__QuorumUrls=http://$address:$PORT_QUORUM1,http://$address:$PORT_QUORUM2${HA:+,http://$address:$PORT_QUORUM3}"
+    cat "$DIR/fence-settings" 2>/dev/null || true
     extra_settings NODE)
   spawn "node-$node" "$DIR/log/$node.log" env -C "$DIR" "${settings[@]}" "${nfs[@]}" \
     "${inside[@]}" unshare --pid --fork --kill-child --mount --uts --mount-proc -- \

@@ -20,16 +20,33 @@ internal static class TimingCommand
         Option<int?> stopDeadline = new("--stop-deadline") { Description = "Milliseconds, as the guards were started with (--stop-deadline). Default: 5000, as theirs.", HelpName = "MS" };
         Option<int?> watchdog = new("--watchdog-timeout") { Description = "Seconds, as the guards report their watchdogs. Default: no watchdog.", HelpName = "S" };
         Command command = new("timing", "Show every time the cluster works with, and the worst cases they lead to.") { file, ttl, stopDeadline, watchdog };
-        command.SetAction(parsed => Run(
-            parsed.GetRequiredValue(file), parsed.GetValue(ttl), Console.Out, Console.Error, parsed.GetValue(stopDeadline), parsed.GetValue(watchdog)));
+        FenceTimingOptions fencing = new(command);
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            ClusterConfiguration? configuration =
+                ConfigurationFile.ReadUsable(parsed.GetRequiredValue(file), ResourceTypeCatalog.BuiltIn, Console.Error);
+            int code = Show(
+                configuration, parsed.GetValue(ttl), Console.Out, Console.Error, parsed.GetValue(stopDeadline), parsed.GetValue(watchdog));
+            if (code == ExitCode.Done && configuration is not null)
+            {
+                await FenceTimingTable.PrintAsync(
+                    configuration, fencing.Directories(parsed), fencing.Timeout(parsed), Console.Out, cancellation);
+            }
+
+            return code;
+        });
         return command;
     }
 
     /// <summary>Prints the times, or every contradiction.</summary>
     /// <returns>The exit code: refused when the times contradict each other or the file cannot be used.</returns>
     public static int Run(string file, int? ttl, TextWriter output, TextWriter error, int? stopDeadline = null, int? watchdogSeconds = null)
+        => Show(ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, error), ttl, output, error, stopDeadline, watchdogSeconds);
+
+    private static int Show(
+        ClusterConfiguration? configuration, int? ttl, TextWriter output, TextWriter error, int? stopDeadline, int? watchdogSeconds)
     {
-        if (ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, error) is not { } configuration)
+        if (configuration is null)
         {
             return ExitCode.Refused;
         }

@@ -394,6 +394,12 @@ public enum CatalogueMessage
     /// <summary>#1064: An attribute has a value that cannot work.</summary>
     ValueUnusable = 1064,
 
+    /// <summary>#1080: A device in an unfence section cannot be used as written.</summary>
+    UnfenceInvalid = 1080,
+
+    /// <summary>#1081: A fence device lacks a setting that it needs.</summary>
+    FencingIncomplete = 1081,
+
     /// <summary>#1120: A node was fenced by its devices.</summary>
     NodeFenced = 1120,
 

@@ -4,11 +4,21 @@ using static Quorate.Contracts.Catalogue.MessageSeverity;
 
 namespace Quorate.Contracts.Catalogue;
 
-/// <summary>#1120 to #1123: what becomes of a node that is fenced. Our own.</summary>
+/// <summary>#1080, #1081 and #1120 to #1123: fence settings and the results of fencing. Our own.</summary>
 internal static class FencingMessages
 {
     public static ImmutableArray<MessageDefinition> All { get; } =
     [
+        new(CatalogueMessage.UnfenceInvalid, Warning, Configuration,
+            "node <name> has an invalid unfence device: <text>", ["Node", "Problem"],
+            "The device is undefined or has no valid agent, so the node takes no services; or it has an action that is ignored.",
+            "Define the device under `fencedevices`, and use the action `on` in the `unfence` section."),
+
+        new(CatalogueMessage.FencingIncomplete, Warning, Configuration,
+            "the fence settings of node <name> are incomplete: <text>", ["Node", "Problem"],
+            "A fabric or SCSI device is never unfenced, a SCSI device lists no disks, or a method contains only heuristics.",
+            "Add the setting that the message names, then test it with `quorate fence NODE`."),
+
         new(CatalogueMessage.NodeFenced, Warning, Quorum,
             "Node <name> was fenced: <text>", ["Node", "How"],
             "The node was lost, or somebody asked for it, and its fence devices say that it is off, so it runs nothing and its services may "

@@ -26,6 +26,15 @@ public sealed record HeartbeatAnswer
     /// <summary>How far the arbiter had counted, for the node to remember (S14); null from an older version.</summary>
     public ArbiterPoint? Arbiter { get; init; }
 
+    /// <summary>The digest of the replica's active configuration; null from an older version.</summary>
+    public string? ConfigurationDigest { get; init; }
+
+    /// <summary>True if that configuration gives the node an <c>unfence</c> section.</summary>
+    public bool HasUnfencing { get; init; }
+
+    /// <summary>True while a fence agent may be running for any incarnation of the node. The node must not unfence meanwhile.</summary>
+    public bool IsBeingFenced { get; init; }
+
     /// <summary>Which incarnation stands in the way of a refused newcomer, so that its guard can prove that one ended.</summary>
     public Incarnation? Blocking { get; init; }
 

@@ -38,6 +38,9 @@ public sealed record MembershipChanged : IEvent
     /// </summary>
     public string? Trace { get; init; }
 
+    /// <summary>The findings of the periodic fence device checks; null if there are none.</summary>
+    public IReadOnlyList<FenceDeviceWarning>? FenceWarnings { get; init; }
+
     /// <summary>Every configured node, by name.</summary>
     public required IReadOnlyList<MemberNode> Nodes { get; init; }
 }

@@ -60,11 +60,14 @@ public sealed class QuorateOptions
     /// <summary>The length of a lease in milliseconds, from 200; null takes <c>totem/@token</c>.</summary>
     public int? TtlMilliseconds { get; set; }
 
-    /// <summary>Quorum: where fence agents may come from, separated by colons.</summary>
+    /// <summary>Quorum and executor: where fence agents may come from, separated by colons.</summary>
     public string FenceAgentDirectories { get; set; } = "/usr/sbin";
 
-    /// <summary>Quorum: how long one run of a fence agent may take, in seconds, from 1 to 3600.</summary>
+    /// <summary>Quorum and executor: seconds that a fence agent may take beyond its own timeouts, from 1 to 3600.</summary>
     public int FenceTimeoutSeconds { get; set; } = 60;
+
+    /// <summary>Quorum: seconds between checks of the fence devices; 0 disables the checks.</summary>
+    public int FenceMonitorIntervalSeconds { get; set; } = 60;
 
     /// <summary>Where OpenTelemetry data goes (OTLP); empty sends none.</summary>
     public string OtlpEndpoint { get; set; } = "";

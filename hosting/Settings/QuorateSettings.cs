@@ -107,6 +107,11 @@ public static class QuorateSettings
                 yield return $"Quorate:QuorumUrls: '{text}' is no http address";
             }
         }
+        if (options.FenceMonitorIntervalSeconds < 0)
+        {
+            yield return "Quorate:FenceMonitorIntervalSeconds must be 0 (disabled) or more";
+        }
+
         if (options.FenceTimeoutSeconds is < 1 or > FenceTimeoutSecondsMax)
         {
             yield return $"Quorate:FenceTimeoutSeconds must be 1 to {FenceTimeoutSecondsMax}";

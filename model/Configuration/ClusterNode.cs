@@ -20,4 +20,13 @@ public sealed record ClusterNode(NodeName Name, int Id, int Votes)
 
     /// <summary>True when at least one method can be tried.</summary>
     public bool HasFenceDevice => !FenceMethods.IsEmpty;
+
+    /// <summary>The devices that the node switches on for itself before its first start, in document order.</summary>
+    public ImmutableArray<FenceDevice> UnfenceDevices { get; init; } = [];
+
+    /// <summary>Why the <c>unfence</c> section can never succeed; null if all its devices are defined.</summary>
+    public string? UnfenceProblem { get; init; }
+
+    /// <summary>True if the node must unfence before it takes services.</summary>
+    public bool HasUnfencing => !UnfenceDevices.IsEmpty || UnfenceProblem is not null;
 }

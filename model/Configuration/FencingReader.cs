@@ -4,7 +4,7 @@ using Quorate.Model.Fencing;
 
 namespace Quorate.Model.Configuration;
 
-/// <summary>Reads <c>fencedevices</c>, <c>fence_daemon</c> and each node's <c>fence</c>.</summary>
+/// <summary>Reads <c>fencedevices</c>, <c>fence_daemon</c> and each node's <c>fence</c> and <c>unfence</c>.</summary>
 /// <remarks>Source: DESIGN 3, S6; fenced(8).</remarks>
 internal sealed class FencingReader
 {
@@ -15,10 +15,14 @@ internal sealed class FencingReader
 
     private readonly Dictionary<string, XElement> _devices = new(StringComparer.Ordinal);
     private readonly ProblemList _problems;
+    private readonly string _cluster;
+    private readonly HashSet<string?> _unfenced;
 
     public FencingReader(XElement root, ProblemList problems)
     {
         _problems = problems;
+        _cluster = root.Text("name") ?? "";
+        _unfenced = [.. root.Elements("clusternodes").Elements("clusternode").SelectMany(UnfenceElements).Select(use => use.Text("name"))];
         foreach (XElement device in ClusterConfigurationReader.Section(root, "fencedevices", problems)?.Elements("fencedevice") ?? [])
         {
             if (device.Text("name") is { } name && !_devices.TryAdd(name, device))
@@ -57,6 +61,40 @@ internal sealed class FencingReader
         return methods.ToImmutable();
     }
 
+    /// <summary>Adds the node's <c>unfence</c> devices and reports fencing that cannot work as configured.</summary>
+    public ClusterNode WithUnfencing(XElement element, ClusterNode node)
+    {
+        foreach (XElement use in UnfenceElements(element))
+        {
+            string name = use.Text("name") ?? "";
+            XElement? definition = _devices.GetValueOrDefault(name);
+            if (definition?.Text("agent") is not { } agent || agent.Contains('/', StringComparison.Ordinal))
+            {
+                node = node with { UnfenceProblem = $"<unfence> names device \"{name}\", which has no <fencedevice> with a valid agent" };
+                _problems.Warning(ProblemCode.UnfenceInvalid, use, $"node \"{node.Name}\" will take no services: {node.UnfenceProblem}");
+            }
+            else if (agent != ManualAgent)
+            {
+                FenceDevice device = new(name, agent, StaysOff: true, Options(use, definition, node.Name.Value));
+                node = node with { UnfenceDevices = node.UnfenceDevices.Add(device) };
+                if ((use.Text("action") ?? use.Text("option"))?.ToLowerInvariant() is not (null or "on" or "enable"))
+                {
+                    _problems.Warning(
+                        ProblemCode.UnfenceInvalid, use, $"node \"{node.Name}\": <unfence> ignores the action of \"{name}\" and sends on");
+                }
+            }
+        }
+
+        foreach (string defect in FenceDefects.Of(node).Distinct())
+        {
+            _problems.Warning(ProblemCode.FencingIncomplete, element.Element("fence") ?? element, $"node \"{node.Name}\": {defect}");
+        }
+
+        return node;
+    }
+
+    private static IEnumerable<XElement> UnfenceElements(XElement node) => node.Elements("unfence").Descendants("device");
+
     private FenceDevice? Device(XElement use, string node, HashSet<string> reported)
     {
         string name = use.Text("name") ?? "";
@@ -85,7 +123,11 @@ internal sealed class FencingReader
             return null;
         }
 
-        return new FenceDevice(name, agent, Action(use, definition) == "off", Options(use, definition));
+        string action = Action(use, definition);
+        return new FenceDevice(name, agent, action is "off" or "disable" || _unfenced.Contains(name), Options(use, definition, node))
+        {
+            RequestsPowerOn = action is "reboot" or "on",
+        };
 
         void Report(string code, string what)
         {
@@ -97,9 +139,9 @@ internal sealed class FencingReader
     }
 
     private static string Action(XElement use, XElement definition) =>
-        (use.Text("action") ?? use.Text("option") ?? definition.Text("action") ?? definition.Text("option") ?? "reboot").ToLowerInvariant();
+        (use.Text("action") ?? use.Text("option") ?? definition.Text("action") ?? definition.Text("option") ?? "").ToLowerInvariant();
 
-    private static ImmutableSortedDictionary<string, string> Options(XElement use, XElement definition)
+    private ImmutableSortedDictionary<string, string> Options(XElement use, XElement definition, string node)
     {
         ImmutableSortedDictionary<string, string>.Builder options =
             ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -109,6 +151,11 @@ internal sealed class FencingReader
             {
                 options[attribute.Name.LocalName] = attribute.Value;
             }
+        }
+
+        if (definition.Text("agent") == "fence_scsi" && !options.ContainsKey("key") && !options.ContainsKey("corosync_cmap_path"))
+        {
+            options["key"] = ScsiKey.Of(_cluster, node);
         }
 
         return options.ToImmutable();

@@ -32,6 +32,7 @@ internal static class NodesReader
             {
                 int votes = element.Number("votes", least: 0, "1 is used", problems, VotesMax) ?? 1;
                 ClusterNode node = new(new(name), NodeId(element, name, byId, problems), votes) { FenceMethods = fencing.MethodsOf(element, name) };
+                node = fencing.WithUnfencing(element, node);
                 nodes.Add(node with { KeepsOnLeaseLoss = KeepsOnLeaseLoss(element, node, problems) });
             }
         }

@@ -31,6 +31,8 @@ public static class ProblemCode
     public const string FenceAgentInvalid = "Q1023";
     public const string BadLeaseLoss = "Q1024";
     public const string KeepWithoutFenceDevice = "Q1025";
+    public const string UnfenceInvalid = "Q1080";
+    public const string FencingIncomplete = "Q1081";
 
     public const string NamelessDomain = "Q1030";
     public const string DomainNonMember = "Q1031";

@@ -25,6 +25,7 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
                 .. Difference("nodeid", old.Id, present.Id),
                 .. Difference("votes", old.Votes, present.Votes),
                 .. SameMethods(old.FenceMethods, present.FenceMethods) ? [] : new[] { "the way it is fenced differs" },
+                .. SameUnfencing(old, present) ? [] : new[] { "its <unfence> section differs" },
             ];
             if (differences.Length > 0)
             {
@@ -40,6 +41,9 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
 
     private static bool SameMethods(ImmutableArray<FenceMethod> old, ImmutableArray<FenceMethod> present) =>
         old.SequenceEqual(present, Equal<FenceMethod>((one, other) => one.Name == other.Name && one.Devices.SequenceEqual(other.Devices, Equal<FenceDevice>(SameDevice))));
+
+    private static bool SameUnfencing(ClusterNode old, ClusterNode present) => old.UnfenceProblem == present.UnfenceProblem
+        && old.UnfenceDevices.SequenceEqual(present.UnfenceDevices, Equal<FenceDevice>(SameDevice));
 
     private static bool SameDevice(FenceDevice one, FenceDevice other) =>
         one with { Options = other.Options } == other && one.Options.SequenceEqual(other.Options);

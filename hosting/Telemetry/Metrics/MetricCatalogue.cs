@@ -21,6 +21,13 @@ public static class MetricCatalogue
         Bounds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600],
     };
 
+    /// <summary>The results of the periodic fence device checks.</summary>
+    public static readonly MetricDefinition FenceDeviceUp = new(
+        "quorate.fence_device_up", MetricKind.Gauge, "", "1 if a fence device passed its last check, 0 if it failed", ["node", "device"])
+    {
+        IsOptional = true,
+    };
+
     /// <summary>What is left of leases.</summary>
     public static readonly MetricDefinition LeaseMargin = new(
         "quorate.lease_margin", MetricKind.Gauge, "s", "Time left until the lease of a node runs out; negative for one that is held beyond its end", ["node"]);
@@ -56,6 +63,7 @@ public static class MetricCatalogue
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, LeaseMargin, MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services, Transitions,
+        AgentDuration, FenceDeviceUp, LeaseMargin,
+        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services, Transitions,
     ];
 }

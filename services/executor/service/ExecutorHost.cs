@@ -33,6 +33,8 @@ public static class ExecutorHost
             Node = new NodeName(options.Node),
             StateDirectory = Path.GetFullPath(options.StateDirectory),
             ConfigurationFile = options.ConfigurationFile,
+            FenceAgentDirectories = [.. options.FenceAgentDirectoryList()],
+            FenceTimeout = TimeSpan.FromSeconds(options.FenceTimeoutSeconds),
             QuorumUrls = [.. options.QuorumAddresses()],
             TokenFile = options.TokenFile.Length == 0 ? null : Path.GetFullPath(options.TokenFile),
         };

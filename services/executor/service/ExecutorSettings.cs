@@ -20,4 +20,10 @@ public sealed record ExecutorSettings
 
     /// <summary>Holds the token for those replicas; null where they ask for none.</summary>
     public string? TokenFile { get; init; }
+
+    /// <summary>The directories searched for the agents of <c>unfence</c> devices.</summary>
+    public ImmutableArray<string> FenceAgentDirectories { get; init; } = ["/usr/sbin"];
+
+    /// <summary>The time that such an agent may take beyond its own timeouts.</summary>
+    public TimeSpan FenceTimeout { get; init; } = TimeSpan.FromMinutes(1);
 }

@@ -8,6 +8,17 @@ namespace Quorate.Executor.Service;
 /// <summary>The executor's own events, 1300 to 1399. Numbered messages of the catalogue go through <see cref="MessageRaiser"/>.</summary>
 internal static partial class Log
 {
+    [LoggerMessage(EventId = 1385, Level = LogLevel.Information, Message = "Node {Node} is unfenced on device {Device}")]
+    public static partial void Unfenced(this ILogger logger, string node, string device);
+
+    [LoggerMessage(EventId = 1386, Level = LogLevel.Error,
+        Message = "Node {Node} takes no services: {Reason}. Check the device and the <unfence> section; unfencing is retried")]
+    public static partial void NotUnfenced(this ILogger logger, string node, string reason);
+
+    [LoggerMessage(EventId = 1387, Level = LogLevel.Warning,
+        Message = "Cannot access {File}; a restarted executor repeats the unfencing: {Reason}")]
+    public static partial void UnfenceRecordUnavailable(this ILogger logger, string file, string reason);
+
     [LoggerMessage(EventId = (int)CatalogueMessage.QuorumDissolved, EventName = nameof(CatalogueMessage.QuorumDissolved), Level = LogLevel.Critical, Message = "#1: Quorum Dissolved")]
     public static partial void QuorumDissolved(this ILogger logger);
 

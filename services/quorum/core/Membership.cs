@@ -35,6 +35,7 @@ public static class Membership
             IsLocked = arbiter.IsLocked,
             ConfigurationVersion = situation.Configuration.Version,
             ConfigurationDigest = situation.Configuration.Digest,
+            FenceWarnings = situation.FenceWarnings.IsEmpty ? null : situation.FenceWarnings,
             Nodes = MembersOf(situation, arbiter),
         };
         ImmutableArray<string> changes = ChangesBetween(situation.Previous, next);
@@ -124,6 +125,11 @@ public static class Membership
         if (previous.IsMaintenance != next.IsMaintenance)
         {
             changes.Add(next.IsMaintenance ? "maintenance begins" : "maintenance ends");
+        }
+
+        if (!(previous.FenceWarnings ?? []).SequenceEqual(next.FenceWarnings ?? []))
+        {
+            changes.Add($"fence device warnings: {next.FenceWarnings?.Count ?? 0}");
         }
 
         if (previous.IsLocked != next.IsLocked)

@@ -26,4 +26,7 @@ public sealed record MembershipSituation
     public long HighestGenerationSeen { get; init; }
 
     public required DateTimeOffset Now { get; init; }
+
+    /// <summary>The stored findings of all replicas' fence device checks, in a stable order.</summary>
+    public ImmutableArray<FenceDeviceWarning> FenceWarnings { get; init; } = [];
 }

@@ -1,8 +1,8 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Fencing;
 using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Service.Fencing;
 
 namespace Quorate.Quorum.Service;
 

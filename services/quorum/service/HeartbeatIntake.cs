@@ -332,6 +332,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         Reason = decision.Reason,
         // Of the last look, so that it was surely committed; a row read in this transaction may yet be rolled back.
         Arbiter = ArbiterSight.Of(_view.Arbiter).ToPoint(),
+        ConfigurationDigest = _configuration.Current.Digest,
+        HasUnfencing = _configuration.Current.Nodes.Any(known => known.HasUnfencing && known.Name == heartbeat.Node),
+        IsBeingFenced = _view.Fencing.Nodes.Contains(heartbeat.Node),
         Blocking = (decision as AdmissionDecision.Refuse)?.Blocking,
         StoredOnLeaseLoss = stored?.OnLeaseLoss,
         LeaseLossOrder = !string.IsNullOrEmpty(heartbeat.Node.Value) && _configuration.Current.FindNode(heartbeat.Node) is { } node ? LeaseLossPolicy.OrderFor(node, arbiter, _configuration.Current.Version) : null,

@@ -79,6 +79,16 @@ internal static partial class Log
         Level = LogLevel.Error, Message = "#1123: Node {Node} was fenced and stays off: {Why}")]
     public static partial void NodeStaysOff(this ILogger logger, string node, string why);
 
+    [LoggerMessage(EventId = 1160, Level = LogLevel.Warning, Message = "Fence device {Device} of node {Node}: {Problem}")]
+    public static partial void FenceDeviceCheckFailed(this ILogger logger, string device, string node, string problem);
+
+    [LoggerMessage(EventId = 1161, Level = LogLevel.Information, Message = "Fence device {Device} of node {Node} passes its check again")]
+    public static partial void FenceDeviceRecovered(this ILogger logger, string device, string node);
+
+    [LoggerMessage(EventId = 1162, Level = LogLevel.Warning,
+        Message = "Cannot store the fence device warnings; status may be out of date until the next check: {Reason}")]
+    public static partial void FenceWarningsNotStored(this ILogger logger, string reason);
+
     [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A statement of fencing failed and is tried again: {Reason}")]
     public static partial void FencingRetried(this ILogger logger, string reason);
 

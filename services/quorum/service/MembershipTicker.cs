@@ -30,6 +30,7 @@ internal sealed class MembershipTicker(
     private readonly IDatabase _beats = database.Reserve(connectionsMax: 2);
     private readonly long _begun = time.GetTimestamp();
     private Watch _watch = Watch.Nothing;
+    private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
     private TimeSpan? _nextDueAt;
     private bool _isFailing;
 
@@ -133,6 +134,7 @@ internal sealed class MembershipTicker(
         await new ConfigurationStore(work.Connection, null).RefreshAsync(configuration);
         IReadOnlyList<LeaseRow> rows = await new LeaseStore(work.Connection, null, _beats.Dialect).ReadCurrentAsync();
         IReadOnlyList<FenceRow> fences = await new FenceStore(work.Connection, null).ReadOpenAsync();
+        await ReadFenceDevicesAsync(work.Connection);
         IReadOnlyList<MaintenanceRequest> requests = await new MaintenanceStore(work.Connection, null).ReadOpenAsync();
         Reading reading = new()
         {
@@ -146,6 +148,13 @@ internal sealed class MembershipTicker(
         return (reading, state.ToMembership(), requests);
     }
 
+    private async Task ReadFenceDevicesAsync(DbConnection connection)
+    {
+        bool hasDevices = configuration.Current.Nodes.Any(node => node.HasFenceDevice);
+        view.Fencing = view.Fencing.Next(hasDevices ? [.. await new FenceStore(connection, null).ReadRunningAsync()] : [], Monotonic);
+        _fenceWarnings = hasDevices ? await new FenceWarningStore(connection, null).ReadAsync() : [];
+    }
+
     private MembershipTransition? Evaluate(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>
         Membership.Evaluate(new MembershipSituation
         {
@@ -153,6 +162,7 @@ internal sealed class MembershipTicker(
             Arbiter = arbiter,
             Previous = previous,
             Rows = rows,
+            FenceWarnings = _fenceWarnings,
             EnoughVotesFor = _watch.HeldFor(Fact.EnoughVotes),
             Timing = timing,
             HighestGenerationSeen = view.Highest.Generation,

@@ -91,9 +91,7 @@ public static class QuorumHost
         services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<ArbiterKeeper>());
         services.AddSingleton<IGaugeSource, QuorumGauges>();
         services.AddSingleton<HeartbeatIntake>();
-        services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
-        services.AddSingleton<FenceAgents>();
-        services.AddSingleton<FencingWorker>();
+        AddFencing(services, options);
         services.AddSingleton<MaintenanceAnswers>();
         services.AddSingleton<OrderKeeper>();
         services.AddSingleton<RestraintKeeper>();
@@ -104,6 +102,16 @@ public static class QuorumHost
         services.AddHostedService<RecordCleaning>();
         services.AddHostedService(provider => provider.GetRequiredService<ArbiterKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);
+    }
+
+    private static void AddFencing(IServiceCollection services, QuorateOptions options)
+    {
+        services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
+        services.AddSingleton<FenceAgents>();
+        services.AddSingleton<FencingWorker>();
+        services.AddSingleton<FenceMonitor>();
+        services.AddSingleton<IGaugeSource>(static provider => provider.GetRequiredService<FenceMonitor>());
+        services.AddHostedService(static provider => provider.GetRequiredService<FenceMonitor>());
     }
 
     /// <summary>Maps <c>POST /heartbeats</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>

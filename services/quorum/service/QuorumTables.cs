@@ -66,5 +66,6 @@ internal static class QuorumTables
         "ALTER TABLE quorum_lease ADD COLUMN is_handing_over INTEGER NOT NULL DEFAULT 0",
         // Failed health checks as a JSON list; empty text for none.
         "ALTER TABLE quorum_lease ADD COLUMN problems TEXT NOT NULL DEFAULT ''",
+        "ALTER TABLE quorum_replica_beat ADD COLUMN fence_warnings TEXT NOT NULL DEFAULT '[]'",
     ];
 }

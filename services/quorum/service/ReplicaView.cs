@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Service;
 
@@ -44,6 +45,9 @@ internal sealed class ReplicaView : IDisposable
 
     /// <summary>When the granted leases run out, as of the last look; null before the first.</summary>
     public SeenLeases? Leases { get; set; }
+
+    /// <summary>The nodes for which a fence agent may be running, as of the last tick.</summary>
+    public FenceActivity Fencing { get; set; } = FenceActivity.None;
 
     /// <summary>Why the last beat failed; null when it did not.</summary>
     public string? BeatFailure { get; set; }

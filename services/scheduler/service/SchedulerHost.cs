@@ -100,6 +100,7 @@ public static class SchedulerHost
         services.AddSingleton<PlanApplier>();
         services.AddSingleton<AnswerWaiters>();
         services.AddSingleton<ClusterQueries>();
+        services.AddSingleton<IWarningSource, FenceWarnings>();
         services.AddSingleton<IWarningSource, NodeWarnings>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();

@@ -58,6 +58,12 @@ internal sealed class ExecutingNode : IAsyncDisposable
     /// <summary>The configuration to begin with; empty for none.</summary>
     public string ConfigurationFile { get; set; } = "";
 
+    /// <summary>The directory of the agents for unfencing.</summary>
+    public string? FenceAgents { get; init; }
+
+    /// <summary>Changes each heartbeat response before it is sent over the bus.</summary>
+    public Func<HeartbeatAnswer, HeartbeatAnswer> Amend { get; set; } = static answer => answer;
+
     /// <summary>Of its guard.</summary>
     public TimeSpan StopDeadline { get; init; } = TimeSpan.FromSeconds(10);
 
@@ -178,6 +184,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Configuration["Quorate:Node"] = "n1";
+        builder.Configuration["Quorate:FenceAgentDirectories"] = FenceAgents ?? Root;
         builder.Configuration["Quorate:QuorumUrls"] = QuorumUrls;
         builder.Configuration["Quorate:ConfigurationFile"] = ConfigurationFile;
         builder.Configuration["Quorate:StateDirectory"] = Path.Combine(Root, "executor");
@@ -201,6 +208,12 @@ internal sealed class ExecutingNode : IAsyncDisposable
               <rm status_poll_interval="1">{services}</rm>
             </cluster>
             """;
+        return ConfigureCluster(text);
+    }
+
+    /// <summary>Offers a whole configuration to the executor and returns its digest.</summary>
+    public string ConfigureCluster(string text)
+    {
         string digest = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
         _configurations[digest] = text;
         return digest;
@@ -340,7 +353,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
         }
 
         Heartbeat = heartbeat;
-        return AnswersHeartbeats ? SendAsync(AnswerTo(heartbeat), heartbeat.Incarnation) : Task.CompletedTask;
+        return AnswersHeartbeats ? SendAsync(Amend(AnswerTo(heartbeat)), heartbeat.Incarnation) : Task.CompletedTask;
     }
 
     private Task AnswerAsync(RequestConfiguration request) => _configurations.TryGetValue(request.Digest, out string? text)

@@ -3,6 +3,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Configuration;
+using Quorate.Executor.Service.Fencing;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Model.Resources;
@@ -10,7 +11,7 @@ using Quorate.Model.Resources;
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Finds the tree an order names, in the configuration it names (rule S10).</summary>
-internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus bus, MessageRaiser messages)
+internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus bus, MessageRaiser messages, Unfencing unfencing)
 {
     /// <summary>The tree of a service in the version the order names.</summary>
     public async Task<TreeLookup> FindAsync(OperateService order, CancellationToken cancellation)
@@ -32,6 +33,11 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
         {
             TellNoTree(order);
             return new TreeLookup(null, $"configuration version {order.ConfigurationVersion} has no service {order.Service}");
+        }
+
+        if (order.Action is NodeAction.Start or NodeAction.Receive && await unfencing.WaitAsync(configuration, cancellation) is { } refusal)
+        {
+            return new TreeLookup(null, refusal);
         }
 
         if (FirstNotRunnable(service.Tree) is not { } node)

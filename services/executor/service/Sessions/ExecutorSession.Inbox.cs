@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -41,5 +42,18 @@ internal sealed partial class ExecutorSession
     {
         _context.Exports.Take(synced);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Takes orders until cancelled. A queue that brings nothing is connected anew: the arbiter would give up a node that stays deaf, and all that it runs.</summary>
+    private async Task ConsumeAsync(CancellationToken cancellation)
+    {
+        string name = QueueNames.Executor(_greeting.Node, _greeting.Incarnation);
+        while (true)
+        {
+            await using IAsyncDisposable queue = await _parts.Bus.ConnectAsync(_greeting.Node, _greeting.Incarnation, this, cancellation);
+            _logger.QueueConnected(name);
+            await _heartbeats.UntilDeafAsync(cancellation);
+            _logger.QueueSilent(name);
+        }
     }
 }

@@ -10,6 +10,7 @@ using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Exports;
+using Quorate.Executor.Service.Fencing;
 using Quorate.Executor.Service.Guard;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Operations;
@@ -32,6 +33,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private readonly GuardReport.Hello _greeting;
     private readonly ILogger _logger;
     private readonly LeaseKeeper _lease;
+    private readonly Unfencing _unfencing;
     private readonly OperationStore _store;
     private readonly ActorContext _context;
     private readonly HeartbeatLoop _heartbeats;
@@ -50,6 +52,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _logger = parts.Logger;
         _lease = new LeaseKeeper(parts.Guard, _greeting, reason => EndIncarnation(reason, isQuorumLost: true), TakeOnLeaseLoss, _work.Token);
         _store = OperationStore.Open(parts.Settings.StateDirectory, _greeting.Incarnation, _logger.OperationUnreadable);
+        _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
         ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger);
         AgentRuns agents = new(parts.Guard, parts.Instruments, exports);
         _context = new ActorContext
@@ -58,7 +61,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Agents = agents,
             Runner = new TreeRunner(parts.Guard, agents, IsMountedForOthers, _logger),
             Exports = exports,
-            Trees = new TreeSource(parts.Configurations, parts.Bus, parts.Messages),
+            Trees = new TreeSource(parts.Configurations, parts.Bus, parts.Messages, _unfencing),
             Starts = new SemaphoreSlim(StartsMax),
             Stops = new SemaphoreSlim(StopsMax),
             Checks = new SemaphoreSlim(ChecksMax),
@@ -90,10 +93,11 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     {
         using CancellationTokenSource life = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         Task consuming = ConsumeAsync(life.Token);
+        Task unfencing = _unfencing.RunAsync(life.Token);
         Task beating = BeginAsync(life.Token);
         try
         {
-            await await Task.WhenAny(consuming, beating, _broken.Task);
+            await await Task.WhenAny(consuming, unfencing, beating, _broken.Task);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -103,7 +107,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         {
             Close();
             await life.CancelAsync();
-            await Task.WhenAll(consuming, beating).SettleAsync();
+            await Task.WhenAll(consuming, unfencing, beating).SettleAsync();
             await _lease.SettleAsync();
             await Task.WhenAll(_running);
         }
@@ -207,19 +211,6 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         catch (Exception failure)
         {
             _broken.TrySetException(new InvariantViolation($"an order that waited for the lease could not be taken: {failure.Message}", failure));
-        }
-    }
-
-    /// <summary>Takes orders until cancelled. A queue that brings nothing is connected anew: the arbiter would give up a node that stays deaf, and all that it runs.</summary>
-    private async Task ConsumeAsync(CancellationToken cancellation)
-    {
-        string name = QueueNames.Executor(_greeting.Node, _greeting.Incarnation);
-        while (true)
-        {
-            await using IAsyncDisposable queue = await _parts.Bus.ConnectAsync(_greeting.Node, _greeting.Incarnation, this, cancellation);
-            _logger.QueueConnected(name);
-            await _heartbeats.UntilDeafAsync(cancellation);
-            _logger.QueueSilent(name);
         }
     }
 

@@ -1,6 +1,6 @@
 namespace Quorate.Quorum.Core.Fencing;
 
-/// <summary>What a fence agent is told to do. Text for the agent: <c>off status on</c>.</summary>
+/// <summary>What a fence agent is told to do.</summary>
 public enum FenceAction
 {
     Off,
@@ -8,4 +8,13 @@ public enum FenceAction
     Status,
 
     On,
+
+    /// <summary>Replaces <see cref="Off"/> for an agent that can only reset.</summary>
+    Reboot,
+
+    /// <summary><c>status</c> before <c>off</c>, to confirm that the node's SCSI key is registered.</summary>
+    CheckKey,
+
+    /// <summary>Checks that the device is reachable.</summary>
+    Monitor,
 }

@@ -4,9 +4,9 @@ using Quorate.Model.Fencing;
 namespace Quorate.Quorum.Core.Fencing;
 
 /// <summary>
-/// How a node is cut off (rule S6): all devices of a method are switched off, then each one is asked and has to say that it is off, and
-/// only that proves anything. A method that fails gives way to the next one. Once the incarnation has ended, all devices that were
-/// switched off in any round are switched on again; whether that works does not matter to the fencing.
+/// The steps of fencing (rule S6): all devices of a method are switched off, then each must give its <see cref="FenceProof"/>. If a method
+/// fails, the next one is tried. Once the incarnation has ended, the power devices switched off in any round are switched on again;
+/// a failure to do so does not undo the fence.
 /// </summary>
 /// <remarks>Source: DESIGN 3, S6; the order of methods as in fenced(8). The steps follow from the results alone, so they can be replayed.</remarks>
 public static class FenceProcedure
@@ -22,6 +22,9 @@ public static class FenceProcedure
 
     /// <summary>How often a device is told to switch on before somebody has to do it by hand.</summary>
     public const int OnAttemptsMax = 3;
+
+    /// <summary>The detail recorded when a SCSI key is absent before fencing.</summary>
+    public const string KeyNotRegistered = "the node's key is not registered, so its absence proves nothing; check <unfence>";
 
     /// <summary>The next step.</summary>
     /// <param name="methods">The node's methods, in order.</param>
@@ -44,7 +47,9 @@ public static class FenceProcedure
             }
         }
 
-        return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for it" : string.Join("; ", results.Where(HasFailed).Select(result => Describe(methods, result))));
+        IEnumerable<string> failures = results.Where(HasFailed).Select(result => Describe(methods, result))
+            .Concat(methods.Where(FencesNothing).Select(method => $"method {method.Name} contains only heuristics"));
+        return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for it" : string.Join("; ", failures));
     }
 
     /// <summary>A result in words: which device, what it was told, what came of it.</summary>
@@ -68,31 +73,55 @@ public static class FenceProcedure
     public static string Text(FenceAction action) => action switch
     {
         FenceAction.Off => "off",
-        FenceAction.Status => "status",
+        FenceAction.Status or FenceAction.CheckKey => "status",
+        FenceAction.Reboot => "reboot",
+        FenceAction.Monitor => "monitor",
         _ => "on",
     };
 
     private static FenceStep? SwitchOff(FenceMethod method, int index, ImmutableArray<FenceResult> results)
     {
-        foreach (FenceAction action in (ReadOnlySpan<FenceAction>)[FenceAction.Off, FenceAction.Status])
+        if (FencesNothing(method))
         {
-            for (int device = 0; device < method.Devices.Length; device++)
-            {
-                FenceResult? result = results.FirstOrDefault(known => known.Device == device && known.Action == action);
-                if (result is null)
-                {
-                    return new FenceStep.Run(index, device, action, $"method {method.Name}, device {method.Devices[device].Name}");
-                }
+            return null;
+        }
 
-                // A failed `off` is not the end: what counts is what the device says when asked.
-                if (action == FenceAction.Status && result.Outcome != FenceOutcome.IsOff)
+        foreach ((int position, FenceAction action) in ActionsOf(method))
+        {
+            FenceDevice device = method.Devices[position];
+            FenceResult? result = results.FirstOrDefault(known => known.Device == position && known.Action == action);
+            if (result is null)
+            {
+                return new FenceStep.Run(index, position, action, $"method {method.Name}, device {device.Name}")
                 {
-                    return null;
-                }
+                    Pause = action is FenceAction.Off or FenceAction.Reboot ? device.Delay : TimeSpan.Zero,
+                };
+            }
+
+            // A failed `off` is tolerated only where `status` alone is proof.
+            if (HasFailed(result) && (action, device.Proof) is not (FenceAction.Off, FenceProof.Status))
+            {
+                return null;
             }
         }
 
-        return new FenceStep.Conclude(index, $"method {method.Name}: {string.Join(", ", method.Devices.Select(device => device.Name))} off and verified");
+        string names = string.Join(", ", method.Devices.Select(device => device.Name));
+        bool isVerified = method.Devices.All(device => device.Proof != FenceProof.ExitStatus);
+        return new FenceStep.Conclude(index, $"method {method.Name}: {names} {(isVerified ? "off and verified" : "reported success")}");
+    }
+
+    private static bool FencesNothing(FenceMethod method) => method.Devices.All(device => device.Proof == FenceProof.None);
+
+    private static IEnumerable<(int Position, FenceAction Action)> ActionsOf(FenceMethod method)
+    {
+        (int Index, FenceDevice Item)[] devices = [.. method.Devices.Index()];
+        return
+        [
+            .. devices.Where(device => device.Item.Proof == FenceProof.KeyRemoval).Select(device => (device.Index, FenceAction.CheckKey)),
+            .. devices.Select(device => (device.Index, device.Item.Metadata.OnlyReboots ? FenceAction.Reboot : FenceAction.Off)),
+            .. devices.Where(device => device.Item.Proof is FenceProof.Status or FenceProof.KeyRemoval)
+                .Select(device => (device.Index, FenceAction.Status)),
+        ];
     }
 
     private static FenceStep SwitchOn(
@@ -157,6 +186,7 @@ public static class FenceProcedure
     private static bool HasFailed(FenceResult result) => result.Action switch
     {
         FenceAction.Status => result.Outcome != FenceOutcome.IsOff,
+        FenceAction.CheckKey => result.Outcome != FenceOutcome.IsOn,
         _ => result.Outcome != FenceOutcome.Done,
     };
 }

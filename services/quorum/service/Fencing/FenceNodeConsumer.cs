@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Fencing;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Quorum.Service.Configuration;

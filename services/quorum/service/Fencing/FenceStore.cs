@@ -39,6 +39,12 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             $"SELECT {FenceRecord.Columns} FROM quorum_fence WHERE state <> 'done' AND (switched_off <> '' OR {HasNotEnded}) ORDER BY node, incarnation", transaction: transaction))
             .Select(record => record.ToRow())];
 
+    /// <summary>The rows that a replica has claimed, including those whose incarnation has ended meanwhile.</summary>
+    public async Task<IEnumerable<FenceRow>> ReadRunningAsync() =>
+        (await connection.QueryAsync<FenceRecord>(
+            $"SELECT {FenceRecord.Columns} FROM quorum_fence WHERE state = 'running'", transaction: transaction))
+            .Select(record => record.ToRow());
+
     /// <summary>Takes a fencing for this replica, if it still is as it was seen.</summary>
     /// <returns>The row as it is now; null when somebody was faster.</returns>
     public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan patience)
@@ -93,7 +99,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
     /// Rule S6, right before an agent runs: the claim still is this replica's, and, where the node is to be cut off, the incarnation has
     /// not ended and the cluster is quorate; where it is to be switched on, no later life of it is being fenced.
     /// </summary>
-    /// <param name="row">As claimed; its <see cref="FenceRow.SwitchedOff"/> is stored.</param>
+    /// <param name="row">As claimed; its <see cref="FenceRow.SwitchedOff"/> and <see cref="FenceRow.Patience"/> are stored.</param>
     /// <param name="action">What the agent will be told; null where none runs and only the claim counts.</param>
     public async Task<bool> StepAsync(FenceRow row, FenceAction? action)
     {
@@ -104,8 +110,15 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             _ => $"{IsMine} AND {HasNotEnded} AND EXISTS (SELECT 1 FROM quorum_state WHERE is_quorate = 1 AND is_trusted = 1)",
         };
         return await connection.ExecuteAsync(
-            $"UPDATE quorum_fence SET step = step + 1, switched_off = @SwitchedOff WHERE {condition}",
-            new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, SwitchedOff = FenceRecord.TextOf(row.SwitchedOff) },
+            $"UPDATE quorum_fence SET step = step + 1, switched_off = @SwitchedOff, patience_milliseconds = @Patience WHERE {condition}",
+            new
+            {
+                Node = row.Node.Value,
+                Incarnation = row.Incarnation.Value,
+                row.Claim,
+                SwitchedOff = FenceRecord.TextOf(row.SwitchedOff),
+                Patience = (long)row.Patience.TotalMilliseconds,
+            },
             transaction) == 1;
     }
 
@@ -147,6 +160,16 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             transaction) is { } last
             ? (Enum.Parse<FenceOutcome>(last.Outcome, ignoreCase: true), last.Detail)
             : null;
+
+    /// <summary>True if an earlier round found the incarnation's key registered on this device and removed it successfully.</summary>
+    public async Task<bool> WasKeyRemovedAsync(FenceRow row, string method, string device, int position) =>
+        await connection.ExecuteScalarAsync<long>(
+            """
+            SELECT COUNT(DISTINCT action) FROM quorum_fence_attempt
+            WHERE node = @Node AND incarnation = @Incarnation AND method = @method AND device = @device AND position = @position
+                AND ((action = 'status' AND outcome = 'isOn') OR (action = 'off' AND outcome = 'done'))
+            """,
+            new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, method, device, position }, transaction) == 2;
 
     /// <summary>Keeps what one run of an agent came to, and of each node only the last ones: a device that is broken is tried every minute for ever.</summary>
     /// <param name="attempt">What came of it.</param>

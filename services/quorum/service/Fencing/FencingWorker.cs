@@ -43,7 +43,7 @@ internal sealed class FencingWorker(
     private readonly ConcurrentDictionary<NodeName, Task> _working = new();
 
     /// <summary>While its step stands still for no longer than this, a fencing is this replica's.</summary>
-    private TimeSpan Patience => settings.Timeout + FenceProcedure.RoundPause + StepMargin;
+    private TimeSpan Patience => PatienceFor(settings.Timeout);
 
     /// <summary>Takes note of what is due; what this replica works on already is left alone.</summary>
     public void Offer(ImmutableArray<FencingClaim> due)
@@ -78,13 +78,15 @@ internal sealed class FencingWorker(
     {
         try
         {
+            ImmutableArray<FenceMethod> methods =
+                configuration.Current.FindNode(claim.Node) is { } node ? await agents.MethodsOfAsync(node, cancellationToken) : [];
             FenceRow? row = await RunAsync((store, _) => store.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
             if (row is not null)
             {
                 logger.FencingBegins(row.Node.Value, row.Incarnation.Value, row.Claim, row.Reason);
                 using Activity? span = Traces.Begin($"fence {row.Node}", await TraceAsync(row, cancellationToken));
                 span?.SetTag("quorate.node", row.Node.Value).SetTag("quorate.incarnation", row.Incarnation.Value).SetTag("quorate.reason", row.Reason);
-                await FenceAsync(row, cancellationToken);
+                await FenceAsync(row, methods, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -105,11 +107,11 @@ internal sealed class FencingWorker(
     /// <summary>Asked of the task itself: one that ends before it is noted down would stay noted, and the node never be fenced again.</summary>
     private bool IsWorkingOn(NodeName node) => _working.TryGetValue(node, out Task? task) && !task.IsCompleted;
 
-    private async Task FenceAsync(FenceRow row, CancellationToken cancellationToken)
+    private async Task FenceAsync(FenceRow row, ImmutableArray<FenceMethod> methods, CancellationToken cancellationToken)
     {
-        ImmutableArray<FenceMethod> methods = configuration.Current.FindNode(row.Node)?.FenceMethods ?? [];
         for (int round = row.Round; ; round++)
         {
+            methods = await WithRemovedKeysAsync(row, methods, cancellationToken);
             (row, string? failure) = await RoundAsync(row, methods, round, cancellationToken);
             if (failure is null)
             {
@@ -146,8 +148,11 @@ internal sealed class FencingWorker(
             switch (FenceProcedure.Next(methods, results, row.SwitchedOff, hasEnded))
             {
                 case FenceStep.Run run:
-                    await Task.Delay(run.Pause, time, cancellationToken);
-                    FenceRow next = After(row, methods, run);
+                    await PauseAsync(row, run, cancellationToken);
+                    FenceRow next = After(row, methods, run) with
+                    {
+                        Patience = PatienceFor(agents.LimitOf(methods[run.Method].Devices[run.Device], run.Action)),
+                    };
                     if (await RunAsync((store, _) => store.StepAsync(next, run.Action), cancellationToken))
                     {
                         row = next;
@@ -182,6 +187,41 @@ internal sealed class FencingWorker(
                     return (row, null);
             }
         }
+    }
+
+    private static TimeSpan PatienceFor(TimeSpan agentLimit) => agentLimit + FenceProcedure.RoundPause + StepMargin;
+
+    /// <summary>Waits before a step and renews the claim meanwhile. Returns early once the incarnation has ended.</summary>
+    private async Task PauseAsync(FenceRow row, FenceStep.Run run, CancellationToken cancellationToken)
+    {
+        for (TimeSpan left = run.Pause; left > TimeSpan.Zero; left -= FenceProcedure.RoundPause)
+        {
+            if (!await RunAsync((store, _) => store.StepAsync(row, run.Action), cancellationToken))
+            {
+                return;
+            }
+
+            await Task.Delay(left < FenceProcedure.RoundPause ? left : FenceProcedure.RoundPause, time, cancellationToken);
+        }
+    }
+
+    /// <summary>A key that an earlier round removed cannot be found registered again; it only has to be still absent.</summary>
+    private async Task<ImmutableArray<FenceMethod>> WithRemovedKeysAsync(
+        FenceRow row, ImmutableArray<FenceMethod> methods, CancellationToken cancellationToken)
+    {
+        foreach ((int index, FenceMethod method) in methods.Index())
+        {
+            foreach ((int position, FenceDevice device) in method.Devices.Index().Where(pair => pair.Item.Proof == FenceProof.KeyRemoval))
+            {
+                if (await RunAsync((store, _) => store.WasKeyRemovedAsync(row, method.Name, device.Name, position), cancellationToken))
+                {
+                    FenceDevice removed = device with { Proof = FenceProof.Status };
+                    methods = methods.SetItem(index, method with { Devices = methods[index].Devices.SetItem(position, removed) });
+                }
+            }
+        }
+
+        return methods;
     }
 
     /// <summary>The row with the device that a step may switch off, to be stored before it does.</summary>

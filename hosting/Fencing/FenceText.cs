@@ -1,9 +1,9 @@
 using System.Text;
 
-namespace Quorate.Quorum.Service.Fencing;
+namespace Quorate.Hosting.Fencing;
 
 /// <summary>Texts from outside as a database, a log and a terminal can take them.</summary>
-internal static class FenceText
+public static class FenceText
 {
     /// <summary>Without control characters (PostgreSQL keeps no NUL, a terminal obeys an escape) and halves of characters, and cut.</summary>
     /// <param name="text">What an agent printed, or what somebody gave as a reason.</param>
@@ -23,4 +23,11 @@ internal static class FenceText
 
         return plain.ToString();
     }
+
+    /// <summary>True if two failure texts differ only in digits, such as timestamps. Null stands for no failure.</summary>
+    public static bool IsSameFailure(string? first, string? second) => WithoutDigits(first).SequenceEqual(WithoutDigits(second));
+
+    /// <summary>Asterisks count as digits, because a short numeric secret is also masked inside timestamps.</summary>
+    private static IEnumerable<char> WithoutDigits(string? text) =>
+        (text ?? "").Where(letter => letter is not ('*' or (>= '0' and <= '9')));
 }

@@ -1,0 +1,17 @@
+namespace Quorate.Contracts.V1;
+
+/// <summary>A finding of the periodic check of a fence device, in <see cref="MembershipChanged"/>.</summary>
+public sealed record FenceDeviceWarning
+{
+    /// <summary>The node that the device fences.</summary>
+    public required NodeName Node { get; init; }
+
+    /// <summary><c>fencedevice/@name</c>.</summary>
+    public required string Device { get; init; }
+
+    /// <summary>The quorum replica that ran the check.</summary>
+    public required string Replica { get; init; }
+
+    /// <summary>The problem, its effect and the remedy. Contains no secrets.</summary>
+    public required string Text { get; init; }
+}

@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Data.Common;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Fencing;
+using Quorate.Hosting.Settings;
+using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Configuration;
+
+namespace Quorate.Quorum.Service.Fencing;
+
+/// <summary>
+/// Checks the fence devices of online nodes periodically, and after a node joins or the configuration changes. Every replica checks,
+/// because any of them may have to fence and each has its own agents and network path. The results never affect fencing.
+/// </summary>
+internal sealed class FenceMonitor(
+    IDatabase database, ConfigurationInForce configuration, FenceAgents agents, ReplicaView view, QuorateOptions options,
+    TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService, IGaugeSource
+{
+    private const int ParallelDevicesMax = 4;
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<(NodeName Node, string Device), Finding> _findings = new();
+
+    public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.FenceDeviceUp];
+
+    public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<GaugeValue>>(
+    [
+        .. _findings.Where(pair => pair.Value.IsUp is not null).Select(pair =>
+            new GaugeValue(MetricCatalogue.FenceDeviceUp, pair.Value.IsUp == true ? 1 : 0, pair.Key.Node.Value, pair.Key.Device)),
+    ]);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        TimeSpan interval = TimeSpan.FromSeconds(options.FenceMonitorIntervalSeconds);
+        (string Subject, long At)? last = null;
+        try
+        {
+            await view.FirstLook.WaitAsync(stoppingToken);
+            while (true)
+            {
+                await Task.Delay(PollInterval, time, stoppingToken);
+                ClusterConfiguration current = configuration.Current;
+                ClusterNode[] nodes = interval == TimeSpan.Zero ? [] : [.. current.Nodes.Where(node => node.HasFenceDevice)];
+                string subject = $"{current.Digest} {string.Join(' ', nodes.Select(node => OnlineIncarnation(node.Name)))}";
+                if (last is not { } before || before.Subject != subject || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
+                {
+                    await CheckAllAsync(nodes, stoppingToken);
+                    await StoreAsync(stoppingToken);
+                    last = (subject, time.GetTimestamp());
+                }
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The replica is stopping.
+        }
+    }
+
+    private Incarnation? OnlineIncarnation(NodeName node) => view.Membership is { IsQuorate: true } membership
+        ? membership.Nodes.FirstOrDefault(member => member.Name == node && member.State == NodeState.Online)?.Incarnation
+        : null;
+
+    private async Task CheckAllAsync(ClusterNode[] nodes, CancellationToken cancellation)
+    {
+        List<Use> uses = [];
+        foreach (ClusterNode node in nodes)
+        {
+            IEnumerable<FenceDevice> classified = (await agents.MethodsOfAsync(node, cancellation)).SelectMany(method => method.Devices);
+            uses.AddRange(node.FenceMethods.SelectMany(method => method.Devices).Zip(classified, (a, b) => new Use(node.Name, a, b)));
+        }
+
+        foreach ((NodeName, string) removed in _findings.Keys.Except(uses.Select(use => (use.Node, use.Device.Name))))
+        {
+            _findings.TryRemove(removed, out _);
+        }
+
+        // Many devices accept one session at a time: their ports are checked in sequence, and not while the device may be fencing.
+        ParallelOptions parallel = new() { MaxDegreeOfParallelism = ParallelDevicesMax, CancellationToken = cancellation };
+        await Parallel.ForEachAsync(uses.GroupBy(use => use.Device.Name), parallel, async (device, token) =>
+        {
+            foreach (IGrouping<NodeName, Use> ports in device.GroupBy(use => use.Node))
+            {
+                bool MayCheck() => OnlineIncarnation(ports.Key) is not null && !device.Any(use => view.Fencing.Nodes.Contains(use.Node));
+                Finding? finding = MayCheck() ? await CheckAsync(ports, token) : null;
+                if (finding is { IsUp: false })
+                {
+                    // Another replica may have held the session, or the node may be unfencing.
+                    await Task.Delay(PollInterval * (1 + Random.Shared.NextDouble()), time, token);
+                    finding = MayCheck() ? await CheckAsync(ports, token) : null;
+                }
+
+                if (finding is not null && MayCheck() && Record(ports.Key, device.Key, finding))
+                {
+                    await StoreAsync(token);
+                }
+            }
+        });
+    }
+
+    private async Task<Finding> CheckAsync(IEnumerable<Use> ports, CancellationToken cancellation)
+    {
+        Finding finding = new(null, null);
+        foreach ((NodeName node, FenceDevice configured, FenceDevice device) in ports)
+        {
+            foreach (FenceAction action in FenceCheck.ActionsOf(device))
+            {
+                (FenceOutcome outcome, string detail) = await agents.RunAsync(node, device, action, cancellation);
+                cancellation.ThrowIfCancellationRequested();
+                if (FenceCheck.FailureOf(device, action, outcome, detail) is { } failure)
+                {
+                    return new Finding(false, failure);
+                }
+
+                finding = finding with { IsUp = true };
+            }
+
+            finding = finding with { Warning = finding.Warning ?? FenceCheck.AssumptionAbout(configured, device) };
+        }
+
+        return finding;
+    }
+
+    /// <returns>True if the warning changed. Digits are ignored, because agents print timestamps.</returns>
+    private bool Record(NodeName node, string device, Finding finding)
+    {
+        string? before = _findings.GetValueOrDefault((node, device))?.Warning;
+        bool isChanged = !FenceText.IsSameFailure(before, finding.Warning);
+        _findings[(node, device)] = isChanged ? finding : finding with { Warning = before };
+        if (isChanged && finding.Warning is { } warning)
+        {
+            logger.FenceDeviceCheckFailed(device, node.Value, warning);
+        }
+        else if (isChanged)
+        {
+            logger.FenceDeviceRecovered(device, node.Value);
+        }
+
+        return isChanged;
+    }
+
+    private async Task StoreAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await using DbConnection connection = await database.OpenAsync(cancellation);
+            await new FenceWarningStore(connection, null).WriteAsync(options.Replica, _findings
+                .Select(pair => new FenceDeviceWarning
+                {
+                    Node = pair.Key.Node,
+                    Device = pair.Key.Device,
+                    Replica = options.Replica,
+                    Text = pair.Value.Warning ?? "",
+                })
+                .Where(warning => warning.Text.Length > 0)
+                .OrderBy(warning => warning.Node).ThenBy(warning => warning.Device, StringComparer.Ordinal));
+        }
+        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
+        {
+            logger.FenceWarningsNotStored(failure.Message);
+        }
+    }
+
+    private sealed record Use(NodeName Node, FenceDevice Configured, FenceDevice Device);
+
+    /// <summary>The result of a check. <c>IsUp</c> is null if the agent offers no check.</summary>
+    private sealed record Finding(bool? IsUp, string? Warning);
+}

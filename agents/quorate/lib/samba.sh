@@ -17,6 +17,16 @@ setting() { testparm -s "--parameter-name=$1" "$config" 2>/dev/null; }
 
 has_pid_file() { compgen -G "$run_dir/$1*.pid" >/dev/null; }
 
+# smbd starts these on demand, in a session of their own.
+rpc_helpers() { pgrep -a 'dcerpcd|^rpcd_' | grep -F -- "=$config" | cut -d' ' -f1; }
+
+has_shut_down() {
+  [[ -z $(main_processes) ]] || return 1
+  [[ -n $(rpc_helpers) ]] || return 0
+  rpc_helpers | send TERM
+  return 1
+}
+
 # start_samba FILE DEFAULTS OVERRIDES: runs smbd and nmbd with the file, between two sets of global settings.
 start_samba() {
   require_program smbd samba

@@ -8,7 +8,7 @@ namespace Quorate.Tests.Integration.Daemons;
 [Trait("Run", "long")]
 public sealed class When_real_daemons_run
 {
-    private const string Servers = "apache2|/usr/sbin/apach|mariadbd|mysqld_safe|postgres|named|slapd|[sn]mbd.*|java";
+    private const string Servers = "apache2|/usr/sbin/apach|mariadbd|mysqld_safe|postgres|named|slapd|[sn]mbd.*|.*rpcd.*|java";
     private const string ListServers = $"pgrep -ax -r D,R,S,T '{Servers}' || true";
 
     [DaemonTheory]

@@ -63,7 +63,10 @@ create_samba() {
   printf '%s\n' '[global]' 'load printers = no' '[files]' "path = $dir" 'guest ok = yes' >smb.conf
   echo "config_file='$dir/smb.conf' smbd_options='-d 1'"
 }
-query_samba() { smbclient -s /dev/null -U % "//$address/files" -E -c 'get name -'; }
+query_samba() {
+  smbclient -s /dev/null -U % -L "$address" >&2 # starts the RPC helpers
+  smbclient -s /dev/null -U % "//$address/files" -E -c 'get name -'
+}
 
 create_smb() {
   create_samba >/dev/null

@@ -4,8 +4,11 @@ using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Files;
+using Quorate.Cli.Validate;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Config;
 
@@ -28,6 +31,13 @@ internal static class LiveConfiguration
             if (ConfigurationFile.ReadText(path, Console.Error) is not { } text)
             {
                 return ExitCode.Refused;
+            }
+
+            // The scheduler reports all other findings, but it may run where no agents are installed.
+            ConfigurationResult read = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
+            foreach (ConfigProblem problem in await new InstalledAgents().CheckAsync(read, cancellation))
+            {
+                await Console.Error.WriteLineAsync(ConfigurationFile.Format(path, problem));
             }
 
             using ClusterApi api = ClusterApi.FromEnvironment();

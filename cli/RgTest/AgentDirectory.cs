@@ -60,9 +60,25 @@ internal static class AgentDirectory
         return (new(types), problems);
     }
 
-    private static async Task<AgentMetadataResult> AskAsync(string file, CancellationToken cancellationToken)
+    private static Task<AgentMetadataResult> AskAsync(string file, CancellationToken cancellationToken) =>
+        AskAsync(file, ["meta-data"], ocfRoot: null, cancellationToken);
+
+    /// <summary>Runs an agent with the arguments that make it print its metadata, and with <c>OCF_ROOT</c> if one is given.</summary>
+    public static async Task<AgentMetadataResult> AskAsync(
+        string file, string[] arguments, string? ocfRoot, CancellationToken cancellationToken)
     {
-        ProcessStartInfo start = new(Path.GetFullPath(file), ["meta-data"]) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, StandardOutputEncoding = Encoding.UTF8 };
+        ProcessStartInfo start = new(Path.GetFullPath(file), arguments)
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+        };
+        if (ocfRoot is not null)
+        {
+            start.Environment["OCF_ROOT"] = ocfRoot;
+        }
+
         using Process agent = new() { StartInfo = start };
         using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(AnswerWithin);

@@ -18,34 +18,35 @@ internal static class ValidateCommand
     {
         Argument<string> file = new("FILE") { Description = "The cluster.conf to check." };
         Command command = new("validate", "Check a cluster.conf. Exit: 0 clean, 1 warnings, 2 errors, 3 unreadable.") { file };
-        command.SetAction(result => Run(result.GetRequiredValue(file)));
+        command.SetAction((result, cancellation) => RunAsync(result.GetRequiredValue(file), cancellation));
         return command;
     }
 
-    /// <summary>Checks one file and prints the findings on standard output.</summary>
+    /// <summary>Checks one file without running any agent, and prints the findings.</summary>
     /// <returns>The exit code.</returns>
-    public static int Run(string file)
-    {
-        using StreamWriter output = new(Console.OpenStandardOutput());
-        return Run(file, output, Console.Error);
-    }
+    public static int Run(string file, TextWriter output, TextWriter error) =>
+        ConfigurationFile.TryRead(file, ResourceTypeCatalog.BuiltIn, error, out ConfigurationResult? result)
+            ? Print(file, result.Diagnostics, output)
+            : Unreadable;
 
-    /// <summary>Checks one file and prints the findings.</summary>
-    /// <returns>The exit code.</returns>
-    public static int Run(string file, TextWriter output, TextWriter error)
+    private static async Task<int> RunAsync(string file, CancellationToken cancellation)
     {
-        if (!ConfigurationFile.TryRead(file, ResourceTypeCatalog.BuiltIn, error, out ConfigurationResult? result))
+        if (!ConfigurationFile.TryRead(file, ResourceTypeCatalog.BuiltIn, Console.Error, out ConfigurationResult? result))
         {
             return Unreadable;
         }
 
-        foreach (ConfigProblem problem in result.Diagnostics)
+        await using StreamWriter output = new(Console.OpenStandardOutput());
+        return Print(file, [.. result.Diagnostics, .. await new InstalledAgents().CheckAsync(result, cancellation)], output);
+    }
+
+    private static int Print(string file, IReadOnlyList<ConfigProblem> problems, TextWriter output)
+    {
+        foreach (ConfigProblem problem in problems.OrderBy(problem => problem.Line))
         {
             output.WriteLine(ConfigurationFile.Format(file, problem));
         }
 
-        return result.Diagnostics.IsEmpty ? Clean
-            : result.Diagnostics.Any(problem => problem.Severity == ConfigSeverity.Error) ? HasErrors
-            : HasWarnings;
+        return problems.Count == 0 ? Clean : problems.Any(problem => problem.Severity == ConfigSeverity.Error) ? HasErrors : HasWarnings;
     }
 }

@@ -42,9 +42,9 @@ internal static class AttributeValues
     }
 
     private static bool IsBoolean(string name) => name
-        is "__enforce_timeouts" or "__trust_stop" or "nfslock" or "monitor_link" or "disable_rdisc" or "self_fence" or "force_unmount"
-        or "force_fsck" or "no_unmount" or "quick_status" or "nfsrestart" or "use_findmnt" or "allow_recover" or "use_virsh" or "no_kill"
-        or "tunnelled" or "named_sdb" or "AUTOMATIC_RECOVER" or "STRICT_MONITORING" or "DBJ2EE_ONLY";
+        is "__enforce_timeouts" or "__trust_stop" or "nfslock" or "monitor_link" or "self_fence" or "force_unmount"
+        or "force_fsck" or "no_unmount" or "quick_status" or "nfsrestart" or "allow_recover" or "no_kill"
+        or "tunnelled" or "update_source" or "AUTOMATIC_RECOVER" or "STRICT_MONITORING" or "DBJ2EE_ONLY";
 
     private static bool IsSeconds(string name) => name
         is "sleeptime" or "startup_wait" or "shutdown_wait" or "start_timeout" or "shutdown_timeout" or "deep_probe_timeout"
@@ -53,7 +53,8 @@ internal static class AttributeValues
     private static string? FaultOf(string type, string name, string value) => (type, name) switch
     {
         ("ip", "address") or (_, "ip") => AddressFault(value),
-        ("script" or "lsb", "file") when value[0] != '/' =>
+        ("script" or "lsb", "file") when value.Contains('/') => PathFault(value),
+        ("script" or "lsb", "file") =>
             "is not an absolute path; the start fails unless each node finds it in /etc/init.d or PATH. Write the full path",
         ("fs" or "clusterfs", "device") when value[0] is not ('/' or '-') && !IsDeviceTag(value) && value is not ("tmpfs" or "none") =>
             "is not an absolute path, LABEL=name or UUID=id, so the device cannot be found",
@@ -65,7 +66,7 @@ internal static class AttributeValues
             "is not a unit name such as nginx.service, so the resource cannot start",
         (not "apache", "config_file") or ("bind-mount", "source") => PathFault(value),
         (_, "mountpoint" or "directory" or "path" or "xmlfile" or "snapshot" or "server_root" or "home" or "named_working_dir")
-            or (_, "catalina_base" or "sybase_home" or "DIR_EXECUTABLE" or "DIR_PROFILE") => PathFault(value),
+            or (_, "tns_admin" or "lockfile" or "catalina_base" or "sybase_home" or "DIR_EXECUTABLE" or "DIR_PROFILE") => PathFault(value),
         (_, "__independent_subtree") when BooleanText.Parse(value) is null
             && !value.Trim().Equals("non-critical", StringComparison.OrdinalIgnoreCase) => "is not 0, 1 or 2 (non-critical); 0 is used",
         _ => null,

@@ -41,7 +41,11 @@ public static class ClusterConfigurationReader
 
         ClusterConfiguration configuration = Read(root, Digest(text), types, problems);
         var ineffective = problems.InLineOrder().ToLookup(problem => problem.Code == ProblemCode.IneffectiveAttribute);
-        return new(configuration, [.. ineffective[false]]) { IneffectiveAttributes = [.. ineffective[true]] };
+        return new(configuration, [.. ineffective[false]])
+        {
+            IneffectiveAttributes = [.. ineffective[true]],
+            AgentOptions = [.. AgentOption.In(root, types)],
+        };
     }
 
     private static ClusterConfiguration Read(XElement root, string digest, ResourceTypeCatalog types, ProblemList problems)

@@ -82,8 +82,8 @@ public static class ClusterSchema
         .Ignoring("netmtu window_size max_messages rrp_mode rrp_problem_count_threshold secauth keyfile", NoCorosync);
 
     private static ElementSchema QuorumDisk() =>
-        Element("quorumd", "label device votes min_score interval tko master_wins", Element("heuristic", "program score interval tko"))
-            .Ignoring("cman_label", "the cluster database is the tie-breaker, and no disk is used")
+        Element("quorumd", "label device votes min_score interval tko", Element("heuristic", "program score interval tko"))
+            .Ignoring("cman_label master_wins", "the cluster database is the tie-breaker, and no disk is used")
             .Ignoring(
                 "status_file scheduler priority reboot tko_up upgrade_wait use_uptime stop_cman paranoid allow_kill max_error_cycles "
                 + "io_timeout",

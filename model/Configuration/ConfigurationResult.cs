@@ -10,6 +10,9 @@ public sealed record ConfigurationResult(ClusterConfiguration? Configuration, Im
     /// <summary>Warnings about valid attributes that have no effect, in line order. They are not in <see cref="Problems"/>.</summary>
     public ImmutableArray<ConfigProblem> IneffectiveAttributes { get; init; } = [];
 
+    /// <summary>The attributes that the reader could not check, because they belong to an agent.</summary>
+    public ImmutableArray<AgentOption> AgentOptions { get; init; } = [];
+
     /// <summary>Everything to show to an operator, in line order.</summary>
     public ImmutableArray<ConfigProblem> Diagnostics => [.. Problems.Concat(IneffectiveAttributes).OrderBy(problem => problem.Line)];
 

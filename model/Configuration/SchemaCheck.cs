@@ -68,6 +68,10 @@ internal static class SchemaCheck
                 problems.NoEffect(attribute, reason);
             }
         }
+        else if ((name, attribute.Value) is ("agent", "fence_manual"))
+        {
+            problems.NoEffect(attribute, "a method with fence_manual is skipped; confirm manual fencing with quorate fence ack");
+        }
         else if (!schema.Attributes.Contains(name)
             && (!schema.HasAgentOptions || schema.Attributes.Contains(name, StringComparer.OrdinalIgnoreCase)))
         {

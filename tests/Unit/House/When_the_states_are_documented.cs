@@ -43,6 +43,7 @@ public sealed class When_the_states_are_documented
     [
         ("frozen", "an operator froze it: nothing is started, stopped or moved, whatever fails", "`quorate unfreeze SERVICE`"),
         ("partial", "it runs without a non-critical resource that failed", "`quorate convalesce SERVICE`, once the reason is removed"),
+        ("incomplete", "it [lacks a configured resource](cluster-conf.md#incomplete-services)", "correct `cluster.conf` and apply it"),
         ("held", "a stop was not proven: it may still run on its last node, and starts nowhere else",
             "by itself, when it is proven stopped or the node is fenced; or your word: `quorate disable SERVICE --confirm-stopped NODE`"),
         ("flapping", "five consecutive runs failed within three minutes of their start, so [recovery is delayed](recovery.md)",

@@ -83,6 +83,23 @@ public sealed class When_input_would_be_ignored
             problem => problem.Code == ProblemCode.IneffectiveAttribute && problem.Text.Contains(pair.Parameter.NoEffect!)));
     }
 
+    [Fact]
+    public void Attributes_and_types_of_late_rgmanager_are_known_and_only_the_misspelt_one_is_not()
+    {
+        ConfigurationResult result = Conf.ReadRm("""
+            <service name="d"><lvm name="l" vg_name="vg" self_fence="1"/>
+              <fs name="f" device="/dev/vg/l" mountpoint="/f" self_fence="1" force_fsck="1" nfsrestart="1" force_umount="1"/>
+              <netfs name="n" host="filer.invalid" export="/x" mountpoint="/n" no_unmount="1"/>
+              <ip address="192.0.2.9" monitor_link="1" prefer_interface="eth1"/></service>
+            <vm name="v" no_kill="1" tunnelled="on" migration_mapping="n2:n2-priv" status_program="/bin/true"/>
+            <service name="ora"><orainstance name="o" user="oracle" home="/o"/><oralistener name="l" user="oracle" home="/o"/>
+              <bind-mount name="b" source="/a" mountpoint="/b"/></service>
+            """);
+
+        AssertWarning(Assert.Single(result.Problems), "force_umount is ignored");
+        Assert.Equal(["bind-mount:b", "orainstance:o", "oralistener:l", "service:ora"], result.Start("ora").Order());
+    }
+
     private static void AssertWarning(ConfigProblem problem, string text)
     {
         Assert.Equal(ConfigSeverity.Warning, problem.Severity);

@@ -267,7 +267,7 @@ internal sealed partial class Guard
             }
         }
 
-        refusal ??= TryWrite(begin.Service);
+        refusal ??= TryWrite(begin.Service, JournalRules.MustBeDurable(known, begin));
         lock (_gate)
         {
             refusal ??= RefuseIncarnation(begin);
@@ -312,7 +312,7 @@ internal sealed partial class Guard
             }
         }
 
-        Answer(session, finish.Id, NameOf(finish), refusal ?? TryWrite(finish.Service));
+        Answer(session, finish.Id, NameOf(finish), refusal ?? TryWrite(finish.Service, isRequired: false));
     }
 
     private static string NameOf(GuardRequest.SetOnLeaseLoss set) => $"{set.OnLeaseLoss} on lease loss";
@@ -349,22 +349,15 @@ internal sealed partial class Guard
     }
 
     /// <summary>Writes the service's journal as it is in memory; the reason where the disk refuses. The gate is not held: a disk may hang.</summary>
-    private string? TryWrite(ServiceName service)
+    private string? TryWrite(ServiceName service, bool isRequired = true)
     {
-        try
+        if (_journal.Save(service, isRequired) is not { } failure)
         {
-            if (_journal.Find(service) is { } entry)
-            {
-                _journal.Write(entry);
-            }
-
             return null;
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            _log.JournalUnwritable(service.Value, failure.Message);
-            return $"the journal cannot be written: {failure.Message}";
-        }
+
+        _log.JournalUnwritable(service.Value, failure.Message);
+        return isRequired || !DiskWriter.IsOutage(failure) ? $"the journal cannot be written: {failure.Message}" : null;
     }
 
     private void Answer(ExecutorSession session, long id, string request, string? refusal)

@@ -22,8 +22,6 @@ internal sealed partial class Guard
     /// <summary>A longer lease than this is a mistake: 1 hour.</summary>
     private const long LeaseMaxMilliseconds = 3_600_000;
 
-    private static readonly TimeSpan DiskRetryInterval = TimeSpan.FromSeconds(1);
-
     private readonly GuardOptions _options;
     private readonly Log _log;
     private readonly StateDirectory _state;
@@ -173,7 +171,11 @@ internal sealed partial class Guard
     }
 
     /// <summary>For the end: what this guard owes nobody any more is written down.</summary>
-    public void Settle() => _stopDeadline.Settle();
+    public void Settle()
+    {
+        _stopDeadline.Settle();
+        _journal.Close();
+    }
 
     private static Task RunEnding(Func<Task> ending) => Task.Run(async () =>
     {
@@ -204,7 +206,7 @@ internal sealed partial class Guard
         long leaseDeadline = isUnproven && _stopDeadline.Left.Deadline != 0 ? deadline - _options.StopDeadlineMilliseconds : 0;
         if (await _incarnationEnding.EndAsync(KillAllAsync, entries, leaseDeadline, ReportUnproven, _stopDeadline.IsOfEarlierLife ? () => IsLeaving : null))
         {
-            await BeginNextAsync("an earlier guard's incarnation");
+            BeginNext("an earlier guard's incarnation");
             return;
         }
 
@@ -269,7 +271,7 @@ internal sealed partial class Guard
         long lease = _lease.DeadlineMilliseconds;
         long leaseDeadline = _onLeaseLoss != OnLeaseLoss.Stop && lease < BootClock.NowMilliseconds() ? 0 : lease;
         await _incarnationEnding.EndAsync(() => KillRunsAsync(killsExecutor), _journal.Entries, leaseDeadline, ReportUnproven);
-        await BeginNextAsync(reason);
+        BeginNext(reason);
     }
 
     private async Task KillRunsAsync(bool killsExecutor)
@@ -290,35 +292,17 @@ internal sealed partial class Guard
         }
     }
 
-    /// <summary>Goes on, as soon as the disk takes the new incarnation down.</summary>
-    private async Task BeginNextAsync(string reason)
-    {
-        while (true)
-        {
-            try
-            {
-                BeginNext(reason);
-                return;
-            }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-            {
-                _log.JournalUnwritable("the incarnation", failure.Message);
-                if (IsLeaving)
-                {
-                    GiveWay();
-                    return;
-                }
-
-                await Task.Delay(DiskRetryInterval);
-            }
-        }
-    }
-
     private void BeginNext(string reason)
     {
         // On disk first; nobody changes these while no incarnation serves.
         IncarnationRecord? before = _record;
-        IncarnationRecord next = _state.MintIncarnation(before, _machine);
+        IncarnationRecord next = StateDirectory.NextIncarnation(before, _machine);
+        if (_journal.Save(next) is { } failure)
+        {
+            // Other nodes wait for the report that this one stopped its services. If the record is lost, the node only needs fencing.
+            _log.JournalUnwritable("the incarnation", failure.Message);
+        }
+
         _journal.Clear();
         lock (_gate)
         {
@@ -372,6 +356,7 @@ internal sealed partial class Guard
             BootTimeMilliseconds = BootClock.NowMilliseconds(),
             LeaseDeadlineMilliseconds = _lease.DeadlineMilliseconds,
             Containment = _containment.Name,
+            StateDirectory = _state.Location,
             IsFirst = _incarnations == 1,
             Entries = entries.Length,
         });

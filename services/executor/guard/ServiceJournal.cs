@@ -12,10 +12,11 @@ namespace Quorate.Executor.Guard;
 /// </summary>
 internal sealed class ServiceJournal(StateDirectory state)
 {
-    private readonly Lock _gate = new();
+    /// <summary>How long a start waits for its journal entry before it is refused.</summary>
+    private static readonly TimeSpan RequiredWait = TimeSpan.FromSeconds(20);
 
-    /// <summary>One write or deletion at a time; held while the disk works, so never together with what must not wait.</summary>
-    private readonly Lock _disk = new();
+    private readonly Lock _gate = new();
+    private readonly DiskWriter _disk = new();
     private readonly Dictionary<ServiceName, JournalEntry> _entries = state.ReadJournal().ToDictionary(entry => entry.Service);
 
     public ImmutableArray<JournalEntry> Entries
@@ -65,6 +66,8 @@ internal sealed class ServiceJournal(StateDirectory state)
                 _entries[entry.Service] = before;
             }
         }
+
+        Save(entry.Service, TimeSpan.Zero);
     }
 
     /// <summary>
@@ -81,37 +84,69 @@ internal sealed class ServiceJournal(StateDirectory state)
         }
     }
 
-    /// <summary>Writes an entry to disk.</summary>
-    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <summary>Replaces a known entry without waiting for the disk, which must not count against the stop deadline.</summary>
     public void Write(JournalEntry entry)
     {
-        lock (_disk)
+        lock (_gate)
         {
-            // A write that was slow must not bring back what was forgotten meanwhile.
-            if (Find(entry.Service) is not null)
+            if (!_entries.ContainsKey(entry.Service))
             {
-                state.WriteJournal(entry);
+                return;
             }
+
+            _entries[entry.Service] = entry;
         }
+
+        Save(entry.Service, TimeSpan.Zero);
     }
+
+    /// <summary>Writes a service's entry as it is in memory. Returns the failure, if any; the write is then retried.</summary>
+    public Exception? Save(ServiceName service, bool isRequired) => Save(service, isRequired ? RequiredWait : DiskWriter.OptionalWait);
+
+    /// <summary>Writes the incarnation in order with the entries. Returns the failure, if any; the write is then retried.</summary>
+    public Exception? Save(IncarnationRecord record) =>
+        _disk.Write("incarnation", () => state.WriteIncarnation(record), DiskWriter.OptionalWait);
 
     /// <summary>Forgets everything: the incarnation ended, proven.</summary>
     public void Clear()
     {
-        lock (_disk)
+        foreach (JournalEntry entry in Entries)
         {
-            foreach (JournalEntry entry in Entries)
+            lock (_gate)
             {
-                state.DeleteJournal(entry.Service);
-                lock (_gate)
-                {
-                    _entries.Remove(entry.Service);
-                }
+                _entries.Remove(entry.Service);
             }
+
+            Save(entry.Service, isRequired: false);
         }
     }
+
+    /// <summary>Waits briefly for outstanding writes before the guard exits.</summary>
+    public void Close() => _disk.Close();
 
     /// <summary>True where the resource cannot run here: nothing was begun, its agent was missing then and since, or it was stopped since.</summary>
     public static bool WasNeverStarted(JournalEntry entry, AgentInvocation invocation) =>
         entry.StartEpoch == 0 || entry.Missing.Contains(invocation.Resource);
+
+    private Exception? Save(ServiceName service, TimeSpan timeout) => _disk.Write($"journal/{service}", () => Flush(service), timeout);
+
+    /// <summary>Reads the entry only now, so that a delayed write cannot restore an older one.</summary>
+    private void Flush(ServiceName service)
+    {
+        if (Find(service) is not { } entry)
+        {
+            state.DeleteJournal(service);
+            return;
+        }
+
+        try
+        {
+            state.WriteJournal(entry);
+        }
+        catch (IOException failure) when (entry.IsStopProven && DiskWriter.IsOutage(failure))
+        {
+            // Deleting needs no space, and also tells the next guard that there is nothing to stop.
+            state.DeleteJournal(service);
+        }
+    }
 }

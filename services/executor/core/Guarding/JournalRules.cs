@@ -32,6 +32,15 @@ public static class JournalRules
         _ => null,
     };
 
+    /// <summary>True if an operation may start resources that the journal on disk does not list yet (rule S9).</summary>
+    public static bool MustBeDurable(JournalEntry? known, GuardRequest.Begin begin) => begin.Action switch
+    {
+        NodeAction.Stop or NodeAction.Condstop or NodeAction.Migrate => false,
+        NodeAction.Start => known is not { Action: NodeAction.Receive, IsStopProven: false }
+            || known.ConfigurationDigest != begin.ConfigurationDigest,
+        _ => true,
+    };
+
     /// <summary>The journal once an operation that may begin has begun. The same operation again changes nothing.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>
     /// <param name="begin">The request.</param>

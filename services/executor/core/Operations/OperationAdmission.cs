@@ -46,14 +46,14 @@ public static class OperationAdmission
     }
 
     /// <summary>The problem that forbids an otherwise admitted operation; null if there is none.</summary>
-    /// <remarks>The scheduler may not know the problem yet. The start that completes a migration is allowed: the guest already runs.</remarks>
-    public static NodeProblem? FindBlocking(TakenOperation? newest, OperateService order, IReadOnlyList<NodeProblem>? problems)
-    {
-        bool hasArrived = newest is { Order.Action: NodeAction.Receive, Answer.Outcome: OperationOutcome.Succeeded };
-        return order.Action == NodeAction.Receive || (order.Action == NodeAction.Start && !hasArrived)
-            ? problems?.FirstOrDefault(problem => problem.BlocksStarts)
-            : null;
-    }
+    /// <remarks>The scheduler may not know the problem yet.</remarks>
+    public static NodeProblem? FindBlocking(TakenOperation? newest, OperateService order, IReadOnlyList<NodeProblem>? problems) =>
+        StartsService(newest, order) ? problems?.FirstOrDefault(problem => problem.BlocksStarts) : null;
+
+    /// <summary>True if the operation brings a service to this node. After a migration, the guest runs before its start.</summary>
+    public static bool StartsService(TakenOperation? newest, OperateService order) => order.Action == NodeAction.Receive
+        || (order.Action == NodeAction.Start
+            && newest is not { Order.Action: NodeAction.Receive, Answer.Outcome: OperationOutcome.Succeeded });
 
     private static Admission SameEpoch(TakenOperation newest, OperateService order)
     {

@@ -136,17 +136,27 @@ internal sealed class StateDirectory : IDisposable
     /// <param name="machine">This one (<see cref="MachineIdentity"/>). What another machine's disk tells may go on there: of that nothing is proven (rule S5).</param>
     public IncarnationRecord MintIncarnation(IncarnationRecord? before, string? machine)
     {
+        IncarnationRecord minted = NextIncarnation(before, machine);
+        WriteIncarnation(minted);
+        return minted;
+    }
+
+    /// <summary>As <see cref="MintIncarnation"/>, without writing it.</summary>
+    public static IncarnationRecord NextIncarnation(IncarnationRecord? before, string? machine)
+    {
         bool isCopy = before?.Machine is { } origin && machine is not null && origin != machine;
         ImmutableArray<Incarnation> ended = before is null || isCopy ? [] : [.. before.Ended.Append(before.Current).TakeLast(IncarnationRecord.EndedMax)];
-        IncarnationRecord minted = new()
+        return new()
         {
             Current = new Incarnation(RandomNumberGenerator.GetHexString(IncarnationBytes * 2, lowercase: true)),
             Ended = ended,
             Machine = machine,
         };
-        DurableFile.Write(IncarnationFile, JsonSerializer.SerializeToUtf8Bytes(minted, StateJson.Default.IncarnationRecord));
-        return minted;
     }
+
+    /// <summary>Writes the incarnation durably.</summary>
+    public void WriteIncarnation(IncarnationRecord record) =>
+        DurableFile.Write(IncarnationFile, JsonSerializer.SerializeToUtf8Bytes(record, StateJson.Default.IncarnationRecord));
 
     /// <summary>What is done when a lease runs out; stop where nothing was written.</summary>
     /// <exception cref="StateDirectoryException">The file is unreadable.</exception>

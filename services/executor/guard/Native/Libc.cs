@@ -165,5 +165,5 @@ internal static unsafe partial class Libc
     public static IOException Failure(string what) => Failure(what, Marshal.GetLastPInvokeError());
 
     /// <summary>The exception for an error number.</summary>
-    public static IOException Failure(string what, int error) => new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}");
+    public static IOException Failure(string what, int error) => new($"{what}: {Marshal.GetPInvokeErrorMessage(error)}", error);
 }

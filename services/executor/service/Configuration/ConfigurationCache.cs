@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Contracts.V1;
+using Quorate.Executor.Guard.Journal;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -25,6 +26,7 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
     private readonly ConcurrentDictionary<string, ConfigurationResult> _read = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, TaskCompletionSource> _awaited = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
+    private readonly DiskWriter _disk = new();
 
     /// <summary>What this node holds already; null when it would have to ask.</summary>
     public ConfigurationResult? Find(string digest)
@@ -114,7 +116,8 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
 
         lock (_gate)
         {
-            Store(published);
+            // Heartbeat responses and stop operations arrive on the same queue, and must not wait for a disk that hangs.
+            _disk.Write(_directory, () => Store(published), DiskWriter.OptionalWait);
             Remember(published.Digest, published.Text);
         }
 

@@ -51,6 +51,9 @@ internal sealed record ActorContext
     /// <summary>True while another service that may run here has a resource (<c>type:name</c>) too.</summary>
     public required Func<ServiceName, string, bool> IsUsedByOthers { get; init; }
 
+    /// <summary>False while a restart of the executor would lose the service's newest operation.</summary>
+    public required Func<ServiceName, bool> IsRecorded { get; init; }
+
     /// <summary>Tells that a running service is not well.</summary>
     public delegate void StatusFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail);
 }

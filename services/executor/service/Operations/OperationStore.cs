@@ -5,6 +5,7 @@ using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Guard.Journal;
 using Quorate.Hosting.Telemetry.Tracing;
 
 namespace Quorate.Executor.Service.Operations;
@@ -19,6 +20,7 @@ internal sealed class OperationStore
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     private readonly string _directory;
+    private readonly DiskWriter _disk = new();
     private ImmutableSortedDictionary<ServiceName, TakenOperation> _newest = ImmutableSortedDictionary<ServiceName, TakenOperation>.Empty;
 
     private OperationStore(string directory) => _directory = directory;
@@ -27,19 +29,19 @@ internal sealed class OperationStore
     public ImmutableArray<TakenOperation> All => [.. Volatile.Read(ref _newest).Values];
 
     /// <summary>Opens what this incarnation has stored, and removes what earlier ones left.</summary>
-    /// <exception cref="IOException">The directory cannot be read or written.</exception>
+    /// <exception cref="IOException">The directory is damaged or unreadable. A full or read-only disk is tolerated.</exception>
     public static OperationStore Open(string stateDirectory, Incarnation incarnation, Action<string, string> unreadable)
     {
         string root = Path.Combine(stateDirectory, "operations");
         string own = Path.Combine(root, incarnation.Value);
-        Directory.CreateDirectory(own);
-        foreach (string other in Directory.GetDirectories(root).Where(directory => directory != own))
+        OperationStore store = new(own);
+        if (store._disk.Write(root, () => Prepare(root, own), DiskWriter.OptionalWait) is { } damage && !DiskWriter.IsOutage(damage))
         {
-            Directory.Delete(other, recursive: true);
+            store.Close();
+            throw new IOException(damage.Message, damage);
         }
 
-        OperationStore store = new(own);
-        foreach (string file in Directory.GetFiles(own, "*.json"))
+        foreach (string file in Directory.Exists(own) ? Directory.GetFiles(own, "*.json") : [])
         {
             try
             {
@@ -61,16 +63,18 @@ internal sealed class OperationStore
     /// <summary>The newest operation of a service; null when there is none.</summary>
     public TakenOperation? Find(ServiceName service) => Volatile.Read(ref _newest).GetValueOrDefault(service);
 
-    /// <summary>Stores the newest operation of a service.</summary>
-    /// <exception cref="IOException">It could not be written.</exception>
-    public void Put(TakenOperation taken)
+    /// <summary>Stores the newest operation of a service. Returns the disk's failure, if any; the write is then retried.</summary>
+    public Exception? Put(TakenOperation taken)
     {
-        string file = Path.Combine(_directory, $"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(taken.Order.Service.Value)))}.json");
-        string draft = $"{file}.new";
-        File.WriteAllText(draft, JsonSerializer.Serialize(taken, Json));
-        File.Move(draft, file, overwrite: true);
-        Remember(taken);
+        Volatile.Write(ref _newest, _newest.SetItem(taken.Order.Service, taken));
+        return _disk.Write(taken.Order.Service.Value, () => Write(taken), DiskWriter.OptionalWait);
     }
+
+    /// <summary>False while the newest operation of a service is in memory only.</summary>
+    public bool IsWritten(ServiceName service) => _disk.IsWritten(service.Value);
+
+    /// <summary>Stops retrying failed writes.</summary>
+    public void Close() => _disk.Close();
 
     /// <summary>An order as it is to be stored when it is taken: what was left stopped stays so until the service starts or stops as a whole.</summary>
     public TakenOperation Begin(OperateService order) => new(order, Answer: null)
@@ -79,6 +83,20 @@ internal sealed class OperationStore
         Trace = Traces.Here,
     };
 
-    /// <summary>Keeps it in memory only, for as long as this process lives.</summary>
-    public void Remember(TakenOperation taken) => Volatile.Write(ref _newest, _newest.SetItem(taken.Order.Service, taken));
+    private static void Prepare(string root, string own)
+    {
+        Directory.CreateDirectory(own);
+        foreach (string other in Directory.GetDirectories(root).Where(directory => directory != own))
+        {
+            Directory.Delete(other, recursive: true);
+        }
+    }
+
+    private void Write(TakenOperation taken)
+    {
+        string name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(taken.Order.Service.Value)));
+        string file = Path.Combine(Directory.CreateDirectory(_directory).FullName, $"{name}.json");
+        File.WriteAllText($"{file}.new", JsonSerializer.Serialize(taken, Json));
+        File.Move($"{file}.new", file, overwrite: true);
+    }
 }

@@ -216,7 +216,9 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         (LocalTree? local, string problem) = await LocalAsync(order, cancellation);
         if (local is null)
         {
-            return _startEpoch == 0 && !MayRun ? NothingBegun(problem) : new OperationResult { Outcome = OperationOutcome.Refused, Detail = problem };
+            // The guard never sees this epoch, so only our record keeps a late start out after a restart of the executor (rule S8).
+            return _startEpoch == 0 && !MayRun && context.IsRecorded(service) ? NothingBegun(problem)
+                : new OperationResult { Outcome = OperationOutcome.Refused, Detail = problem };
         }
 
         _checks = null;

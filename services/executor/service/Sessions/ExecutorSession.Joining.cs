@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Operations;
 using Quorate.Model.Configuration;
 
@@ -23,6 +24,8 @@ internal sealed partial class ExecutorSession
 
     private async Task BeginAsync(CancellationToken cancellation)
     {
+        string[] directories = [_parts.Settings.StateDirectory, _greeting.StateDirectory ?? _parts.Settings.StateDirectory];
+        _running.Add(new StateDiskCheck(_parts.Health, [.. directories.Distinct()]).RunAsync(cancellation).SettleAsync());
         if (_greeting is { IsFirst: true, Entries: 0, LeaseDeadlineMilliseconds: 0 })
         {
             Volatile.Write(ref _owesLook, _greeting.OnLeaseLoss == OnLeaseLoss.Maintenance);

@@ -72,6 +72,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Failed = TellFailure,
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
+            IsRecorded = _store.IsWritten,
             IsUsedByOthers = IsUsedByOthers,
         };
         _heartbeats = new HeartbeatLoop(parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false));
@@ -144,6 +145,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     public void Dispose()
     {
         _work.Dispose();
+        _store.Close();
         _heartbeats.Dispose();
         _worked.Dispose();
         _context.Starts.Dispose();
@@ -204,10 +206,6 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         {
             // The incarnation ends; that is the answer.
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            Refuse(order, takesEpoch: false, $"this node cannot write it down: {failure.Message}");
-        }
         catch (Exception failure)
         {
             _broken.TrySetException(new InvariantViolation($"an order that waited for the lease could not be taken: {failure.Message}", failure));
@@ -217,7 +215,13 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private void Run(OperateService order)
     {
         _parts.Crash.Reached(CrashPoints.Decided, nameof(OperateService));
-        _store.Put(_store.Begin(order));
+        bool isStart = OperationAdmission.StartsService(_store.Find(order.Service), order);
+        if (_store.Put(_store.Begin(order)) is { } failure and not TimeoutException && isStart) // A slow disk is left to the guard.
+        {
+            Refuse(order, takesEpoch: true, $"this node cannot write it down: {failure.Message}");
+            return;
+        }
+
         _parts.Crash.Reached(CrashPoints.Committed, nameof(OperateService));
         if (!ActorOf(order.Service, journal: null).TryOperate(order))
         {
@@ -233,7 +237,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         OperationEnded answer = Answers.To(order, new OperationResult { Outcome = OperationOutcome.Refused, Detail = reason });
         if (takesEpoch)
         {
-            _store.Put(new TakenOperation(order, answer));
+            Keep(new TakenOperation(order, answer));
         }
 
         _parts.Bus.Publish(answer);
@@ -266,14 +270,9 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     /// <summary>An answer that the disk does not take is an answer all the same; an executor started anew finds it out again by probing.</summary>
     private void Keep(TakenOperation answered)
     {
-        try
-        {
-            _store.Put(answered);
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        if (_store.Put(answered) is { } failure)
         {
             _logger.AnswerNotKept(answered.Order.Service.Value, answered.Order.Epoch, failure.Message);
-            _store.Remember(answered);
         }
     }
 

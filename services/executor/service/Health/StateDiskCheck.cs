@@ -1,0 +1,86 @@
+using Quorate.Contracts.V1;
+
+namespace Quorate.Executor.Service.Health;
+
+/// <summary>Reports a state directory that is full, read-only or hung, by writing a small file to it periodically.</summary>
+internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> directories)
+{
+    private const string Check = "state-disk";
+    private const int FreeBytesMin = 64 * 1024;
+
+    /// <summary>Higher than <see cref="FreeBytesMin"/>, so that services do not fail back to a disk that is still nearly full.</summary>
+    private const int FreeBytesToRecover = 512 * 1024;
+
+    /// <summary>The pause between probes.</summary>
+    public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
+
+    /// <summary>Long enough for a busy disk or a multipath failover.</summary>
+    public TimeSpan HungAfter { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Probes until cancelled.</summary>
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            bool hadFailed = health.Problems?.Any(problem => problem.Check == Check) == true;
+            string? reason = null;
+            foreach (string directory in directories)
+            {
+                reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, cancellation);
+            }
+
+            if (reason is null)
+            {
+                health.Clear(Check);
+            }
+            else
+            {
+                // A single failure does not justify interrupting services.
+                Report(reason, movesServices: hadFailed);
+            }
+
+            await Task.Delay(Interval, cancellation);
+        }
+    }
+
+    private async Task<string?> ProbeAsync(string directory, int bytes, CancellationToken cancellation)
+    {
+        Task<string?> probe = Task.Run(() => Probe(directory, bytes), cancellation);
+        try
+        {
+            return await probe.WaitAsync(HungAfter, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            Report($"the state disk does not respond: a write to {directory} hangs", movesServices: true);
+            return await probe.WaitAsync(cancellation);
+        }
+    }
+
+    private static string? Probe(string directory, int bytes)
+    {
+        const int NoSpace = 28;
+        try
+        {
+            using FileStream file = new(Path.Combine(directory, "disk-check"), new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.Write,
+                Share = FileShare.ReadWrite,
+                Options = FileOptions.DeleteOnClose,
+                PreallocationSize = bytes,
+            });
+            file.WriteByte(0);
+            file.Flush(flushToDisk: true);
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure.HResult == NoSpace ? $"the state disk is full: No space left on device in {directory}"
+                : $"cannot write to the state disk: {failure.Message}";
+        }
+    }
+
+    private void Report(string reason, bool movesServices) =>
+        health.Report(new NodeProblem { Check = Check, Reason = reason, BlocksStarts = true, MovesServices = movesServices });
+}

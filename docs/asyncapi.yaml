@@ -1227,6 +1227,7 @@ components:
             isQuorate: true
             votes: 3
             votesNeeded: 3
+            tieBreakerVotes: 3
             isMaintenance: true
             isLocked: true
             configurationVersion: 42
@@ -2389,6 +2390,11 @@ components:
           type: integer
         votesNeeded:
           type: integer
+        tieBreakerVotes:
+          type:
+          - integer
+          - "null"
+          description: The part of Votes that comes from quorumd; null while no tie-breaker is in use.
         isMaintenance:
           type: boolean
           description: "True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order."

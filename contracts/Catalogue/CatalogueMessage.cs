@@ -400,6 +400,9 @@ public enum CatalogueMessage
     /// <summary>#1081: A fence device lacks a setting that it needs.</summary>
     FencingIncomplete = 1081,
 
+    /// <summary>#1085: A quorumd heuristic or min_score cannot work.</summary>
+    HeuristicUnusable = 1085,
+
     /// <summary>#1120: A node was fenced by its devices.</summary>
     NodeFenced = 1120,
 

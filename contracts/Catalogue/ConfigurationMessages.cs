@@ -82,8 +82,8 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.QuorumDiskIgnored, Warning, Configuration,
             "the quorum disk is not used", [],
-            "Quorate lets its database arbitrate and counts only the votes of nodes, so the disk has no effect.",
-            "Remove quorumd, and check that the votes of the nodes alone give the quorum you want."),
+            "The database replaces the disk as the tie-breaker. The votes and heuristics of quorumd apply; the device is never opened.",
+            "No action is needed. To silence the warning, remove the label and device attributes and keep the quorumd element."),
 
         new(CatalogueMessage.TwoNodesNeedEachOther, Warning, Configuration,
             "of two nodes with equal votes neither has quorum alone", [],
@@ -270,5 +270,10 @@ internal static class ConfigurationMessages
             "<element>: the value of <name> cannot work: <text>", ["Element", "Attribute", "Reason"],
             "The value is not a valid address, absolute path or keyword, so the resource will probably fail to start.",
             "Correct the value in cluster.conf and apply the file."),
+
+        new(CatalogueMessage.HeuristicUnusable, Warning, Configuration,
+            "a quorumd heuristic cannot work as configured", [],
+            "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",
+            "Add the program, combine heuristics, or lower min_score."),
     ];
 }

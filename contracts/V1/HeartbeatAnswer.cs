@@ -43,4 +43,7 @@ public sealed record HeartbeatAnswer
 
     /// <summary>What it is to do from now on; null leaves it as it is.</summary>
     public LeaseLossOrder? LeaseLossOrder { get; init; }
+
+    /// <summary>True if the active configuration has <c>quorumd</c> heuristics, which the node must fetch and run.</summary>
+    public bool HasHeuristics { get; init; }
 }

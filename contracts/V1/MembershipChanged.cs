@@ -14,6 +14,9 @@ public sealed record MembershipChanged : IEvent
 
     public required int VotesNeeded { get; init; }
 
+    /// <summary>The part of <see cref="Votes"/> that comes from <c>quorumd</c>; null while no tie-breaker is in use.</summary>
+    public int? TieBreakerVotes { get; init; }
+
     /// <summary>True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order.</summary>
     public bool IsMaintenance { get; init; }
 

@@ -45,4 +45,7 @@ public sealed record NodeHeartbeat
 
     /// <summary>The node's failed health checks; null if there are none.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
+
+    /// <summary>True from joining until the node has run the <c>quorumd</c> heuristics, or has learned that there are none.</summary>
+    public bool HeuristicsPending { get; init; }
 }

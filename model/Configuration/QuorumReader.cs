@@ -13,15 +13,12 @@ internal static class QuorumReader
     {
         XElement? cman = ClusterConfigurationReader.Section(root, "cman", problems);
         XElement? totem = ClusterConfigurationReader.Section(root, "totem", problems);
-        XElement? quorumDisk = root.Element("quorumd");
-        if (quorumDisk is not null)
-        {
-            problems.Warning(
-                ProblemCode.QuorumDiskIgnored, quorumDisk, "the quorum disk is not used: Quorate's database arbitrates, and only nodes have votes");
-        }
-
         bool isTwoNode = IsTwoNode(cman, nodes, problems);
-        if (!isTwoNode && nodes.Length == TwoNodes && hasServices && nodes[0].Votes == nodes[1].Votes)
+        QuorumSettings ofNodes = new(nodes.Sum(node => node.Votes), isTwoNode, Token(totem, problems));
+        TieBreaker? tieBreaker = root.Element("quorumd") is { } quorumd
+            ? TieBreakerReader.Read(quorumd, nodes.Length, ofNodes.VotesNeeded, ofNodes.Token, problems)
+            : null;
+        if (!isTwoNode && nodes.Length == TwoNodes && hasServices && nodes[0].Votes == nodes[1].Votes && tieBreaker is not { Votes: > 0 })
         {
             problems.Warning(
                 ProblemCode.TwoNodesNeedEachOther,
@@ -29,7 +26,7 @@ internal static class QuorumReader
                 "of two nodes with equal votes neither has quorum alone, so no service survives the loss of a node; set <cman two_node=\"1\" expected_votes=\"1\"/>");
         }
 
-        return new(ExpectedVotes(cman, nodes, isTwoNode, quorumDisk is not null, problems), isTwoNode, Token(totem, problems));
+        return ofNodes with { ExpectedVotes = ExpectedVotes(cman, nodes, isTwoNode, tieBreaker, problems), TieBreaker = tieBreaker };
     }
 
     private static bool IsTwoNode(XElement? cman, ImmutableArray<ClusterNode> nodes, ProblemList problems)
@@ -48,9 +45,11 @@ internal static class QuorumReader
         return false;
     }
 
-    private static int ExpectedVotes(XElement? cman, ImmutableArray<ClusterNode> nodes, bool isTwoNode, bool hasQuorumDisk, ProblemList problems)
+    private static int ExpectedVotes(
+        XElement? cman, ImmutableArray<ClusterNode> nodes, bool isTwoNode, TieBreaker? tieBreaker, ProblemList problems)
     {
-        int sum = nodes.Sum(node => node.Votes);
+        int sum = nodes.Sum(node => node.Votes) + (tieBreaker?.Votes ?? 0);
+        string voters = tieBreaker is null ? "the nodes" : "the nodes and <quorumd>";
         if (cman?.Number("expected_votes", least: 1, $"the nodes' {sum} are used", problems) is not { } expected || isTwoNode || nodes.IsEmpty)
         {
             return sum;
@@ -59,13 +58,21 @@ internal static class QuorumReader
         if (expected < sum)
         {
             problems.Warning(
-                ProblemCode.ExpectedVotesTooFew, cman, $"expected_votes=\"{expected}\" is less than the {sum} votes of the nodes; {sum} are used, or two halves could both have quorum");
+                ProblemCode.ExpectedVotesTooFew, cman, $"expected_votes=\"{expected}\" is less than the {sum} votes of {voters}; {sum} are used, or two halves could both have quorum");
             return sum;
         }
 
-        if (expected == sum || hasQuorumDisk)
+        if (expected == sum)
         {
             return sum;
+        }
+
+        if (tieBreaker is not null)
+        {
+            problems.Warning(ProblemCode.ExpectedVotesTooMany, cman,
+                $"expected_votes=\"{expected}\" is more than the {sum} votes of {voters}; "
+                + $"quorum needs {(expected / 2) + 1} of them, or {tieBreaker.NodeVotesNeeded} node votes");
+            return expected;
         }
 
         ReportTooMany(cman, expected, sum, problems);

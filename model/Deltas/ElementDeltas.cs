@@ -136,6 +136,10 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
             "quorum",
             [
                 .. Difference("expected votes", before.Quorum.ExpectedVotes, after.Quorum.ExpectedVotes),
+                .. Difference("quorumd votes", before.Quorum.TieBreaker?.Votes ?? 0, after.Quorum.TieBreaker?.Votes ?? 0),
+                .. Difference("min_score", before.Quorum.TieBreaker?.MinScore ?? 0, after.Quorum.TieBreaker?.MinScore ?? 0),
+                .. (before.Quorum.TieBreaker?.Heuristics ?? []).SequenceEqual(after.Quorum.TieBreaker?.Heuristics ?? [])
+                    ? Array.Empty<string>() : ["the heuristics changed"],
                 .. Difference("two_node", before.Quorum.IsTwoNode, after.Quorum.IsTwoNode),
                 .. Difference("token", before.Quorum.Token, after.Quorum.Token),
             ]),

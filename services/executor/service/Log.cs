@@ -159,6 +159,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 1391, Level = LogLevel.Information, Message = "Health check {Check} passed")]
     public static partial void HealthCheckPassed(this ILogger logger, string check);
 
+    [LoggerMessage(EventId = 1392, Level = LogLevel.Warning, Message = "Cannot run heuristic {Number}; the run counts as failed: {Reason}")]
+    public static partial void HeuristicNotRun(this ILogger logger, int number, string reason);
+
     [LoggerMessage(EventId = 1351, Level = LogLevel.Error,
         Message = "Configuration {Digest} cannot be kept on or read from this node's disk: {Reason}. Make room in this executor's state directory")]
     public static partial void ConfigurationNotKept(this ILogger logger, string digest, string reason);

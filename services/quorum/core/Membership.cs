@@ -15,7 +15,10 @@ public static class Membership
     /// <summary>The next generation, or null when nothing changed.</summary>
     public static MembershipTransition? Evaluate(MembershipSituation situation)
     {
-        int votes = CountVotes(situation.Configuration, situation.Rows);
+        ImmutableArray<LeaseRow> rows = [.. situation.Rows.Select(row => ReportedProblems.ApplicableTo(situation.Configuration, row))];
+        situation = situation with { Rows = rows };
+        bool usesTieBreaker = !situation.HasLegacyReplica || situation.Previous?.TieBreakerVotes is not null;
+        VoteCount votes = Count(situation.Configuration, situation.Rows, usesTieBreaker);
         bool isQuorate = IsQuorateNow(situation, votes);
         ArbiterState arbiter = situation.Arbiter with
         {
@@ -29,8 +32,9 @@ public static class Membership
         {
             Generation = arbiter.Generation,
             IsQuorate = isQuorate,
-            Votes = votes,
-            VotesNeeded = situation.Configuration.Quorum.VotesNeeded,
+            Votes = votes.Votes,
+            TieBreakerVotes = votes.TieBreakerVotes,
+            VotesNeeded = votes.Needed,
             IsMaintenance = arbiter.IsMaintenance,
             IsLocked = arbiter.IsLocked,
             ConfigurationVersion = situation.Configuration.Version,
@@ -48,9 +52,14 @@ public static class Membership
     public static int CountVotes(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows) =>
         rows.Where(row => row.State == LeaseState.Live).Sum(row => configuration.FindNode(row.Node)?.Votes ?? 0);
 
-    private static bool IsQuorateNow(MembershipSituation situation, int votes)
+    /// <summary>The votes of the present nodes and the tie-breaker.</summary>
+    internal static VoteCount Count(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows, bool usesTieBreaker = true) =>
+        VoteCount.Of(
+            configuration, rows.Where(row => row.State == LeaseState.Live).Select(row => (row.Node, row.Problems)), usesTieBreaker);
+
+    private static bool IsQuorateNow(MembershipSituation situation, VoteCount votes)
     {
-        if (!situation.Arbiter.IsTrusted || votes < situation.Configuration.Quorum.VotesNeeded)
+        if (!situation.Arbiter.IsTrusted || !votes.IsQuorate)
         {
             return false;
         }
@@ -58,7 +67,8 @@ public static class Membership
         // Forming waits a little for latecomers, so that services start on the right nodes at once; staying quorate does not.
         return situation.Arbiter.IsQuorate
             || situation.EnoughVotesFor >= situation.Timing.FormationSettle
-            || situation.Configuration.Nodes.All(node => situation.Rows.Any(row => row.Node == node.Name && row.State == LeaseState.Live));
+            || situation.Configuration.Nodes.All(node => situation.Rows.Any(
+                row => row.Node == node.Name && row.State == LeaseState.Live && !ReportedProblems.IsPending(row)));
     }
 
     private static ImmutableArray<MemberNode> MembersOf(MembershipSituation situation, ArbiterState arbiter)
@@ -142,7 +152,7 @@ public static class Membership
             changes.Add($"counting by configuration version {next.ConfigurationVersion}");
         }
 
-        if (previous.Votes != next.Votes || previous.VotesNeeded != next.VotesNeeded)
+        if (previous.Votes != next.Votes || previous.VotesNeeded != next.VotesNeeded || previous.TieBreakerVotes != next.TieBreakerVotes)
         {
             changes.Add($"votes {next.Votes} of {next.VotesNeeded}");
         }

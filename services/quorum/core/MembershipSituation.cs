@@ -29,4 +29,7 @@ public sealed record MembershipSituation
 
     /// <summary>The stored findings of all replicas' fence device checks, in a stable order.</summary>
     public ImmutableArray<FenceDeviceWarning> FenceWarnings { get; init; } = [];
+
+    /// <summary>True while a replica is running that ignores <c>quorumd</c>, and would undo a generation that counts its votes.</summary>
+    public bool HasLegacyReplica { get; init; }
 }

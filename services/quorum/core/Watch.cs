@@ -78,7 +78,7 @@ public sealed record Watch
             yield return Fact.Formed(reading.Arbiter);
         }
 
-        if (Membership.CountVotes(configuration, reading.Rows) >= configuration.Quorum.VotesNeeded)
+        if (Membership.Count(configuration, reading.Rows).IsQuorate)
         {
             yield return Fact.EnoughVotes;
         }

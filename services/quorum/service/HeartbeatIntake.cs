@@ -336,6 +336,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         HasUnfencing = _configuration.Current.Nodes.Any(known => known.HasUnfencing && known.Name == heartbeat.Node),
         IsBeingFenced = _view.Fencing.Nodes.Contains(heartbeat.Node),
         Blocking = (decision as AdmissionDecision.Refuse)?.Blocking,
+        HasHeuristics = _configuration.Current.Quorum.TieBreaker is { Heuristics.IsEmpty: false },
         StoredOnLeaseLoss = stored?.OnLeaseLoss,
         LeaseLossOrder = !string.IsNullOrEmpty(heartbeat.Node.Value) && _configuration.Current.FindNode(heartbeat.Node) is { } node ? LeaseLossPolicy.OrderFor(node, arbiter, _configuration.Current.Version) : null,
     };

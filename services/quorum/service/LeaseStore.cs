@@ -191,13 +191,18 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
     {
         await connection.ExecuteAsync(
             """
-            INSERT INTO quorum_replica_beat (replica, beat, beaten_at) VALUES (@replica, 1, @now)
-            ON CONFLICT (replica) DO UPDATE SET beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at
+            INSERT INTO quorum_replica_beat (replica, tie_breaker_beat, beat, beaten_at) VALUES (@replica, 1, 1, @now)
+            ON CONFLICT (replica) DO UPDATE SET tie_breaker_beat = quorum_replica_beat.beat + 1,
+                beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at
             """,
             new { replica, now }, transaction);
         return await connection.QuerySingleAsync<StateRecord>(
             $"UPDATE quorum_state SET sequence = sequence + 1 WHERE id = 1 RETURNING {StateRecord.Columns}", transaction: transaction);
     }
+
+    /// <summary>True if a replica that ignores <c>quorumd</c> was active after the given time.</summary>
+    public async Task<bool> HasLegacyReplicaAsync(DateTimeOffset since) => await connection.ExecuteScalarAsync<long>(
+        "SELECT COUNT(*) FROM quorum_replica_beat WHERE tie_breaker_beat <> beat AND beaten_at > @since", new { since }, transaction) > 0;
 
     /// <summary>The next generation, if the one it follows is still the newest.</summary>
     public async Task<bool> AdvanceAsync(long fromGeneration, MembershipTransition next) =>

@@ -33,6 +33,7 @@ internal sealed class MembershipTicker(
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
     private TimeSpan? _nextDueAt;
     private bool _isFailing;
+    private bool _hasLegacyReplica;
 
     /// <summary>Never sooner again than this, whatever is overdue.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(10);
@@ -136,6 +137,8 @@ internal sealed class MembershipTicker(
         IReadOnlyList<FenceRow> fences = await new FenceStore(work.Connection, null).ReadOpenAsync();
         await ReadFenceDevicesAsync(work.Connection);
         IReadOnlyList<MaintenanceRequest> requests = await new MaintenanceStore(work.Connection, null).ReadOpenAsync();
+        _hasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
+            && await new LeaseStore(work.Connection, null, _beats.Dialect).HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
         Reading reading = new()
         {
             BeganAt = beganAt,
@@ -161,6 +164,7 @@ internal sealed class MembershipTicker(
             Configuration = configuration.Current,
             Arbiter = arbiter,
             Previous = previous,
+            HasLegacyReplica = _hasLegacyReplica,
             Rows = rows,
             FenceWarnings = _fenceWarnings,
             EnoughVotesFor = _watch.HeldFor(Fact.EnoughVotes),

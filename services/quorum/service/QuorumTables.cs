@@ -67,5 +67,7 @@ internal static class QuorumTables
         // Failed health checks as a JSON list; empty text for none.
         "ALTER TABLE quorum_lease ADD COLUMN problems TEXT NOT NULL DEFAULT ''",
         "ALTER TABLE quorum_replica_beat ADD COLUMN fence_warnings TEXT NOT NULL DEFAULT '[]'",
+        // Equals beat for a replica that counts the votes of quorumd; older replicas do not update it.
+        "ALTER TABLE quorum_replica_beat ADD COLUMN tie_breaker_beat BIGINT NOT NULL DEFAULT 0",
     ];
 }

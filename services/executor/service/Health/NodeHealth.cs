@@ -11,6 +11,9 @@ internal sealed class NodeHealth(ILogger logger)
     /// <summary>Sorted by check; null if the node is healthy.</summary>
     public IReadOnlyList<NodeProblem>? Problems => _problems is { Length: > 0 } problems ? problems : null;
 
+    /// <summary>See <see cref="NodeHeartbeat.HeuristicsPending"/>. Read it before <see cref="Problems"/>.</summary>
+    public bool AreHeuristicsPending { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Adds or replaces the problem of one check. Keep the reason stable: each change is a new membership generation.</summary>
     public void Report(NodeProblem problem)
     {

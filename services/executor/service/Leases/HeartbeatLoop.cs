@@ -175,6 +175,7 @@ internal sealed class HeartbeatLoop(
         HighestArbiter = parts.Arbiter.Highest,
         HasHeldLease = greeting.LeaseDeadlineMilliseconds != 0 || state.IsAdmitted,
         HandingOver = _isHandingOver,
+        HeuristicsPending = parts.Health.AreHeuristicsPending,
         Problems = parts.Health.Problems,
         Leaving = isLeaving,
     };

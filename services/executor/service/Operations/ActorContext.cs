@@ -52,7 +52,7 @@ internal sealed record ActorContext
     public required Func<ServiceName, string, bool> IsUsedByOthers { get; init; }
 
     /// <summary>False while a restart of the executor would lose the service's newest operation.</summary>
-    public required Func<ServiceName, bool> IsRecorded { get; init; }
+    public Func<ServiceName, bool> IsRecorded { get; init; } = static _ => true;
 
     /// <summary>Tells that a running service is not well.</summary>
     public delegate void StatusFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail);

@@ -26,6 +26,7 @@ internal sealed partial class ExecutorSession
     {
         string[] directories = [_parts.Settings.StateDirectory, _greeting.StateDirectory ?? _parts.Settings.StateDirectory];
         _running.Add(new StateDiskCheck(_parts.Health, [.. directories.Distinct()]).RunAsync(cancellation).SettleAsync());
+        _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
         if (_greeting is { IsFirst: true, Entries: 0, LeaseDeadlineMilliseconds: 0 })
         {
             Volatile.Write(ref _owesLook, _greeting.OnLeaseLoss == OnLeaseLoss.Maintenance);

@@ -104,8 +104,7 @@ public static class WhatIf
 
     private static MembershipView Membership(ClusterConfiguration configuration, ImmutableHashSet<NodeName> down)
     {
-        int votes = configuration.Nodes.Where(node => !down.Contains(node.Name)).Sum(node => node.Votes);
-        return new MembershipView(Generation, votes >= configuration.Quorum.VotesNeeded, configuration.Nodes.Select(node => new MemberNode
+        MemberNode[] nodes = [.. configuration.Nodes.Select(node => new MemberNode
         {
             Name = node.Name,
             Id = node.Id,
@@ -113,7 +112,8 @@ public static class WhatIf
             Votes = node.Votes,
             Incarnation = OnlyLifeOf(node.Name),
             Since = Now,
-        }));
+        })];
+        return new MembershipView(Generation, VoteCount.Of(configuration, nodes).IsQuorate, nodes);
     }
 
     private static ServiceRecord Running(ServiceName service, NodeName node) => ServiceRecord.New(service, Now) with

@@ -160,10 +160,10 @@ internal sealed class ConfigurationChange(
             return $"its config_version is {offered.Version}, and version {current.Version} is in force: raise it above that";
         }
         MembershipChanged? membership = await MembershipStore.NewestAsync(work, ct);
-        int votes = membership?.Nodes.Where(node => node.State == NodeState.Online).Sum(node => offered.FindNode(node.Name)?.Votes ?? 0) ?? 0;
-        if (membership is { IsQuorate: true } && votes < offered.Quorum.VotesNeeded)
+        (int votes, int needed, _) = VoteCount.Of(offered, membership?.Nodes ?? [], VoteCount.UsesTieBreaker(current, membership));
+        if (membership is { IsQuorate: true } && votes < needed)
         {
-            return $"the nodes that are online would have {votes} of {offered.Quorum.VotesNeeded} votes needed: quorum would dissolve and every service stop; "
+            return $"the nodes that are online would have {votes} of {needed} votes needed: quorum would dissolve and every service stop; "
                 + "add nodes with votes=\"0\" first, start them, and give them votes with a later version";
         }
         foreach (NodeName gone in current.Nodes.Select(node => node.Name).Where(node => offered.FindNode(node) is null))

@@ -25,10 +25,13 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
     {
         bool isConfigurationNew = configuration.Digest != live.Configuration.Digest;
         MemberNode[] nodes = [.. live.Newest.Nodes.Select(node => down.Contains(node.Name) && node.Incarnation is not null ? Gone(node, now) : node)];
-        int votes = isConfigurationNew
-            ? nodes.Where(IsOnline).Sum(node => configuration.FindNode(node.Name)?.Votes ?? 0)
+        bool usesTieBreaker = VoteCount.UsesTieBreaker(live.Configuration, live.Newest);
+        bool isRecounted = isConfigurationNew || configuration.Quorum.TieBreaker is not null;
+        VoteCount count = VoteCount.Of(configuration, nodes, usesTieBreaker);
+        int votes = isRecounted
+            ? count.Votes
             : live.Newest.Votes - live.Newest.Nodes.Where(node => IsOnline(node) && down.Contains(node.Name)).Sum(node => node.Votes);
-        int needed = isConfigurationNew ? configuration.Quorum.VotesNeeded : live.Newest.VotesNeeded;
+        int needed = isRecounted ? count.Needed : live.Newest.VotesNeeded;
         HashSet<ServiceName> known = [.. live.Services.Select(service => service.Record.Name)];
         return live with
         {

@@ -1,0 +1,45 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+
+namespace Quorate.Model.Configuration;
+
+/// <summary>The quorum rule, shared by the quorum service, <c>simulate</c> and <c>config apply</c>.</summary>
+/// <param name="Votes">The votes present, including <paramref name="TieBreakerVotes"/>.</param>
+/// <param name="Needed">The votes needed for quorum.</param>
+/// <param name="TieBreakerVotes">The votes counted for <c>quorumd</c>; null if no tie-breaker is in use.</param>
+public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVotes)
+{
+    /// <summary>True if the votes suffice.</summary>
+    public bool IsQuorate => Votes >= Needed;
+
+    /// <summary>Counts the online members.</summary>
+    public static VoteCount Of(ClusterConfiguration configuration, IEnumerable<MemberNode> members, bool usesTieBreaker = true) => Of(
+        configuration, members.Where(node => node.State == NodeState.Online).Select(node => (node.Name, node.Problems)), usesTieBreaker);
+
+    /// <summary>Counts the nodes that are present. The tie-breaker can give them quorum, but never takes it away.</summary>
+    public static VoteCount Of(
+        ClusterConfiguration configuration, IEnumerable<(NodeName Name, IReadOnlyList<NodeProblem>? Problems)> present,
+        bool usesTieBreaker = true)
+    {
+        var nodes = present.Where(node => configuration.FindNode(node.Name) is not null).ToList();
+        int votes = nodes.Sum(node => configuration.FindNode(node.Name)?.Votes ?? 0);
+        if (configuration.Quorum.TieBreaker is not { } tieBreaker)
+        {
+            return new(votes, configuration.Quorum.VotesNeeded, null);
+        }
+
+        VoteCount without = new(votes, tieBreaker.NodeVotesNeeded, usesTieBreaker ? 0 : null);
+        VoteCount total = new(votes + tieBreaker.Votes, configuration.Quorum.VotesNeeded, tieBreaker.Votes);
+        bool anyPasses = nodes.Any(node => tieBreaker.Heuristics.IsEmpty || node.Problems?.Any(IsAboutHeuristics) != true);
+        return usesTieBreaker && anyPasses && (total.IsQuorate || !without.IsQuorate) ? total : without;
+    }
+
+    /// <summary>True for failed heuristics, and for heuristics that have not run yet.</summary>
+    public static bool IsAboutHeuristics(NodeProblem problem) => problem.Check is TieBreaker.FailedCheck or TieBreaker.PendingCheck;
+
+    /// <summary>False while the quorum service ignores a configured tie-breaker because its upgrade is incomplete.</summary>
+    /// <remarks>An older scheduler stores the membership without its tie-breaker votes, but the total still includes them.</remarks>
+    public static bool UsesTieBreaker(ClusterConfiguration active, MembershipChanged? membership) =>
+        active.Quorum.TieBreaker is null || membership is not { TieBreakerVotes: null }
+        || membership.Votes > Of(active, membership.Nodes, usesTieBreaker: false).Votes;
+}

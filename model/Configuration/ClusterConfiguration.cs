@@ -34,7 +34,7 @@ public sealed record ClusterConfiguration
     /// <summary>By name; names are compared without case, as the original did.</summary>
     public required ImmutableSortedDictionary<string, FailoverDomain> FailoverDomains { get; init; }
 
-    /// <summary>The roots of the resource trees (<c>service</c>, <c>vm</c>, any type), in document order with placeholders last, names unique.</summary>
+    /// <summary>The roots of the resource trees (<c>service</c>, <c>vm</c>, any type), in document order, placeholders last.</summary>
     public required ImmutableArray<ServiceDefinition> Services { get; init; }
 
     /// <summary>Every resource once: the shared ones in document order, then the inline ones in the order the trees were built.</summary>

@@ -155,7 +155,9 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
         {
             // Trimmed, because the lines are.
             string secret = value.Trim();
-            if (secret.Length > 0 && Secrets.Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase)))
+            // A SCSI key is often the node's number; masking it would garble every number in the message.
+            bool isNodeNumber = name == "key" && secret.Length <= 2;
+            if (secret.Length > 0 && !isNodeNumber && Secrets.Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase)))
             {
                 line = line.Replace(secret, "****", StringComparison.Ordinal);
             }

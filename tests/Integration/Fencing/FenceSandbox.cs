@@ -22,7 +22,7 @@ internal sealed class FenceSandbox : IDisposable
         action=$(sed -n 's/^action=//p')
         if [ $action = metadata ]; then echo '<resource-agent><actions>{actions}</actions></resource-agent>'; exit; fi
         echo {name} $action >>calls
-        if [ -e {name}.broken ]; then echo no route to host >&2; exit 1; fi
+        if [ -e {name}.broken ]; then echo no route to host 1 >&2; exit 1; fi
         case $action in
           off) touch {name}.off; {afterOff} ;;
           on) rm -f {name}.off ;;

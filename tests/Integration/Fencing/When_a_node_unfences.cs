@@ -43,7 +43,7 @@ public sealed class When_a_node_unfences : IDisposable
         OperationEnded started = await node.OrderAsync(NodeAction.Start, 2, digest);
 
         Assert.Equal((OperationOutcome.Refused, OperationOutcome.Succeeded), (refused.Outcome, started.Outcome));
-        Assert.Contains("device san, on failed (exit status 1: no route to host)", refused.Detail, StringComparison.Ordinal);
+        Assert.Contains("device san, on failed (exit status 1: no route to host 1)", refused.Detail, StringComparison.Ordinal);
         Assert.Single(_sandbox.Calls, "start");
     }
 
@@ -76,7 +76,7 @@ public sealed class When_a_node_unfences : IDisposable
         return node.ConfigureCluster("""
             <cluster name="test" config_version="1">
               <clusternodes><clusternode name="n1" nodeid="1"><unfence><device name="san"/></unfence></clusternode></clusternodes>
-              <fencedevices><fencedevice name="san" agent="fence_san"/></fencedevices>
+              <fencedevices><fencedevice name="san" agent="fence_san" key="1"/></fencedevices>
               <rm><service name="web"><ocf name="writer" agent="test:Writer"/></service></rm>
             </cluster>
             """);

@@ -128,7 +128,7 @@ public sealed class When_fence_devices_differ_in_kind : IDisposable
     }
 
     [Theory]
-    [InlineData("a.broken", "monitor failed (exit status 1: no route to host)")]
+    [InlineData("a.broken", "monitor failed (exit status 1: no route to host 1)")]
     [InlineData("a.off", "status reports off while the node is online")]
     public async Task Monitoring_warns_of_a_device_until_it_works_again(string fault, string text)
     {

@@ -76,7 +76,9 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            return failure.HResult == NoSpace ? $"the state disk is full: No space left on device in {directory}"
+            // .NET reports a failed preallocation without its error number.
+            bool isFull = failure.HResult == NoSpace || failure.Message.Contains("disk was full", StringComparison.Ordinal);
+            return isFull ? $"the state disk is full: No space left on device in {directory}"
                 : $"cannot write to the state disk: {failure.Message}";
         }
     }

@@ -28,6 +28,10 @@ internal sealed class MembershipConsumer(
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
         if (!await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
+            if (message.FenceWarnings is not null || message.Nodes.Any(node => node.Problems is not null))
+            {
+                await MembershipStore.CompleteAsync(work, message, cancellationToken);
+            }
             return;
         }
         if (behind is { } own)

@@ -140,4 +140,14 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1533, Level = LogLevel.Information, Message = "{Method} {Path} is asked for by {Name}")]
     public static partial void AskedFor(this ILogger logger, string method, PathString path, string name);
+
+    [LoggerMessage(EventId = 1560, Level = LogLevel.Information, Message = "Connected to the broker {Host}:{Port}")]
+    public static partial void BrokerConnected(this ILogger logger, string host, int port);
+
+    [LoggerMessage(EventId = 1561, Level = LogLevel.Warning,
+        Message = "The connection to the broker {Host}:{Port} failed: {Reason}. This process consumes nothing until it has reconnected")]
+    public static partial void BrokerConnectionLost(this ILogger logger, string host, int port, string reason);
+
+    [LoggerMessage(EventId = 1562, Level = LogLevel.Warning, Message = "Cannot connect to a broker: {Reason}. Retrying every second")]
+    public static partial void BrokerConnectFailed(this ILogger logger, string reason);
 }

@@ -1,7 +1,9 @@
 # shellcheck shell=bash
 # RabbitMQ and PostgreSQL as private processes, all their files in one directory each. Sourced after processes.sh.
 
-readonly RABBITMQ_PROGRAMS=/usr/lib/rabbitmq/bin # what /usr/sbin has are wrappers that change the user
+readonly ENGINES_DIRECTORY=${QUORATE_ENGINES_DIRECTORY:-/var/cache/quorate/engines}
+readonly CONDA_SECONDS_MAX=300
+readonly DEBIAN_RABBITMQ_PROGRAMS=/usr/lib/rabbitmq/bin # what /usr/sbin has are wrappers that change the user
 readonly RABBITMQ_START_SECONDS_MAX=90
 readonly POSTGRES_START_SECONDS_MAX=30
 readonly POSTGRES_MOUNT=/var/lib/postgresql
@@ -27,14 +29,58 @@ install_missing() { # PACKAGE=FILE...
   rm -f "$log"
 }
 
-install_engines() {
-  install_missing util-linux=/usr/bin/unshare procps=/usr/bin/ps \
-    "rabbitmq-server=$RABBITMQ_PROGRAMS/rabbitmq-server" 'postgresql=/usr/lib/postgresql/*/bin/postgres'
+# Installs a conda-forge package below ENGINES_DIRECTORY unless it is there, and prints its prefix. Fails without micromamba.
+conda_prefix() { # PACKAGE=VERSION
+  local prefix=$ENGINES_DIRECTORY/${1/=/-}
+  if [[ ! -e $prefix/.complete ]]; then
+    command -v micromamba >/dev/null || return 1
+    (
+      umask 022 # the user postgres runs these programs
+      mkdir -p "$ENGINES_DIRECTORY" && exec 6>"$prefix.lock" && flock -w "$CONDA_SECONDS_MAX" 6 || exit 1
+      [[ ! -e $prefix/.complete ]] || exit 0
+      say "Installing from conda-forge into $prefix: $1" >&2
+      rm -rf "$prefix"
+      timeout "$CONDA_SECONDS_MAX" micromamba create --yes --prefix "$prefix" --override-channels --channel conda-forge "$1" \
+        >"$prefix.log" 2>&1 </dev/null && touch "$prefix/.complete"
+    ) || return 1
+  fi
+  echo "$prefix"
 }
+
+debian_postgres_programs() { dirname "$(compgen -G '/usr/lib/postgresql/*/bin/postgres' | sort -V | tail -n 1)"; }
+
+# Installs the servers that QUORATE_ENGINES selects, and exports their directories. "auto" (the default) is "conda-forge" where that can
+# be installed, otherwise "debian". Debian's packages also provide psql, epmd and the user postgres.
+install_engines() {
+  local choice=${QUORATE_ENGINES:-auto} rabbitmq postgres
+  [[ $choice =~ ^(auto|conda-forge|debian)$ ]] || die "QUORATE_ENGINES must be auto, conda-forge or debian, not '$choice'"
+  install_missing util-linux=/usr/bin/unshare procps=/usr/bin/ps \
+    "rabbitmq-server=$DEBIAN_RABBITMQ_PROGRAMS/rabbitmq-server" 'postgresql=/usr/lib/postgresql/*/bin/postgres'
+  QUORATE_RABBITMQ_PROGRAMS=$DEBIAN_RABBITMQ_PROGRAMS QUORATE_POSTGRES_PROGRAMS=$(debian_postgres_programs)
+  export QUORATE_RABBITMQ_PROGRAMS QUORATE_POSTGRES_PROGRAMS
+  [[ $choice != debian ]] || return 0
+  if rabbitmq=$(conda_prefix rabbitmq-server=4) && postgres=$(conda_prefix postgresql=17); then
+    QUORATE_RABBITMQ_PROGRAMS=$rabbitmq/lib/rabbitmq/sbin QUORATE_POSTGRES_PROGRAMS=$postgres/bin
+  elif [[ $choice == auto ]]; then
+    say "Using Debian's RabbitMQ and PostgreSQL: RabbitMQ 4 and PostgreSQL 17 need micromamba and access to conda-forge."
+    export QUORATE_ENGINES=debian # labs started from here do not try again
+  else
+    die "cannot install RabbitMQ 4 and PostgreSQL 17: install micromamba, or see $ENGINES_DIRECTORY/*.log"
+  fi
+}
+
+# Prints the program directory of a server. The first choice is recorded, because a restart must not change the version under the data.
+server_programs() { # DIR FIRST_CHOICE
+  [[ -s $1/programs ]] || echo "$2" >"$1/programs"
+  cat "$1/programs"
+}
+
+rabbitmq_programs() { server_programs "$1" "${QUORATE_RABBITMQ_PROGRAMS:-$DEBIAN_RABBITMQ_PROGRAMS}"; } # DIR
 
 # The variables that make a broker, and rabbitmqctl, use nothing outside DIR. Ports: AMQP, distribution, epmd.
 rabbitmq_environment() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
   printf '%s\n' "HOME=$1/home" "RABBITMQ_NODENAME=${5:-quorate}@localhost" "RABBITMQ_NODE_IP_ADDRESS=127.0.0.1" \
+    "PATH=$(rabbitmq_programs "$1")/../../erlang/bin:$PATH" \
     "RABBITMQ_NODE_PORT=$2" "RABBITMQ_DIST_PORT=$3" "ERL_EPMD_PORT=$4" "ERL_EPMD_ADDRESS=127.0.0.1" \
     "RABBITMQ_MNESIA_BASE=$1/mnesia" "RABBITMQ_LOG_BASE=$1/log" "RABBITMQ_CONFIG_FILE=$1/rabbitmq" \
     "RABBITMQ_ENABLED_PLUGINS_FILE=$1/plugins" "RABBITMQ_CONF_ENV_FILE=$1/no-such-file" "RABBITMQ_PID_FILE=$1/pid" \
@@ -55,6 +101,10 @@ start_rabbitmq() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME MEMBER...]
   fi
   printf '[].\n' >"$dir/plugins"
   printf '%s\n' 'loopback_users = none' 'log.console = false' 'collect_statistics_interval = 60000' >"$dir/rabbitmq.conf"
+  if [[ -n ${QUORATE_RABBITMQ_DENY_DEPRECATED:-} && $(rabbitmq_programs "$dir") != "$DEBIAN_RABBITMQ_PROGRAMS" ]]; then
+    # The defaults of RabbitMQ 4.3.
+    printf 'deprecated_features.permit.%s = false\n' transient_nonexcl_queues global_qos >>"$dir/rabbitmq.conf"
+  fi
   if (($# > 5)); then
     {
       echo 'cluster_formation.peer_discovery_backend = classic_config'
@@ -70,7 +120,7 @@ start_rabbitmq() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME MEMBER...]
   is_alive epmd || spawn epmd "$dir/epmd.log" env "HOME=$dir/home" epmd -port "$4" -address 127.0.0.1
   # shellcheck disable=SC2016 # expanded by the inner shell
   [[ -z ${IN_MEMORY:-} ]] || place=(unshare --mount -- /bin/sh -c 'mount -t tmpfs quorate "$0" && exec "$@"' "$dir/mnesia")
-  spawn "$name" "$dir/server.log" "${place[@]}" env -C "$dir" "${environment[@]}" "$RABBITMQ_PROGRAMS/rabbitmq-server"
+  spawn "$name" "$dir/server.log" "${place[@]}" env -C "$dir" "${environment[@]}" "$(rabbitmq_programs "$dir")/rabbitmq-server"
 }
 
 # A program that runs rabbitmqctl against a broker started here: DIR/rabbitmqctl.
@@ -78,7 +128,7 @@ write_rabbitmqctl() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
   {
     printf '#!/bin/bash\nexec env'
     rabbitmq_environment "$@" | while IFS= read -r pair; do printf ' %q' "$pair"; done
-    printf ' %q "$@"\n' "$RABBITMQ_PROGRAMS/rabbitmqctl"
+    printf ' %q "$@"\n' "$(rabbitmq_programs "$1")/rabbitmqctl"
   } >"$1/rabbitmqctl"
   chmod +x "$1/rabbitmqctl"
 }
@@ -101,8 +151,8 @@ await_rabbitmq() { # DIR AMQP_PORT [NAME]
 start_postgres() { # DIR PORT [SETTING=VALUE...]
   local dir=$1 port=$2 programs setting settings=()
   for setting in "${@:3}"; do settings+=(-c "$setting"); done
-  programs=$(dirname "$(compgen -G '/usr/lib/postgresql/*/bin/postgres' | sort -V | tail -n 1)")
   mkdir -p "$dir"
+  programs=$(server_programs "$dir" "${QUORATE_POSTGRES_PROGRAMS:-$(debian_postgres_programs)}")
   chown postgres: "$dir"
   # The caller knows that none runs on this data. The server would take a dead predecessor that nobody reaped for a living one.
   rm -f "$dir/data/postmaster.pid"

@@ -9,7 +9,7 @@ say() { amqp-publish --url "$url" --exchange "$prefix$1" --routing-key any --con
 hear() { read -r -t 120 -u "$told" line || { echo "not within 120 s: $service on $node" >&2; exit 1; }; heard+=$line$'\n'; }
 
 # One queue for answers and events, each a line. Once anything comes out of it, it is bound: so a question is asked until that is so.
-exec {told}< <(exec timeout 300 amqp-consume --url "$url" --queue "${prefix}operator.$id" --exchange "${prefix}ServiceTransitioned" --routing-key any -- sh -c 'tr -d "\n"; echo' 2>/dev/null)
+exec {told}< <(exec timeout 300 amqp-consume --url "$url" --exclusive --queue "${prefix}operator.$id" --exchange "${prefix}ServiceTransitioned" --routing-key any -- sh -c 'tr -d "\n"; echo' 2>/dev/null)
 trap "kill $! || true" EXIT
 for _ in {1..60}; do say GetCluster '{}'; read -r -t 1 -u "$told" && break; done
 

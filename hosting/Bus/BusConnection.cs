@@ -1,12 +1,9 @@
 using MassTransit;
-using MassTransit.Serialization;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Quorate.Contracts.V1;
-using Quorate.Hosting.Parked;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Settings;
-using RabbitMQ.Client;
+using PublishException = RabbitMQ.Client.Exceptions.PublishException;
 
 namespace Quorate.Hosting.Bus;
 
@@ -16,33 +13,20 @@ namespace Quorate.Hosting.Bus;
 /// </summary>
 public sealed class BusConnection : IAsyncDisposable
 {
-    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(10);
-
-    /// <summary>What a new connection may take before the broker counts as away.</summary>
-    private static readonly TimeSpan ReachWait = TimeSpan.FromSeconds(5);
-
-    private readonly BusStart _start;
-    private readonly string _prefix;
-    private readonly IBusControl _control;
+    private readonly BusSupervisor _supervisor;
     private readonly ILogger _logger;
-    private readonly EndpointWatch _watch;
     private readonly ReplyChannel _replies;
 
-    private BusConnection(QuorateOptions options, IBusControl control, ILogger logger)
+    private BusConnection(QuorateOptions options, ILoggerFactory loggers)
     {
         Options = options;
-        _logger = logger;
-        _watch = new EndpointWatch(IsReachableAsync, TimeProvider.System, logger);
-        _prefix = options.BusPrefix;
+        _logger = loggers.CreateLogger<BusConnection>();
+        _supervisor = new BusSupervisor(options, loggers);
         _replies = new ReplyChannel(options);
-        _control = control;
-        control.ConnectSendObserver(new RejectionObserver());
-        control.ConnectPublishObserver(new RejectionObserver());
-        _start = new BusStart(token => control.StartAsync(token), TimeProvider.System, logger);
     }
 
     /// <summary>True when a message handed over now would be with the broker at once.</summary>
-    public bool IsReady => _start.IsDone && _control.CheckHealth().Status != BusHealthStatus.Unhealthy;
+    public bool IsReady => _supervisor.IsReady;
 
     internal QuorateOptions Options { get; }
 
@@ -52,68 +36,36 @@ public sealed class BusConnection : IAsyncDisposable
     public static BusConnection Create(QuorateOptions options, ILoggerFactory? loggers = null)
     {
         QuorateSettings.Check(options);
-        LogContext.ConfigureCurrentLogContext(loggers ?? NullLoggerFactory.Instance);
-        IBusControl control = options.Bus == "memory"
-            ? MassTransit.Bus.Factory.CreateUsingInMemory(configurator => Name(configurator, options))
-            : MassTransit.Bus.Factory.CreateUsingRabbitMq(configurator =>
-            {
-                RabbitMqHost.Configure(configurator, options);
-                Name(configurator, options);
-            });
-        BusConnection bus = new(options, control, (loggers ?? NullLoggerFactory.Instance).CreateLogger<BusConnection>());
-        if (bus.IsRabbitMq)
-        {
-            bus._watch.Start();
-        }
-        return bus;
+        return new BusConnection(options, loggers ?? NullLoggerFactory.Instance);
     }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await _watch.DisposeAsync();
-        await _start.DisposeAsync();
+        await _supervisor.DisposeAsync();
         await _replies.DisposeAsync();
-        if (_start.IsDone)
-        {
-            using CancellationTokenSource patience = new(StopWait);
-            // WaitAsync as well: the transport does not look at its token everywhere, and this process is about to end.
-            await _control.StopAsync(patience.Token).WaitAsync(patience.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
     }
 
     /// <summary>Begins to connect, once; the task ends when the broker answered.</summary>
-    internal Task StartAsync() => _start.RunAsync();
+    internal Task StartAsync() => _supervisor.StartAsync();
 
     /// <summary>Adds a receive endpoint; it starts with the bus, or at once when the bus runs.</summary>
-    internal WatchedEndpoint Connect(string queue, Action<IReceiveEndpointConfigurator> configure)
-    {
-        string name = Prefixed(queue);
-        WatchedEndpoint endpoint = new(
-            name,
-            watched => _control.ConnectReceiveEndpoint(name, configurator =>
-            {
-                configurator.ConnectReceiveEndpointObserver(watched);
-                configure(configurator);
-            }),
-            TimeProvider.System);
-        _watch.Add(endpoint);
-        return endpoint;
-    }
+    internal WatchedEndpoint Connect(string queue, Action<IReceiveEndpointConfigurator> configure) =>
+        _supervisor.Add(Prefixed(queue), configure);
 
     /// <summary>Ends an endpoint.</summary>
     internal async Task DisconnectAsync(WatchedEndpoint endpoint, CancellationToken cancellationToken)
     {
-        _watch.Remove(endpoint);
+        _supervisor.Remove(endpoint);
         using (endpoint)
         {
             await endpoint.StopAsync(cancellationToken);
         }
     }
 
-    internal ConnectHandle Observe(IReceiveObserver observer) => _control.ConnectReceiveObserver(observer);
+    internal ConnectHandle Observe(IReceiveObserver observer) => _supervisor.Observers.Connect(observer);
 
-    internal string Prefixed(string name) => _prefix + name;
+    internal string Prefixed(string name) => Options.BusPrefix + name;
 
     /// <summary>Hands a message to the broker and waits until it confirmed.</summary>
     /// <returns>False when it was for one queue and the broker gave it back, because that is not there. In memory nobody gives anything back.</returns>
@@ -123,7 +75,7 @@ public sealed class BusConnection : IAsyncDisposable
     {
         try
         {
-            await ConfirmedAsync(token => SendAsync(message, type, messageId, exchange, isMandatory: true, token), longest, cancellationToken);
+            await SendAsync(message, type, messageId, exchange, isMandatory: true, longest, cancellationToken);
             return true;
         }
         catch (MessageReturnedException)
@@ -140,16 +92,13 @@ public sealed class BusConnection : IAsyncDisposable
     {
         bool isThere = true;
         await ConfirmedAsync(
-            async token => isThere = await ReplyAsync(message, type, messageId, to, token), longest, cancellationToken);
+            RequireSession(), async token => isThere = await ReplyAsync(message, type, messageId, to, token), longest, cancellationToken);
         return isThere;
     }
 
-    private async Task ConfirmedAsync(Func<CancellationToken, Task> send, TimeSpan longest, CancellationToken cancellationToken)
+    private static async Task ConfirmedAsync(
+        BusSession session, Func<CancellationToken, Task> send, TimeSpan longest, CancellationToken cancellationToken)
     {
-        if (!IsReady)
-        {
-            throw new BusUnavailableException("not connected to the broker");
-        }
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(longest);
         try
@@ -166,18 +115,11 @@ public sealed class BusConnection : IAsyncDisposable
             // The broker is there, and says that the queue is not.
             throw;
         }
-        catch (Exception failure) when (RabbitMqHost.IsOutage(failure))
+        catch (Exception failure)
+            when (RabbitMqHost.IsOutage(failure) || (!session.IsUsable && failure is not OperationCanceledException))
         {
+            // A connection that closes during a send can cause any exception; that is not a fault of the message.
             throw new BusUnavailableException(failure.Message, failure);
-        }
-        catch (Exception failure) when (IsRabbitMq && failure is not OperationCanceledException)
-        {
-            // A transport that is cut off under a send throws all sorts of things; only a broker that is there makes it the message's fault.
-            if (!await IsReachableAsync(cancellationToken))
-            {
-                throw new BusUnavailableException(failure.Message, failure);
-            }
-            throw;
         }
     }
 
@@ -187,8 +129,7 @@ public sealed class BusConnection : IAsyncDisposable
     {
         try
         {
-            await ConfirmedAsync(
-                token => SendAsync(message, type, Guid.NewGuid(), exchange, isMandatory: false, token), BusSender.LongestWait, cancellationToken);
+            await SendAsync(message, type, Guid.NewGuid(), exchange, isMandatory: false, BusSender.LongestWait, cancellationToken);
             return true;
         }
         catch (BusUnavailableException)
@@ -203,39 +144,14 @@ public sealed class BusConnection : IAsyncDisposable
         }
     }
 
-    /// <summary>True when the broker takes a new connection now.</summary>
-    private async Task<bool> IsReachableAsync(CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(ReachWait);
-        try
-        {
-            await using IConnection connection = await new BrokerQueues(Options).ConnectAsync(patience.Token);
-            return true;
-        }
-        catch (Exception failure) when (RabbitMqHost.IsOutage(failure) || (failure is OperationCanceledException && !cancellationToken.IsCancellationRequested))
-        {
-            return false;
-        }
-    }
-
-    private static void Name(IBusFactoryConfigurator configurator, QuorateOptions options)
-    {
-        // What messages have in common is no address of its own.
-        configurator.Publish<ICommand>(static topology => topology.Exclude = true);
-        configurator.Publish<IServiceCommand>(static topology => topology.Exclude = true);
-        configurator.Publish<IEvent>(static topology => topology.Exclude = true);
-        configurator.Publish<IQuery>(static topology => topology.Exclude = true);
-        configurator.MessageTopology.SetEntityNameFormatter(new EntityNames(configurator.MessageTopology.EntityNameFormatter, options.BusPrefix));
-    }
-
     private async Task<bool> ReplyAsync(object message, Type type, Guid messageId, ReplyAddress to, CancellationToken cancellationToken)
     {
-        if (IsRabbitMq)
+        BusSession session = RequireSession();
+        if (session.Broker is { } broker)
         {
-            return await _replies.SendAsync(message, type, messageId, to, cancellationToken);
+            return await _replies.SendAsync(broker, message, type, messageId, to, cancellationToken);
         }
-        ISendEndpoint endpoint = await _control.GetSendEndpoint(new Uri($"exchange:{to.Address}"));
+        ISendEndpoint endpoint = await session.Control.GetSendEndpoint(new Uri($"exchange:{to.Address}"));
         await endpoint.Send(
             message, type,
             Pipe.Execute<SendContext>(context =>
@@ -247,30 +163,35 @@ public sealed class BusConnection : IAsyncDisposable
         return true;
     }
 
-    private Task SendAsync(
-        object message, Type type, Guid messageId, string? exchange, bool isMandatory, CancellationToken cancellationToken) =>
-        RejectionObserver.SendAsync(
-            async (observe, token) =>
+    private async Task SendAsync(
+        object message, Type type, Guid messageId, string? exchange, bool isMandatory, TimeSpan longest, CancellationToken ct)
+    {
+        BusSession session = RequireSession();
+        long began = TimeProvider.System.GetTimestamp();
+        try
+        {
+            await ConfirmedAsync(session, token => session.SendAsync(message, type, messageId, exchange, isMandatory, token), longest, ct);
+            session.Health.Responded();
+        }
+        catch (BusUnavailableException failure) when (failure.InnerException is PublishException)
+        {
+            session.Health.Responded();
+            // RabbitMQ 4 keeps the exclusive queues of a lost broker bound and rejects every message routed to one, although all other
+            // queues receive it. Retrying would repeat the message, and delay those behind it, until that broker returns.
+            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct))
             {
-                if (exchange is null)
-                {
-                    await _control.Publish(message, type, Pipe.Execute<PublishContext>(Prepare), token);
-                    return;
-                }
-                // exchange:, never queue: - the latter declares the queue again with other arguments, which the broker refuses.
-                string address = IsRabbitMq ? exchange : exchange.Split('?')[0];
-                ISendEndpoint endpoint = await _control.GetSendEndpoint(new Uri($"exchange:{Prefixed(address)}"));
-                await endpoint.Send(message, type, Pipe.Execute<SendContext>(Prepare), token);
+                throw;
+            }
+        }
+        catch (BusUnavailableException failure) when (IsRabbitMq)
+        {
+            if (session.Health.Failed(began))
+            {
+                session.Fail($"cannot publish: {failure.Message}");
+            }
+            throw;
+        }
+    }
 
-                void Prepare(SendContext context)
-                {
-                    observe(context);
-                    context.MessageId = messageId;
-                    if (exchange is not null && context is RabbitMqSendContext rabbit)
-                    {
-                        rabbit.Mandatory = isMandatory;
-                    }
-                }
-            },
-            cancellationToken);
+    private BusSession RequireSession() => _supervisor.Session ?? throw new BusUnavailableException("not connected to the broker");
 }

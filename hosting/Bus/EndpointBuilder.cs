@@ -23,6 +23,7 @@ public sealed class EndpointBuilder
     private readonly List<Action<IReceiveEndpointConfigurator, IServiceProvider>> _consumers = [];
     private readonly List<Type> _services = [];
     private Action? _connected;
+    private bool _wasApplied;
 
     internal EndpointBuilder(string queue) => Queue = queue;
 
@@ -135,6 +136,13 @@ public sealed class EndpointBuilder
             {
                 RabbitMqHost.Durable(rabbit, bus.Prefixed(Queue), AreHints);
             }
+            if ((IsTemporary || ExpiresAfter is not null) && RabbitMqHost.IsCluster(bus.Options))
+            {
+                RabbitMqHost.Replicate(rabbit, ExpiresAfter);
+                // As with an exclusive queue, a new process does not receive what was sent to its predecessor.
+                rabbit.PurgeOnStartup = !_wasApplied;
+            }
+            _wasApplied = true;
         }
         if (_connected is { } connected)
         {

@@ -4,8 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Quorate.Hosting.Bus;
 
 /// <summary>
-/// Starts those endpoints anew that do not consume although the broker can be reached. While it cannot, nothing is done: the transport
-/// reconnects by itself, at ever longer intervals, and sometimes never.
+/// Restarts endpoints that do not consume although the connection works, for example after the broker refused a queue declaration.
 /// </summary>
 internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReachable, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
@@ -18,6 +17,17 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
     private readonly List<WatchedEndpoint> _endpoints = [];
     private readonly CancellationTokenSource _stop = new();
     private Task _watching = Task.CompletedTask;
+
+    public IReadOnlyList<WatchedEndpoint> Endpoints
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return [.. _endpoints];
+            }
+        }
+    }
 
     public void Add(WatchedEndpoint endpoint)
     {
@@ -47,11 +57,7 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
     /// <summary>Looks once.</summary>
     internal async Task LookAsync(CancellationToken cancellationToken)
     {
-        WatchedEndpoint[] silent;
-        lock (_lock)
-        {
-            silent = [.. _endpoints.Where(endpoint => endpoint.Silence > SilenceMax)];
-        }
+        WatchedEndpoint[] silent = [.. Endpoints.Where(endpoint => endpoint.Silence > SilenceMax)];
         if (silent.Length == 0 || !await IsReachableAsync(cancellationToken))
         {
             return;

@@ -20,8 +20,6 @@ internal static class RabbitMqHost
     private const int LengthMax = 10_000;
 
     private const string DropOldest = "drop-head";
-    private const ushort PlainPort = 5672;
-    private const ushort EncryptedPort = 5671;
 
     /// <summary>How long a hint may wait in its queue. Not derived from a setting: the broker refuses a queue with other arguments than before.</summary>
     public static readonly TimeSpan HintAgeMax = TimeSpan.FromSeconds(30);
@@ -35,27 +33,32 @@ internal static class RabbitMqHost
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConnectWait = TimeSpan.FromSeconds(5);
 
-    /// <summary>Between two tries of a connection to come back.</summary>
-    private static readonly TimeSpan RecoveryInterval = TimeSpan.FromSeconds(2);
+    /// <summary>In a cluster, a broker that hangs must not delay the connection to the next one for long.</summary>
+    private static readonly TimeSpan ClusterConnectWait = TimeSpan.FromSeconds(2);
 
-    public static void Configure(IRabbitMqBusFactoryConfigurator configurator, QuorateOptions options)
+    /// <summary>In a cluster, how long the queue of one process outlives its consumer.</summary>
+    private static readonly TimeSpan TemporaryExpiry = TimeSpan.FromMinutes(1);
+
+    public static bool IsCluster(QuorateOptions options) => options.BusNodeList().Count > 0;
+
+    public static void Configure(
+        IRabbitMqBusFactoryConfigurator configurator, QuorateOptions options, AmqpTcpEndpoint broker,
+        RefreshConnectionFactoryCallback beforeConnect)
     {
         configurator.SendTopology.ConfigureErrorSettings = ParkedBounds.Apply;
         configurator.SendTopology.ConfigureDeadLetterSettings = ParkedBounds.Apply;
         Uri address = new(options.Bus);
         string[] user = address.UserInfo.Split(':', 2);
         string virtualHost = Uri.UnescapeDataString(address.AbsolutePath.TrimStart('/'));
-        bool isEncrypted = IsEncrypted(address);
-        ushort port = address.Port > 0 ? (ushort)address.Port : isEncrypted ? EncryptedPort : PlainPort;
-        configurator.Host(address.Host, port, virtualHost.Length == 0 ? "/" : virtualHost, host =>
+        configurator.Host(broker.HostName, (ushort)broker.Port, virtualHost.Length == 0 ? "/" : virtualHost, host =>
         {
             host.Username(user[0].Length == 0 ? "guest" : Uri.UnescapeDataString(user[0]));
             host.Password(user.Length < 2 ? "guest" : Uri.UnescapeDataString(user[1]));
-            if (isEncrypted)
+            if (IsEncrypted(address))
             {
                 host.UseSsl(ssl =>
                 {
-                    ssl.ServerName = address.Host;
+                    ssl.ServerName = broker.Ssl.ServerName;
                     // None leaves the version to the system's policy.
                     ssl.Protocol = SslProtocols.None;
                     // The transport takes any certificate otherwise.
@@ -67,31 +70,8 @@ internal static class RabbitMqHost
             host.MaxMessageSize(BodyBytesTaken);
             host.Heartbeat(HeartbeatInterval);
             host.RequestedConnectionTimeout(ConnectWait);
-            host.OnRefreshConnectionFactory = RecoverAsync;
-            if (options.BusNodeList() is { Count: > 0 } nodes)
-            {
-                host.UseCluster(cluster =>
-                {
-                    cluster.Node($"{address.Host}:{port}");
-                    foreach (string node in nodes)
-                    {
-                        cluster.Node(node);
-                    }
-                });
-            }
+            host.OnRefreshConnectionFactory = beforeConnect;
         });
-    }
-
-    /// <summary>
-    /// Lets a connection that the broker ended come back by itself. The transport replaces most of them and needs no such help, but one that ends while messages
-    /// are on their way it sometimes keeps: no queue of the process would be read again, however often its endpoint is started anew.
-    /// </summary>
-    private static Task RecoverAsync(ConnectionFactory factory)
-    {
-        factory.AutomaticRecoveryEnabled = true;
-        factory.TopologyRecoveryEnabled = false; // each endpoint declares its own
-        factory.NetworkRecoveryInterval = RecoveryInterval;
-        return Task.CompletedTask;
     }
 
     /// <summary>For a connection beside the transport's. It does not recover by itself.</summary>
@@ -99,10 +79,11 @@ internal static class RabbitMqHost
     {
         UriBuilder address = new(options.Bus);
         address.Scheme = IsEncrypted(address.Uri) ? "amqps" : "amqp";
+        TimeSpan timeout = IsCluster(options) ? ClusterConnectWait : ConnectWait;
         ConnectionFactory factory = new()
         {
-            Uri = address.Uri, AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = ConnectWait, RequestedHeartbeat = HeartbeatInterval,
-            MaxInboundMessageBodySize = BodyBytesTaken,
+            Uri = address.Uri, AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = timeout,
+            HandshakeContinuationTimeout = timeout, RequestedHeartbeat = HeartbeatInterval, MaxInboundMessageBodySize = BodyBytesTaken,
         };
         // Said here, since an address alone makes the client accept the certificate of any other host.
         factory.Ssl.ServerName = address.Host;
@@ -114,15 +95,8 @@ internal static class RabbitMqHost
     /// <param name="factory">From <see cref="Factory"/>.</param>
     /// <param name="options">Name the other brokers.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public static async Task<IConnection> ConnectAsync(ConnectionFactory factory, QuorateOptions options, CancellationToken cancellationToken)
-    {
-        List<AmqpTcpEndpoint> nodes =
-        [
-            factory.Endpoint,
-            .. options.BusNodeList().Select(AmqpTcpEndpoint.Parse).Select(node => new AmqpTcpEndpoint(node.HostName, node.Port, factory.Ssl)),
-        ];
-        return await factory.CreateConnectionAsync(nodes, cancellationToken);
-    }
+    public static Task<IConnection> ConnectAsync(ConnectionFactory factory, QuorateOptions options, CancellationToken cancellationToken) =>
+        new BrokerNodes(options).ConnectAsync(factory, cancellationToken);
 
     /// <summary>
     /// A durable, replicated queue: type, delivery limit, length and dead-letter queue are said aloud, not left to the broker's version.
@@ -150,7 +124,7 @@ internal static class RabbitMqHost
 
     /// <summary>
     /// The queue of one life of a node: it ends with its reader's connection. What was in it is asked again once the reader says that it
-    /// made a new one. Not replicated on purpose: joining nodes make queues all the time, and a quorum queue whose broker loses its power
+    /// made a new one. Not replicated on a single broker: joining nodes make queues all the time, and a quorum queue whose broker loses its power
     /// within half a second after it was made forgets its members, so that whoever publishes to it waits a minute at a time.
     /// </summary>
     public static void OfOneLife(IRabbitMqReceiveEndpointConfigurator configurator, TimeSpan unused)
@@ -171,6 +145,19 @@ internal static class RabbitMqHost
         configurator.Exclusive = true;
         configurator.AutoDelete = true;
         configurator.SetQueueArgument("x-max-length", LengthMax);
+    }
+
+    /// <summary>
+    /// Turns the queue of one process or incarnation into a quorum queue that expires; its exchange stays the same. RabbitMQ 4 keeps an
+    /// exclusive queue registered while its broker is down, so the consumer could not declare it on another broker.
+    /// </summary>
+    public static void Replicate(IRabbitMqReceiveEndpointConfigurator configurator, TimeSpan? expiry)
+    {
+        configurator.SetQuorumQueue();
+        configurator.QueueExpiration = expiry ?? TemporaryExpiry;
+        configurator.SetQueueArgument("x-delivery-limit", DeliveryLimit);
+        // A consumer on a broker that hangs stays registered for a while. The newer consumer must get all messages.
+        configurator.ConsumerPriority = (int)(Environment.TickCount64 / 1000);
     }
 
     /// <summary>

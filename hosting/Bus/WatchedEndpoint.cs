@@ -3,15 +3,15 @@ using MassTransit;
 namespace Quorate.Hosting.Bus;
 
 /// <summary>
-/// A receive endpoint that can be started anew. The transport's own loop of reconnecting ends for good when an attempt is cancelled under it
-/// (a broker that dies while a channel is being opened), and nothing of the process would ever be heard from again in that queue.
+/// A receive endpoint that outlives its transport: it can be restarted, and moved to a new connection.
 /// </summary>
 internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
 {
     /// <summary>What stopping the old transport may take: it has no connection to close in good order.</summary>
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(5);
 
-    private readonly Func<WatchedEndpoint, HostReceiveEndpointHandle> _connect;
+    private readonly Func<WatchedEndpoint, HostReceiveEndpointHandle?> _connect;
+    private readonly Lock _lock = new();
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _turn = new(1);
     private readonly TaskCompletionSource _ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -22,9 +22,9 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     private bool _isStopped;
 
     /// <param name="queue">Its name with prefix.</param>
-    /// <param name="connect">Adds it to the bus; it starts with the bus, or at once when the bus runs.</param>
+    /// <param name="connect">Starts a transport; returns null while there is no connection.</param>
     /// <param name="time">For how long it has been silent.</param>
-    public WatchedEndpoint(string queue, Func<WatchedEndpoint, HostReceiveEndpointHandle> connect, TimeProvider time)
+    public WatchedEndpoint(string queue, Func<WatchedEndpoint, HostReceiveEndpointHandle?> connect, TimeProvider time)
     {
         (Queue, _connect, _time) = (queue, connect, time);
         _silentSince = time.GetTimestamp();
@@ -42,6 +42,29 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
 
     /// <summary>What the transport failed of last, in its own words; null while it consumes or has not failed yet.</summary>
     public string? Fault => _fault;
+
+    /// <summary>Starts a transport unless there is one. The task completes when it consumes or fails.</summary>
+    public Task Attach()
+    {
+        lock (_lock)
+        {
+            if (!_isStopped && _handle is null)
+            {
+                Volatile.Write(ref _silentSince, _time.GetTimestamp());
+                _handle = _connect(this);
+            }
+            return _handle?.Ready ?? Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Drops the transport of a connection that has failed.</summary>
+    public void Detach(string reason)
+    {
+        lock (_lock)
+        {
+            (_handle, _fault, _isReady) = (null, reason, false);
+        }
+    }
 
     /// <summary>Ends the transport and begins with a new one; does nothing once it was stopped.</summary>
     public async Task RestartAsync(CancellationToken cancellationToken)
@@ -66,9 +89,10 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
                     // It connected while it was being stopped, and consumes. The transport waits for its end then, and for nothing to end it.
                     return;
                 }
-                _handle = null;
+                // The connection may have been replaced meanwhile.
+                Interlocked.CompareExchange(ref _handle, null, old);
             }
-            _handle = _connect(this);
+            _ = Attach();
         }
         finally
         {
@@ -82,7 +106,10 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            _isStopped = true;
+            lock (_lock)
+            {
+                _isStopped = true;
+            }
             if (_handle is { } handle)
             {
                 // WaitAsync as well: the transport does not look at its token everywhere.

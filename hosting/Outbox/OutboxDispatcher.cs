@@ -26,10 +26,10 @@ internal sealed class OutboxDispatcher(
     public const int AttemptsMax = 5;
     private const int BatchMax = 100;
 
-    private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(3);
 
     /// <summary>No send begins after this; with <see cref="SendWait"/> it stays below the server's limit for idle transactions.</summary>
-    private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(4);
 
     private readonly DispatchTurn _turn = new(database, bus, tables.Outbox, "is_parked = 0");
 
@@ -71,13 +71,13 @@ internal sealed class OutboxDispatcher(
         List<OutboxRow> batch = [];
         do
         {
-            HashSet<string> heldUp = [.. tried.Select(static row => row.OrderingKey)];
+            HashSet<(string, bool)> heldUp = [.. tried.Select(static row => (row.OrderingKey, row.Exchange is null))];
             batch = [.. await work.Connection.QueryAsync<OutboxRow>(
                 $"""
                 SELECT id, message_id, message_type, exchange, ordering_key, body, attempts, trace_parent, trace_state FROM {tables.Outbox}
                 WHERE is_parked = 0 AND id > @After ORDER BY id LIMIT {BatchMax}
                 """, new { After = batch is [.., { } last] ? last.Id : 0 }, work.Transaction)];
-            List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains(row.OrderingKey))];
+            List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
             await Task.WhenAll(next.GroupBy(static row => row.OrderingKey).Select(group => SendInOrderAsync(group, begun, cancellationToken)));
             tried.AddRange(next);
         }
@@ -93,8 +93,13 @@ internal sealed class OutboxDispatcher(
 
     private async Task SendInOrderAsync(IEnumerable<OutboxRow> rows, long begun, CancellationToken cancellationToken)
     {
+        bool areEventsBlocked = false;
         foreach (OutboxRow row in rows)
         {
+            if (areEventsBlocked && row.Exchange is null)
+            {
+                continue;
+            }
             if (time.GetElapsedTime(begun) > BatchTime)
             {
                 return;
@@ -114,7 +119,12 @@ internal sealed class OutboxDispatcher(
             catch (BusUnavailableException failure)
             {
                 logger.BusUnavailable(tables.Value, failure.Message);
-                return;
+                if (row.Exchange is not null)
+                {
+                    return;
+                }
+                // Any subscriber's queue can block a published event. That must not delay an operation for a node.
+                areEventsBlocked = true;
             }
             catch (Exception failure) when (failure is not OperationCanceledException)
             {

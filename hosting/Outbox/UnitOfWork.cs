@@ -15,6 +15,8 @@ namespace Quorate.Hosting.Outbox;
 /// </summary>
 public sealed class UnitOfWork
 {
+    private const int AttemptsMax = 5;
+
     private readonly IDatabase _database;
     private readonly TablePrefix _tables;
     private readonly OutboxSignal _signal;
@@ -24,6 +26,8 @@ public sealed class UnitOfWork
     private readonly List<Action> _onCommitted = [];
     private bool _hasMessages;
     private bool _hasReplies;
+    private long _sessions;
+    private Func<CancellationToken, Task<bool>>? _beforeRetry;
 
     internal UnitOfWork(IDatabase database, TablePrefix tables, OutboxSignal signal, ICrashPoint crash, TimeProvider time)
     {
@@ -42,8 +46,8 @@ public sealed class UnitOfWork
     /// <summary>The transaction, inside <see cref="RunAsync{T}"/>.</summary>
     public DbTransaction Transaction => Open.Transaction;
 
-    /// <summary><see cref="IDatabase.Sessions"/>; inside <see cref="RunAsync{T}"/> the one in use is counted.</summary>
-    public long Sessions => _database.Sessions;
+    /// <summary><see cref="IDatabase.Sessions"/>; inside <see cref="RunAsync{T}"/> as it was once the session in use was open.</summary>
+    public long Sessions => _work is null ? _database.Sessions : _sessions;
 
     /// <summary>What the database spells its own way.</summary>
     public SqlDialect Dialect => _database.Dialect;
@@ -57,6 +61,12 @@ public sealed class UnitOfWork
     /// <summary>Short name of the message being consumed, for crash points; null elsewhere.</summary>
     public string? MessageType { get; set; }
 
+    /// <summary>Set by a caller that holds a distributed lock: <see cref="RetryAfter"/> then neither waits nor retries.</summary>
+    public bool IsUnderLock { get; set; }
+
+    /// <summary>True when the last transaction called <see cref="RetryAfter"/>.</summary>
+    public bool IsRetryRequested => _beforeRetry is not null;
+
     internal PendingReplies Replies { get; }
 
     private DatabaseTransaction Open =>
@@ -64,7 +74,7 @@ public sealed class UnitOfWork
 
     /// <summary>
     /// Runs the body in a transaction and commits when it returns; an exception rolls everything back. A call inside the body joins
-    /// the transaction that is open. The body may be run again by whoever called, never by this method.
+    /// the transaction that is open. This method runs the body again only when the body requests it with <see cref="RetryAfter"/>.
     /// </summary>
     public async Task<T> RunAsync<T>(Func<UnitOfWork, CancellationToken, Task<T>> body, CancellationToken cancellationToken)
     {
@@ -72,10 +82,36 @@ public sealed class UnitOfWork
         {
             return await body(this, cancellationToken);
         }
+        for (int attempt = 1; ; attempt++)
+        {
+            _beforeRetry = null;
+            try
+            {
+                return await RunOnceAsync(body, cancellationToken);
+            }
+            catch (Exception) when (_beforeRetry is { } wait && !IsUnderLock && attempt < AttemptsMax)
+            {
+                if (!await wait(cancellationToken))
+                {
+                    throw;
+                }
+            }
+        }
+    }
+
+    /// <summary>
+    /// Lets a body wait for something outside the database without holding locks. The body calls this and throws. After the rollback
+    /// <paramref name="wait"/> runs; if it returns true the body runs again, otherwise the exception propagates.
+    /// </summary>
+    public void RetryAfter(Func<CancellationToken, Task<bool>> wait) => _beforeRetry = wait;
+
+    private async Task<T> RunOnceAsync<T>(Func<UnitOfWork, CancellationToken, Task<T>> body, CancellationToken cancellationToken)
+    {
         T result;
         await using (DatabaseTransaction work = await _database.BeginAsync(cancellationToken))
         {
             _work = work;
+            _sessions = _database.Sessions;
             _hasMessages = _hasReplies = false;
             _onCommitted.Clear();
             try

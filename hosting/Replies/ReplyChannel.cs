@@ -1,7 +1,7 @@
 using System.Text.Json;
 using MassTransit;
 using MassTransit.Serialization;
-using Quorate.Hosting.Parked;
+using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
@@ -31,7 +31,8 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
 
     /// <summary>Publishes and waits for the broker's word.</summary>
     /// <returns>False when there is no such queue.</returns>
-    public async Task<bool> SendAsync(object message, Type type, Guid messageId, ReplyAddress to, CancellationToken cancellationToken)
+    public async Task<bool> SendAsync(
+        AmqpTcpEndpoint broker, object message, Type type, Guid messageId, ReplyAddress to, CancellationToken cancellationToken)
     {
         BasicProperties properties = new()
         {
@@ -41,7 +42,7 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
             Type = type.Name,
             DeliveryMode = DeliveryModes.Persistent,
         };
-        IChannel channel = await OpenAsync(cancellationToken);
+        IChannel channel = await OpenAsync(broker, cancellationToken);
         try
         {
             // The broker says of its own pseudo-queue that there is none, and delivers.
@@ -91,7 +92,7 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
         _turn.Dispose();
     }
 
-    private async Task<IChannel> OpenAsync(CancellationToken cancellationToken)
+    private async Task<IChannel> OpenAsync(AmqpTcpEndpoint broker, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -101,7 +102,7 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
                 return open;
             }
             await CloseAsync();
-            _connection = await new BrokerQueues(options).ConnectAsync(cancellationToken);
+            _connection = await BrokerNodes.ConnectAsync(RabbitMqHost.Factory(options), broker, cancellationToken);
             CreateChannelOptions confirmed = new(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
             return _channel = await _connection.CreateChannelAsync(confirmed, cancellationToken);
         }

@@ -92,6 +92,10 @@ public static class QuorateSettings
         {
             yield return "Quorate:Bus must be 'memory' or amqp://user:password@host:port/vhost";
         }
+        if (!options.BusNodeList().All(static node => IsAmqp($"amqp://{node}")))
+        {
+            yield return "Quorate:BusNodes must be a list of host:port, separated by commas";
+        }
         if (FaultOfPrefix(options.BusPrefix) is { } fault)
         {
             yield return $"Quorate:BusPrefix {fault}";

@@ -79,7 +79,7 @@ public sealed class BrokerWithUsers : IAsyncLifetime
 
             """));
         string settings = string.Join(' ', _server.Settings.Select(pair => $"{pair.Key}='{pair.Value}'"));
-        await File.WriteAllTextAsync(Control, $"#!/bin/sh\nexec env {settings} /usr/lib/rabbitmq/bin/rabbitmqctl \"$@\"\n");
+        await File.WriteAllTextAsync(Control, $"#!/bin/sh\nexec env {settings} {EnginePrograms.RabbitMq}/rabbitmqctl \"$@\"\n");
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(Control, (UnixFileMode)Executable);

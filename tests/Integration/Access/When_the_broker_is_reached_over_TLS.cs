@@ -17,17 +17,29 @@ public sealed class When_the_broker_is_reached_over_TLS(BrokerWithUsers broker)
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task It_is_trusted_by_its_certificate_or_not_at_all(bool isTrusted)
+    public Task It_is_trusted_by_its_certificate_or_not_at_all(bool isTrusted) =>
+        ConnectAsync("localhost", broker.EncryptedPort, "", isTrusted, isAccepted: isTrusted);
+
+    /// <summary>The first broker is down. The certificate of the second names localhost only.</summary>
+    [Theory]
+    [InlineData("127.0.0.1", "localhost", true)]
+    [InlineData("localhost", "127.0.0.1", true)]
+    [InlineData("127.0.0.1", "127.0.0.1", false)]
+    public Task Another_broker_needs_a_certificate_for_its_own_name_or_the_first(string first, string second, bool isAccepted) =>
+        ConnectAsync(first, FreePort.Find(), $"{second}:{broker.EncryptedPort}", isTrusted: true, isAccepted);
+
+    private async Task ConnectAsync(string host, int brokerPort, string nodes, bool isTrusted, bool isAccepted)
     {
         string directory = Directory.CreateTempSubdirectory("quorate-tls-").FullName;
         int port = FreePort.Find();
         await File.WriteAllTextAsync(
-            $"{directory}/bus", new UriBuilder(broker.AddressOf("scheduler")) { Scheme = "amqps", Host = "localhost", Port = broker.EncryptedPort }.Uri.AbsoluteUri);
+            $"{directory}/bus", new UriBuilder(broker.AddressOf("scheduler")) { Scheme = "amqps", Host = host, Port = brokerPort }.Uri.AbsoluteUri);
         ProcessStartInfo start = new(Path.Combine(AppContext.BaseDirectory, "quorate-scheduler")) { RedirectStandardOutput = true, RedirectStandardError = true };
         foreach ((string name, string value) in Settings(directory, port, isTrusted))
         {
             start.Environment[name] = value;
         }
+        start.Environment["Quorate__BusNodes"] = nodes;
         using Process scheduler = Process.Start(start) ?? throw new InvalidOperationException("the scheduler was not started");
         Everything log = new();
         scheduler.OutputDataReceived += (_, line) => log.Write(line.Data ?? "");
@@ -37,11 +49,11 @@ public sealed class When_the_broker_is_reached_over_TLS(BrokerWithUsers broker)
         using HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
         try
         {
-            await (isTrusted
+            await (isAccepted
                 ? Eventually.HoldsAsync($"it is ready: {string.Join('\n', log.Lines)}", () => IsReadyAsync(http), StartTimeMax)
                 : Eventually.HoldsAsync("it goes on without the bus", () => log.Lines.Any(line => line.Contains("[1504]", StringComparison.Ordinal)), StartTimeMax));
 
-            Assert.Equal(isTrusted, await IsReadyAsync(http));
+            Assert.Equal(isAccepted, await IsReadyAsync(http));
         }
         finally
         {

@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Quorate.Tests.Integration.Engines;
 
-/// <summary>PostgreSQL for tests: the one of <c>QUORATE_TEST_POSTGRES</c>, or a private one of Debian's package.</summary>
+/// <summary>PostgreSQL for tests: the one of <c>QUORATE_TEST_POSTGRES</c>, or a private one.</summary>
 internal sealed class PostgresServer : IAsyncDisposable
 {
     public const string Variable = "QUORATE_TEST_POSTGRES";
@@ -28,7 +28,7 @@ internal sealed class PostgresServer : IAsyncDisposable
         {
             return new PostgresServer(given, null, null);
         }
-        string programs = Directory.GetDirectories("/usr/lib/postgresql").OrderDescending().First() + "/bin";
+        string programs = EnginePrograms.Postgres;
         string directory = Directory.CreateTempSubdirectory("quorate-postgres-").FullName;
         int port = FreePort.Find();
         string user = "";

@@ -4,11 +4,11 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Quorate.Tests.Integration.Engines;
 
-/// <summary>RabbitMQ for tests: the one of <c>QUORATE_TEST_RABBITMQ</c>, or a private one of Debian's package with an epmd of its own.</summary>
+/// <summary>RabbitMQ for tests: the one of <c>QUORATE_TEST_RABBITMQ</c>, or a private one with an epmd of its own.</summary>
 internal sealed class RabbitMqServer : IAsyncDisposable
 {
     public const string Variable = "QUORATE_TEST_RABBITMQ";
-    private const string Programs = "/usr/lib/rabbitmq/bin";
+    private static readonly string Programs = EnginePrograms.RabbitMq;
     private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(200);
 
@@ -70,6 +70,7 @@ internal sealed class RabbitMqServer : IAsyncDisposable
 
     private static Dictionary<string, string> SettingsOf(string directory, int port, int namesPort) => new()
     {
+        ["PATH"] = $"{Programs}/../../erlang/bin:/usr/bin:/bin",
         ["HOME"] = directory,
         ["RABBITMQ_NODENAME"] = $"quorate{port}@localhost",
         ["RABBITMQ_NODE_PORT"] = $"{port}",

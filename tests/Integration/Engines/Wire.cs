@@ -27,6 +27,9 @@ internal sealed class Wire : IAsyncDisposable
 
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
+    /// <summary>While set, publisher confirms are lost; deliveries and AMQP heartbeats still pass.</summary>
+    public bool DropsConfirms { get; set; }
+
     /// <summary>A wire to the broker of an amqp address.</summary>
     public static Wire To(Uri address) => new(address.Host, address.Port);
 
@@ -98,7 +101,7 @@ internal sealed class Wire : IAsyncDisposable
             _ends[near] = 0;
             _ends[far] = 0;
             await far.ConnectAsync(_host, _port);
-            await Task.WhenAny(PumpAsync(near, far), PumpAsync(far, near));
+            await Task.WhenAny(PumpAsync(near, far, isFromServer: false), PumpAsync(far, near, isFromServer: true));
         }
         catch (Exception broken) when (broken is IOException or SocketException or ObjectDisposedException or InvalidOperationException)
         {
@@ -114,7 +117,21 @@ internal sealed class Wire : IAsyncDisposable
     /// <summary>AMQP 0-9-1: a frame begins with its type, here a method, and the number of its channel; that of the connection itself is 0.</summary>
     private static bool IsOfChannel(byte[] frame) => frame[0] == 1 && (frame[1] | frame[2]) != 0;
 
-    private async Task PumpAsync(TcpClient from, TcpClient to)
+    /// <summary>Removes <c>basic.ack</c> frames (13 bytes of payload, class 60, method 80) and returns the new length.</summary>
+    private static int RemoveConfirms(Span<byte> bytes)
+    {
+        const int TypeAndChannelBytes = 3;
+        const int FrameBytes = 21;
+        ReadOnlySpan<byte> confirm = [0, 0, 0, 13, 0, 60, 0, 80];
+        while (bytes.IndexOf(confirm) - TypeAndChannelBytes is >= 0 and var start && start + FrameBytes <= bytes.Length)
+        {
+            bytes[(start + FrameBytes)..].CopyTo(bytes[start..]);
+            bytes = bytes[..^FrameBytes];
+        }
+        return bytes.Length;
+    }
+
+    private async Task PumpAsync(TcpClient from, TcpClient to, bool isFromServer)
     {
         byte[] buffer = new byte[16 * 1024];
         try
@@ -125,6 +142,7 @@ internal sealed class Wire : IAsyncDisposable
                 {
                     await stalled.Task;
                 }
+                count = DropsConfirms && isFromServer ? RemoveConfirms(buffer.AsSpan(0, count)) : count;
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, count));
             }
         }

@@ -89,7 +89,7 @@ public sealed class When_the_broker_is_away(RealEngines servers) : IAsyncLifetim
             await new ConnectionFactory { Uri = new Uri(await servers.RabbitMqAsync()) }.CreateConnectionAsync();
         await using IChannel channel = await connection.CreateChannelAsync();
         string full = $"{_prefix}full";
-        await channel.QueueDeclareAsync(full, durable: false, exclusive: false, autoDelete: true, new Dictionary<string, object?>
+        await channel.QueueDeclareAsync(full, durable: false, exclusive: true, autoDelete: true, new Dictionary<string, object?>
         {
             ["x-max-length"] = 1,
             ["x-overflow"] = "reject-publish",

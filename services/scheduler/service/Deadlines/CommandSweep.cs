@@ -52,7 +52,7 @@ internal sealed class CommandSweep(
                     IReadOnlyList<OperationRow> rows = await OperationStore.NotTakenAsync(work, now - SendAgainAfter, now - GiveUpAfter, BatchMax, token);
                     if (rows.Count > 0)
                     {
-                        await looks.RequireAsync(work, await MembershipStore.NewestAsync(work, token), token);
+                        looks.Require(work, await MembershipStore.NewestAsync(work, token));
                     }
                     foreach (OperationRow row in rows)
                     {

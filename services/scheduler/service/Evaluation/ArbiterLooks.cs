@@ -8,10 +8,10 @@ using Quorate.Scheduler.Core;
 namespace Quorate.Scheduler.Service.Evaluation;
 
 /// <summary>
-/// Keeps every decision from rows that may be those of an earlier time (rule S14). A database that is restored, or replaced by a copy that
-/// was behind, ends its sessions. So with the first session, and with every new one, nothing is decided until a replica of quorum, which
-/// remembers how far the database had counted, has looked at it and said so. To everybody else that is a database that is away.
+/// Prevents decisions based on a database that lost committed data (rule S14). A restore or a failover ends all database sessions, so a
+/// new session is used for decisions only after a quorum replica has verified the database.
 /// </summary>
+/// <remarks>Verification is a bus round trip. The transaction is rolled back first, so that its locks do not block other replicas.</remarks>
 internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeProvider time)
 {
     /// <summary>How long one decision waits for the answer; then it is tried again, as after an outage.</summary>
@@ -26,24 +26,28 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
     private long _askedSessions;
     private TaskCompletionSource _heard = New();
 
-    /// <summary>Returns once a decision may be made from what this transaction reads.</summary>
-    /// <param name="work">A transaction; its session counts.</param>
+    /// <summary>Checks, without waiting, that a decision may be made from what this transaction reads.</summary>
+    /// <param name="work">The transaction. If its session is not verified yet, it is retried after the verification.</param>
     /// <param name="membership">The newest that is stored; null before quorum spoke.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="DatabaseForgetsException">Quorum has not looked, or has found that the database went back.</exception>
-    public async Task RequireAsync(UnitOfWork work, MembershipChanged? membership, CancellationToken cancellationToken)
+    /// <exception cref="DatabaseForgetsException">The session is not verified, or the database lost committed data.</exception>
+    public void Require(UnitOfWork work, MembershipChanged? membership)
     {
-        // The embedded database has one transaction at a time, and quorum's beat is one.
-        ArbiterLook look = await LookedAsync(work.Sessions, work.Dialect.IsPostgreSql ? AsksMax : 0, cancellationToken)
-            ?? throw new DatabaseForgetsException("no quorum replica has looked at the database since this connection was opened");
+        if (Now(work.Sessions).Look is not { } look)
+        {
+            int waitsMax = work.Dialect.IsPostgreSql ? AsksMax : 0;
+            work.RetryAfter(async token => await LookedAsync(work.Sessions, waitsMax, token) is not null);
+            throw new DatabaseForgetsException("no quorum replica has looked at the database since this connection was opened");
+        }
         if (look.ReasonAgainst(membership is null ? MembershipView.Empty : MembershipView.From(membership)) is { } reason)
         {
             throw new DatabaseForgetsException(reason);
         }
     }
 
-    /// <summary>Waits a little for the look that the next transaction will need; for whoever can, since a transaction that waits holds its rows.</summary>
-    public Task PrepareAsync(IDatabase database, CancellationToken cancellationToken) => LookedAsync(database.Sessions, AsksMax, cancellationToken);
+    /// <summary>Verifies all sessions opened so far. Call it before taking a lock.</summary>
+    /// <returns>False when no quorum replica responded in time.</returns>
+    public async Task<bool> PrepareAsync(IDatabase database, CancellationToken cancellationToken) =>
+        await LookedAsync(database.Sessions, AsksMax, cancellationToken) is not null;
 
     /// <summary>Takes in what a replica of quorum says.</summary>
     public void Hear(ArbiterSeen message)

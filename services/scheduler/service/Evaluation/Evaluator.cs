@@ -38,7 +38,12 @@ internal sealed class Evaluator(
     /// <summary>The lock and its token row.</summary>
     public const string LockName = "evaluation";
 
+    private const int VerificationsMax = 10;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Messages to publish after the lock is released.</summary>
+    private readonly Queue<(CatalogueMessage Number, ServiceName Service, string Error)> _messages = [];
 
     private ImmutableSortedSet<ServiceName> _unreadable = [];
     private ImmutableSortedSet<ServiceName> _unplanned = [];
@@ -85,10 +90,34 @@ internal sealed class Evaluator(
 
     private async Task EvaluateAsync(EvaluationRequest request, CancellationToken ct)
     {
-        await looks.PrepareAsync(database, ct);
+        for (int attempt = 1; ; attempt++)
+        {
+            bool isVerified = await looks.PrepareAsync(database, ct);
+            UnitOfWork uow = units.Create();
+            uow.IsUnderLock = true;
+            try
+            {
+                await EvaluateLockedAsync(uow, request, ct);
+                return;
+            }
+            catch (DatabaseForgetsException) when (isVerified && uow.IsRetryRequested && attempt < VerificationsMax)
+            {
+                // A database session was opened meanwhile. It is verified without holding the lock.
+            }
+            finally
+            {
+                while (_messages.TryDequeue(out (CatalogueMessage Number, ServiceName Service, string Error) message))
+                {
+                    await failures.RaiseAsync(message.Number, message.Service, message.Error, ct);
+                }
+            }
+        }
+    }
+
+    private async Task EvaluateLockedAsync(UnitOfWork uow, EvaluationRequest request, CancellationToken ct)
+    {
         await using IDistributedSynchronizationHandle handle = await LockAsync(ct);
         using CancellationTokenSource held = CancellationTokenSource.CreateLinkedTokenSource(ct, handle.HandleLostToken);
-        UnitOfWork uow = units.Create();
 
         EvaluationInput? input = await LoadAsync(uow, held.Token);
         if (input is null)
@@ -103,7 +132,7 @@ internal sealed class Evaluator(
             input = await LoadAsync(uow, held.Token) ?? input;
         }
         // Without quorum nothing is placed: permission is withdrawn by the leases, the distributed state stays as it is (#69).
-        await applier.ApplyAsync(uow, handle, input, input.Newest.IsQuorate ? await PlanAsync(input, request, held.Token) : [], held.Token);
+        await applier.ApplyAsync(uow, handle, input, input.Newest.IsQuorate ? Plan(input, request) : [], held.Token);
     }
 
     /// <summary>Takes the lock; #33 is raised when it cannot be had, and again every sweep while that lasts.</summary>
@@ -139,7 +168,7 @@ internal sealed class Evaluator(
             ct);
         foreach (RowUnreadableException broken in unreadable.Where(broken => !_unreadable.Contains(broken.Service)))
         {
-            await failures.RaiseAsync(CatalogueMessage.EvaluationStatusUnknown, broken.Service, broken.Message, ct);
+            _messages.Enqueue((CatalogueMessage.EvaluationStatusUnknown, broken.Service, broken.Message));
         }
         _unreadable = [.. unreadable.Select(broken => broken.Service)];
         return input;
@@ -152,7 +181,7 @@ internal sealed class Evaluator(
     }
 
     /// <summary>Plans. A service over which the planner fails is left out, and raised as #32 and #34 when that begins.</summary>
-    private async Task<ImmutableArray<ServicePlan>> PlanAsync(EvaluationInput input, EvaluationRequest request, CancellationToken ct)
+    private ImmutableArray<ServicePlan> Plan(EvaluationInput input, EvaluationRequest request)
     {
         PlacementSituation situation = input.Situation(time.GetUtcNow());
         // One plan for each service: what a membership change says about it comes before the sweep's word.
@@ -173,8 +202,8 @@ internal sealed class Evaluator(
         foreach ((ServiceName service, Exception failure) in leftOut.Where(pair => !_unplanned.Contains(pair.Key)))
         {
             logger.PlanBroke(failure, service);
-            await failures.RaiseAsync(CatalogueMessage.DomainScoreInvalid, service, failure.Message, ct);
-            await failures.RaiseAsync(CatalogueMessage.EvaluationStatusUnknown, service, failure.Message, ct);
+            _messages.Enqueue((CatalogueMessage.DomainScoreInvalid, service, failure.Message));
+            _messages.Enqueue((CatalogueMessage.EvaluationStatusUnknown, service, failure.Message));
         }
         // Only a sweep asks for whatever is amiss: what another evaluation did not come across is not mended by that.
         _unplanned = request.IsSweep ? [.. leftOut.Keys] : _unplanned.Union(leftOut.Keys);

@@ -79,7 +79,7 @@ internal sealed class PlanApplier(
                         // Whoever put it into force has said so; and one that this program cannot read must not keep it busy.
                         return;
                     }
-                    await looks.RequireAsync(work, newest, token);
+                    looks.Require(work, newest);
                     bool isWhole = await ApplyLockedAsync(work, input, plans, progress, token);
                     if (input.IsMembershipNew && isWhole)
                     {
@@ -103,6 +103,8 @@ internal sealed class PlanApplier(
         }
         catch (Exception failure) when (RowFailures.IsWorthRaising(failure) && progress.Plan(plans) is { } plan)
         {
+            // Publishing waits for the broker, so the lock is released first.
+            await handle.DisposeAsync();
             RowMoment moment = plan.Action is PlacementAction.Start or PlacementAction.TakeOver ? RowMoment.Start : RowMoment.Stop;
             RowStep step = failure is RowUnreadableException ? RowStep.Read : progress.Step;
             await failures.RaiseAsync(moment, step, plan.Service, failure, ct);

@@ -19,7 +19,7 @@ internal sealed class ServiceDecisions(
         UnitOfWork uow, StoredService stored, ServiceEvent cause, string causeText, CancellationToken ct)
     {
         MembershipChanged? membership = await MembershipStore.NewestAsync(uow, ct);
-        await looks.RequireAsync(uow, membership, ct);
+        looks.Require(uow, membership);
         if (stored.Parked is not null)
         {
             await parking.SkipAsync(uow, stored, cause, ct);

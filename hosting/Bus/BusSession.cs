@@ -1,0 +1,160 @@
+using MassTransit;
+using MassTransit.RabbitMqTransport;
+using Microsoft.Extensions.Logging;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Settings;
+using RabbitMQ.Client;
+
+namespace Quorate.Hosting.Bus;
+
+/// <summary>One MassTransit bus on one connection to one broker. After a failure it is replaced, never reconnected.</summary>
+internal sealed class BusSession : IAsyncDisposable
+{
+    private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AbortWait = TimeSpan.FromMilliseconds(500);
+
+    private readonly TaskCompletionSource<string> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly string _prefix;
+    private readonly BusStart _start;
+    private IConnection? _connection;
+    private int _connects;
+
+    /// <param name="options">The settings.</param>
+    /// <param name="broker">Null for queues in memory.</param>
+    /// <param name="loggers">For MassTransit's log.</param>
+    public BusSession(QuorateOptions options, AmqpTcpEndpoint? broker, ILoggerFactory loggers)
+    {
+        (_prefix, Broker) = (options.BusPrefix, broker);
+        LogContext.ConfigureCurrentLogContext(loggers);
+        Control = broker is null
+            ? MassTransit.Bus.Factory.CreateUsingInMemory(NameExchanges)
+            : MassTransit.Bus.Factory.CreateUsingRabbitMq(configurator =>
+            {
+                RabbitMqHost.Configure(configurator, options, broker, RefuseReconnectAsync);
+                NameExchanges(configurator);
+            });
+        Control.ConnectSendObserver(new RejectionObserver());
+        Control.ConnectPublishObserver(new RejectionObserver());
+        _start = new BusStart(token => Control.StartAsync(token), TimeProvider.System, loggers.CreateLogger<BusConnection>());
+    }
+
+    public IBusControl Control { get; }
+
+    public AmqpTcpEndpoint? Broker { get; }
+
+    public PublishHealth Health { get; } = new(TimeProvider.System);
+
+    /// <summary>Completes with the reason when the session must be replaced.</summary>
+    public Task<string> Failure => _failure.Task;
+
+    public bool IsUsable => _start.IsDone && !Failure.IsCompleted;
+
+    public Task StartAsync() => _start.RunAsync();
+
+    public void Fail(string reason) => _failure.TrySetResult(reason);
+
+    /// <summary>Starts consuming a queue. The observer is notified only until this session fails.</summary>
+    public HostReceiveEndpointHandle Consume(
+        string queue, IReceiveEndpointObserver observer, Action<IReceiveEndpointConfigurator> configure) =>
+        Control.ConnectReceiveEndpoint(queue, configurator =>
+        {
+            configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer));
+            (configurator as IRabbitMqReceiveEndpointConfigurator)?.ConfigureChannel(pipe => pipe.UseExecute(WatchConnection));
+            configure(configurator);
+        });
+
+    /// <summary>Sends to an exchange, or publishes by type when <paramref name="exchange"/> is null, and waits for the confirm.</summary>
+    public Task SendAsync(
+        object message, Type type, Guid messageId, string? exchange, bool isMandatory, CancellationToken cancellationToken) =>
+        RejectionObserver.SendAsync(
+            async (observe, token) =>
+            {
+                if (exchange is null)
+                {
+                    await Control.Publish(message, type, Pipe.Execute<PublishContext>(Prepare), token);
+                    return;
+                }
+                // exchange:, never queue: - the latter declares the queue again with other arguments, which the broker refuses.
+                string address = Broker is not null ? exchange : exchange.Split('?')[0];
+                ISendEndpoint endpoint = await Control.GetSendEndpoint(new Uri($"exchange:{_prefix}{address}"));
+                await endpoint.Send(message, type, Pipe.Execute<SendContext>(Prepare), token);
+
+                void Prepare(SendContext context)
+                {
+                    observe(context);
+                    context.MessageId = messageId;
+                    if (exchange is not null && context is RabbitMqSendContext rabbit)
+                    {
+                        rabbit.Mandatory = isMandatory;
+                    }
+                }
+            },
+            cancellationToken);
+
+    /// <summary>Closes the connection without waiting for handlers, so that the broker redelivers their messages elsewhere.</summary>
+    public async Task AbortAsync()
+    {
+        if (_connection is { IsOpen: true } connection)
+        {
+            // Best effort: the broker may not respond, and the transport may dispose the connection at the same time.
+            await Task.Run(() => connection.AbortAsync(AbortWait)).WaitAsync(AbortWait)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _start.DisposeAsync();
+        if (_start.IsDone)
+        {
+            using CancellationTokenSource timeout = new(Failure.IsCompleted ? AbortWait : StopWait);
+            // WaitAsync as well: the transport does not check its token everywhere.
+            await Control.StopAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+        Fail("the bus was stopped");
+    }
+
+    private void NameExchanges(IBusFactoryConfigurator configurator)
+    {
+        // What messages have in common is no address of its own.
+        configurator.Publish<ICommand>(static topology => topology.Exclude = true);
+        configurator.Publish<IServiceCommand>(static topology => topology.Exclude = true);
+        configurator.Publish<IEvent>(static topology => topology.Exclude = true);
+        configurator.Publish<IQuery>(static topology => topology.Exclude = true);
+        configurator.MessageTopology.SetEntityNameFormatter(new EntityNames(configurator.MessageTopology.EntityNameFormatter, _prefix));
+    }
+
+    private Task RefuseReconnectAsync(ConnectionFactory factory)
+    {
+        if (Interlocked.Increment(ref _connects) > 1)
+        {
+            Fail("the connection was closed");
+            throw new RabbitMqConnectionException("this connection is being replaced");
+        }
+        return Task.CompletedTask;
+    }
+
+    private void WatchConnection(ChannelContext channel)
+    {
+        IConnection connection = channel.ConnectionContext.Connection;
+        if (Interlocked.Exchange(ref _connection, connection) is null)
+        {
+            connection.ConnectionShutdownAsync += (_, shutdown) =>
+            {
+                Fail(shutdown.ReplyText);
+                return Task.CompletedTask;
+            };
+        }
+    }
+
+    private sealed class ObserverUntil(Task end, IReceiveEndpointObserver inner) : IReceiveEndpointObserver
+    {
+        public Task Ready(ReceiveEndpointReady ready) => end.IsCompleted ? end : inner.Ready(ready);
+
+        public Task Stopping(ReceiveEndpointStopping stopping) => end.IsCompleted ? end : inner.Stopping(stopping);
+
+        public Task Completed(ReceiveEndpointCompleted completed) => end.IsCompleted ? end : inner.Completed(completed);
+
+        public Task Faulted(ReceiveEndpointFaulted faulted) => end.IsCompleted ? end : inner.Faulted(faulted);
+    }
+}

@@ -1,0 +1,96 @@
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Settings;
+using Quorate.Tests.Integration.Engines;
+using Quorate.Tests.Integration.Hosting;
+using Quorate.Tests.Integration.Scheduler;
+using Quorate.Tests.Integration.Support;
+using RabbitMQ.Client;
+
+namespace Quorate.Tests.Integration.Outages;
+
+public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassFixture<RealEngines>
+{
+    private const int ConnectionLost = 1561;
+
+    private readonly string _prefix = $"t{Guid.NewGuid():N}"[..9] + ".";
+
+    [Fact]
+    public async Task It_stops_consuming_until_a_new_connection_can_publish()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        using LogBook logs = new();
+        await using LampHost lamps = await StartAsync(wire.Through(broker), logs: logs);
+        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync();
+        await using IChannel channel = await connection.CreateChannelAsync();
+
+        wire.DropsConfirms = true;
+        await Eventually.HoldsAsync("the consumer is gone", async () => await channel.ConsumerCountAsync(_prefix + LampHost.Queue) == 0);
+        await channel.BasicPublishAsync($"{_prefix}Quorate.Tests.Integration.Hosting:LampSwitched", "", """{"name":"hall"}"""u8.ToArray());
+        await Eventually.HoldsAsync("a new connection fails its test", () => logs.Logged(1562).Count > 0);
+
+        Assert.Contains("cannot publish", Assert.Single(logs.Logged(ConnectionLost)), StringComparison.Ordinal);
+        Assert.False(lamps.Bus.IsReady);
+        Assert.Equal(0, await lamps.CountAsync("hall"));
+        wire.DropsConfirms = false;
+        await Eventually.HoldsAsync("the waiting message is handled", async () => await lamps.CountAsync("hall") == 1);
+        await Eventually.HoldsAsync("its result is published", async () => await lamps.OutboxRowsAsync() == 0);
+    }
+
+    [Fact]
+    public async Task It_moves_to_the_next_broker_when_its_broker_hangs()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        await using LampHost lamps = await StartAsync(wire.Through(broker), $"{broker.Host}:{broker.Port}");
+
+        wire.Stall();
+        await lamps.Work().RunAsync((work, _) => work.Outbox.PublishAsync(new LampReported { Name = "hall", Count = 1 }, "hall"), default);
+
+        await Eventually.HoldsAsync("the queue of this process receives again", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact, Trait("Rule", "S13")]
+    public async Task An_event_that_a_subscriber_rejects_does_not_delay_an_operation()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using LampHost lamps = await StartAsync(broker.AbsoluteUri);
+        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync();
+        await using IChannel channel = await connection.CreateChannelAsync();
+        Dictionary<string, object?> full = new() { ["x-max-length"] = 0, ["x-overflow"] = "reject-publish" };
+        await channel.QueueDeclareAsync($"{_prefix}full", exclusive: true, arguments: full);
+        await channel.QueueBindAsync($"{_prefix}full", $"{_prefix}Quorate.Tests.Integration.Hosting:LampReported", "");
+
+        await lamps.Work().RunAsync(
+            async (work, _) =>
+            {
+                await work.Outbox.PublishAsync(new LampReported { Name = "hall", Count = 0 }, "hall");
+                await work.Outbox.SendAsync(new LampSwitched { Name = "hall" }, LampHost.Queue, "hall");
+            },
+            CancellationToken.None);
+
+        await Eventually.HoldsAsync("the operation arrives", async () => await lamps.CountAsync("hall") == 1);
+        Assert.False(await lamps.Services.GetRequiredService<IBusSender>().TryPublishAsync(new LampReported { Name = "hall", Count = 2 }));
+    }
+
+    [Fact]
+    public void A_pause_of_the_process_is_not_a_broken_connection()
+    {
+        ManualTimeProvider time = new();
+        PublishHealth health = new(time);
+        long beforePause = time.GetTimestamp();
+
+        time.Advance(TimeSpan.FromSeconds(90));
+
+        Assert.False(health.Failed(beforePause));
+        Assert.False(health.Failed(beforePause));
+        Assert.True(health.Failed(time.GetTimestamp()));
+        health.Responded();
+        Assert.False(health.Failed(time.GetTimestamp()));
+    }
+
+    private async Task<LampHost> StartAsync(string bus, string nodes = "", LogBook? logs = null) => await LampHost.StartAsync(
+        new QuorateOptions { Bus = bus, BusNodes = nodes, BusPrefix = _prefix, Database = await servers.NewPostgresDatabaseAsync() },
+        logs: logs);
+}

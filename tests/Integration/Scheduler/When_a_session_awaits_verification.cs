@@ -1,0 +1,44 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Settings;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Tests.Integration.Engines;
+using Quorate.Tests.Integration.Hosting;
+
+namespace Quorate.Tests.Integration.Scheduler;
+
+public sealed class When_a_session_awaits_verification(RealEngines servers) : IClassFixture<RealEngines>
+{
+    [Fact, Trait("Rule", "S14")]
+    public async Task No_row_is_locked_during_the_round_trip_and_the_transaction_commits_once()
+    {
+        QuorateOptions options = new() { Database = await servers.NewPostgresDatabaseAsync() };
+        await using LampHost host = await LampHost.StartAsync(options);
+        await using DbConnection other = await host.Database.OpenAsync();
+        await other.ExecuteAsync("CREATE TABLE counter AS SELECT 0 AS value");
+        ArbiterLooks looks = new(host.Services.GetRequiredService<IBusSender>(), options, TimeProvider.System);
+        List<int> unlockedRows = [];
+        await using IAsyncDisposable quorum = await host.Services.GetRequiredService<IBusEndpoints>().ConnectAsync(
+            "quorum",
+            endpoint => endpoint.Bounds(1, 1).On<RequestMembership>(async (request, _, _) =>
+            {
+                unlockedRows.Add((await other.QueryAsync<int>("SELECT value FROM counter FOR UPDATE SKIP LOCKED")).Count());
+                looks.Hear(new QuorumDouble().Seen(request.Look));
+            }));
+
+        int value = await host.Work().RunAsync(
+            async (work, _) =>
+            {
+                int next = await work.Connection.ExecuteScalarAsync<int>("UPDATE counter SET value = value + 1 RETURNING value");
+                looks.Require(work, null);
+                return next;
+            },
+            CancellationToken.None);
+
+        Assert.Equal(1, unlockedRows[0]);
+        Assert.Equal(1, value);
+    }
+}

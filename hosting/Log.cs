@@ -150,4 +150,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1562, Level = LogLevel.Warning, Message = "Cannot connect to a broker: {Reason}. Retrying every second")]
     public static partial void BrokerConnectFailed(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1563, Level = LogLevel.Warning, Message = "Unsafe database setting: {Problem}")]
+    public static partial void UnsafeDatabaseSetting(this ILogger logger, string problem);
 }

@@ -59,8 +59,16 @@ public static class QuorateServices
         services.AddHostedService<OutboxDispatcher>();
         services.AddHostedService<ReplyDispatcher>();
         services.AddSingleton<IGaugeSource, OutboxGauges>();
+        services.AddSingleton<ReplicationCheck>();
+        services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<ReplicationCheck>());
+        services.AddHostedService(static provider => provider.GetRequiredService<ReplicationCheck>());
         return services;
     }
+
+    /// <summary>Adds migrations that run on PostgreSQL only. Call it after <see cref="AddQuorateDatabase"/>.</summary>
+    public static IServiceCollection AddQuoratePostgresMigrations(
+        this IServiceCollection services, string owner, IReadOnlyList<string> migrations) =>
+        services.AddSingleton(new MigrationSet(owner, migrations) { IsPostgreSqlOnly = true });
 
     /// <summary>Adds the bus, senders, run-time endpoints, the probe, what is measured, and OTLP export where configured.</summary>
     /// <param name="services">The container.</param>

@@ -19,13 +19,14 @@ internal sealed class DatabaseStartup(
         {
             try
             {
-                foreach (MigrationSet set in sets)
+                foreach (MigrationSet set in sets.Where(set => !set.IsPostgreSqlOnly || database.Dialect.IsPostgreSql))
                 {
                     await database.MigrateAsync(set.Owner, set.Statements, cancellationToken);
                 }
                 return;
             }
-            catch (Exception failure) when (failure is DbException { IsTransient: true } or TimeoutException
+            // PgBouncer reports an unavailable server as a protocol violation, 08P01.
+            catch (Exception failure) when (failure is DbException { IsTransient: true } or DbException { SqlState: "08P01" } or TimeoutException
                 && time.GetElapsedTime(begun) < LongestWait)
             {
                 if (!isTold)

@@ -21,8 +21,12 @@ public sealed class DatabaseTransaction : IAsyncDisposable
     /// <summary>The open transaction.</summary>
     public DbTransaction Transaction { get; }
 
-    /// <summary>Makes everything durable, or throws and nothing is.</summary>
-    public Task CommitAsync(CancellationToken cancellationToken = default) => Transaction.CommitAsync(cancellationToken);
+    /// <summary>Makes everything durable. After an exception the outcome is unknown: all of it may have committed, or none.</summary>
+    public async Task CommitAsync(CancellationToken cancellationToken = default)
+    {
+        await Transaction.CommitAsync(cancellationToken);
+        CommitConfirmation.Require(Connection);
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

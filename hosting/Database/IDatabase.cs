@@ -54,4 +54,14 @@ public interface IDatabase : IAsyncDisposable
     /// <summary>The same database through connections of its own, so that no other work can starve the caller (rule S3).</summary>
     /// <param name="connectionsMax">1 to 100. SQLite has no pool to reserve from and returns itself.</param>
     IDatabase Reserve(int connectionsMax);
+
+    /// <summary>The same, with timeouts that leave time for another attempt within a lease of length <paramref name="ttl"/>.</summary>
+    IDatabase Reserve(int connectionsMax, TimeSpan ttl) => Reserve(connectionsMax);
+
+    /// <summary>
+    /// Waits until the synchronous standby, if there is one, has everything that was read before this call. The rows of a commit with
+    /// an unknown outcome are visible on the primary, although a failover can still lose them.
+    /// </summary>
+    /// <exception cref="DbException">The standby did not confirm in time.</exception>
+    Task AwaitReplicationAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
 }

@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using System.Globalization;
 using Dapper;
 using Npgsql;
 using Quorate.Hosting.Locks;
@@ -10,30 +9,31 @@ namespace Quorate.Hosting.Database;
 /// <summary>PostgreSQL through Npgsql. Every bound of a session is set at connect, and the server's durability is checked (rule S14).</summary>
 public sealed class PostgresDatabase : IDatabase
 {
-    /// <summary>How long connecting may take, in seconds.</summary>
-    private const int ConnectSeconds = 5;
+    private static readonly TimeSpan TtlDefault = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long one statement may run, in milliseconds; the server ends it.</summary>
-    private const int StatementMilliseconds = 10_000;
+    /// <summary>How often a listening session checks that its server still responds and is still the primary.</summary>
+    private static readonly TimeSpan ListenCheckInterval = TimeSpan.FromSeconds(5);
 
-    /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its row locks.</summary>
-    private const int IdleInTransactionMilliseconds = 15_000;
-
-    /// <summary>Connections of an ordinary pool.</summary>
-    private const int ConnectionsMax = 30;
-
-    private readonly string _setting;
     private readonly TimeProvider _time;
-    private readonly NpgsqlDataSource _source;
-    private long _sessions;
+    private readonly PrimaryLocator _primary;
+    private readonly bool _isReserved;
+    private readonly PostgresPool _pool;
+    private readonly PostgresPool _unpooled;
+    private readonly PostgresPool _lockSessions;
 
-    internal PostgresDatabase(string setting, TimeProvider time, int connectionsMax = ConnectionsMax)
+    internal PostgresDatabase(string setting, TimeProvider time)
+        : this(new PrimaryLocator(setting), PostgresLimits.Default, time, isReserved: false)
+    {
+    }
+
+    private PostgresDatabase(PrimaryLocator primary, PostgresLimits limits, TimeProvider time, bool isReserved)
     {
         DapperConventions.Apply();
-        _setting = setting;
-        _time = time;
-        _source = Source(Bounded(setting, connectionsMax));
-        Locks = new PostgresLockProvider(this, setting, time);
+        (_primary, _time, _isReserved) = (primary, time, isReserved);
+        _pool = new PostgresPool(primary, limits);
+        _unpooled = new PostgresPool(primary, limits with { ConnectionsMax = 0 });
+        _lockSessions = new PostgresPool(primary, PostgresLockProvider.Limits);
+        Locks = new PostgresLockProvider(this, _lockSessions, time);
     }
 
     /// <inheritdoc/>
@@ -43,16 +43,16 @@ public sealed class PostgresDatabase : IDatabase
     public IDistributedLockProvider Locks { get; }
 
     /// <inheritdoc/>
-    public long Sessions => Interlocked.Read(ref _sessions);
+    public long Sessions => _pool.Sessions;
 
     /// <inheritdoc/>
     public async Task<DbConnection> OpenAsync(CancellationToken cancellationToken = default) =>
-        await _source.OpenConnectionAsync(cancellationToken);
+        await _pool.OpenAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task<DatabaseTransaction> BeginAsync(CancellationToken cancellationToken = default)
     {
-        NpgsqlConnection connection = await _source.OpenConnectionAsync(cancellationToken);
+        NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
         try
         {
             NpgsqlTransaction transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken);
@@ -88,6 +88,7 @@ public sealed class PostgresDatabase : IDatabase
     /// <inheritdoc/>
     public async Task MigrateAsync(string owner, IReadOnlyList<string> migrations, CancellationToken cancellationToken = default)
     {
+        await RequireSessionPoolingAsync(cancellationToken);
         await using DatabaseTransaction work = await BeginAsync(cancellationToken);
         await work.Connection.ExecuteAsync(
             "SELECT pg_advisory_xact_lock(@key)", new { key = PostgresLockProvider.KeyOf("quorate migrations") }, work.Transaction);
@@ -111,70 +112,72 @@ public sealed class PostgresDatabase : IDatabase
     /// <inheritdoc/>
     public async Task ListenAsync(string channel, Action rung, CancellationToken cancellationToken = default)
     {
-        await using NpgsqlConnection connection = await _source.OpenConnectionAsync(cancellationToken);
+        string host = await _primary.FindAsync(cancellationToken);
+        await using NpgsqlConnection connection = await _unpooled.OpenAsync(cancellationToken);
         connection.Notification += (_, _) => rung();
         await connection.ExecuteAsync(new CommandDefinition($"LISTEN {channel}", cancellationToken: cancellationToken));
         rung();
-        while (true)
+        while (await _primary.FindAsync(cancellationToken) == host)
         {
-            await connection.WaitAsync(cancellationToken);
+            if (!await connection.WaitAsync(ListenCheckInterval, cancellationToken))
+            {
+                await connection.ExecuteAsync(new CommandDefinition("SELECT 1", cancellationToken: cancellationToken));
+            }
         }
+        throw new DatabaseUnavailableException($"PostgreSQL at {host} is no longer the primary");
     }
 
     /// <inheritdoc/>
-    public IDatabase Reserve(int connectionsMax) => new PostgresDatabase(_setting, _time, connectionsMax);
+    public IDatabase Reserve(int connectionsMax) => Reserve(connectionsMax, TtlDefault);
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _source.DisposeAsync();
+    public IDatabase Reserve(int connectionsMax, TimeSpan ttl) =>
+        new PostgresDatabase(_primary, PostgresLimits.ForLease(connectionsMax, ttl), _time, isReserved: true);
 
-    private static string Bounded(string setting, int connectionsMax) => new NpgsqlConnectionStringBuilder(setting)
+    /// <inheritdoc/>
+    public async Task AwaitReplicationAsync(CancellationToken cancellationToken = default)
     {
-        MaxPoolSize = connectionsMax,
-        Timeout = ConnectSeconds,
-        CommandTimeout = (StatementMilliseconds / 1000) + 2,
-        CancellationTimeout = 1000,
-        TcpKeepAlive = true,
-        TcpKeepAliveTime = 5,
-        TcpKeepAliveInterval = 2,
-        IncludeErrorDetail = true,
-        ApplicationName = "quorate",
-        Options = string.Create(CultureInfo.InvariantCulture, $"""
-            -c statement_timeout={StatementMilliseconds} -c idle_in_transaction_session_timeout={IdleInTransactionMilliseconds} -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=2 -c tcp_keepalives_count=3
-            """),
-    }.ConnectionString;
-
-    private NpgsqlDataSource Source(string connectionString)
-    {
-        NpgsqlDataSourceBuilder builder = new(connectionString);
-        // Asked of every new session, not once: after a failover it may be another server that answers.
-        builder.UsePhysicalConnectionInitializer(
-            connection => RequireDurable(connection.QuerySingle<Durability>(Durability.Query)),
-            async connection => RequireDurable(await connection.QuerySingleAsync<Durability>(Durability.Query)));
-        return builder.Build();
+        // A row lock writes WAL, so this commit waits until the standby has everything before it. This lock mode blocks no one.
+        await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
+        await connection.ExecuteAsync(new CommandDefinition(
+            "SELECT 1 FROM quorate_migrations WHERE owner = '' AND current_setting('synchronous_standby_names') <> '' FOR KEY SHARE",
+            cancellationToken: cancellationToken));
+        CommitConfirmation.Require(connection);
     }
 
-    private void RequireDurable(Durability durability)
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
     {
-        Interlocked.Increment(ref _sessions);
-        if (durability is not { Fsync: "on", FullPageWrites: "on" } || durability.SynchronousCommit == "off")
+        await _pool.DisposeAsync();
+        await _unpooled.DisposeAsync();
+        await _lockSessions.DisposeAsync();
+        if (!_isReserved)
         {
-            throw new DatabaseForgetsException(
-                $"PostgreSQL may lose committed transactions (fsync={durability.Fsync}, full_page_writes={durability.FullPageWrites}, "
-                + $"synchronous_commit={durability.SynchronousCommit}): set all of them to on in postgresql.conf and reload the server");
+            await _primary.DisposeAsync();
         }
     }
 
-    private sealed class Durability
+    /// <summary>Describes a current setting that can lose committed transactions; null when there is none.</summary>
+    internal async Task<string?> FindUnsafeSettingAsync(CancellationToken cancellationToken)
     {
-        public const string Query = """
-            SELECT current_setting('fsync') AS fsync, current_setting('full_page_writes') AS full_page_writes,
-                   current_setting('synchronous_commit') AS synchronous_commit
-            """;
+        await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
+        PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(PostgresSettings.Query);
+        // Logical replication (connected to a database) and backups are no failover targets.
+        bool hasStandbys = _primary.Hosts.Count > 1 || await connection.ExecuteScalarAsync<bool>("""
+            SELECT EXISTS (
+                SELECT 1 FROM pg_stat_replication AS sender JOIN pg_stat_activity AS activity USING (pid)
+                WHERE activity.datid IS NULL AND sender.application_name NOT IN ('pg_basebackup', 'pg_receivewal'))
+            """);
+        return server.DurabilityProblem ?? server.ReplicationProblem(hasStandbys);
+    }
 
-        public string Fsync { get; set; } = "";
-
-        public string FullPageWrites { get; set; } = "";
-
-        public string SynchronousCommit { get; set; } = "";
+    /// <summary>In transaction mode a pooler gives the second client the session of the first, which the pool then refuses.</summary>
+    private async Task RequireSessionPoolingAsync(CancellationToken cancellationToken)
+    {
+        await using NpgsqlConnection first = await _pool.OpenAsync(cancellationToken);
+        if (_pool.IsBehindPooler)
+        {
+            await using NpgsqlConnection second = await _unpooled.OpenAsync(cancellationToken);
+        }
     }
 }

@@ -1,11 +1,12 @@
 using System.Globalization;
 using Dapper;
 using Npgsql;
+using Quorate.Hosting.Database;
 
 namespace Quorate.Hosting.Locks;
 
 /// <summary>One advisory lock by name.</summary>
-internal sealed class PostgresLock(string name, string connectionString, LockTokens tokens, TimeProvider time) : IDistributedLock
+internal sealed class PostgresLock(string name, PostgresPool sessions, LockTokens tokens, TimeProvider time) : IDistributedLock
 {
     /// <inheritdoc/>
     public string Name => name;
@@ -15,17 +16,17 @@ internal sealed class PostgresLock(string name, string connectionString, LockTok
         TimeSpan timeout = default, CancellationToken cancellationToken = default)
     {
         await tokens.PrepareAsync(cancellationToken);
-        NpgsqlConnection connection = new(connectionString);
+        NpgsqlConnection connection = await sessions.OpenAsync(cancellationToken);
         bool isHanded = false;
         try
         {
-            await connection.OpenAsync(cancellationToken);
             if (!await IsTakenAsync(connection, timeout, cancellationToken))
             {
                 return null;
             }
             // After the lock is held, on its own session, committed before anybody sees the handle: a later holder's token is larger.
             long token = await tokens.RaiseAsync(connection, null, name);
+            CommitConfirmation.Require(connection);
             isHanded = true;
             return new PostgresLockHandle(name, connection, token, time).Watched();
         }
@@ -55,9 +56,11 @@ internal sealed class PostgresLock(string name, string connectionString, LockTok
         try
         {
             await connection.ExecuteAsync(new CommandDefinition(
-                string.Create(CultureInfo.InvariantCulture, $"SET lock_timeout = {milliseconds}"), cancellationToken: cancellationToken));
+                string.Create(CultureInfo.InvariantCulture, $"SET lock_timeout = {milliseconds}; SET statement_timeout = 0"),
+                cancellationToken: cancellationToken));
             await connection.ExecuteAsync(new CommandDefinition(
-                "SELECT pg_advisory_lock(@key)", new { key }, cancellationToken: cancellationToken));
+                "SELECT pg_advisory_lock(@key)", new { key },
+                commandTimeout: (milliseconds / 1000) + PostgresLockProvider.Limits.ConnectSeconds, cancellationToken: cancellationToken));
             return true;
         }
         catch (PostgresException failure) when (failure.SqlState == PostgresErrorCodes.LockNotAvailable)

@@ -78,6 +78,7 @@ internal sealed class OutboxDispatcher(
                 WHERE is_parked = 0 AND id > @After ORDER BY id LIMIT {BatchMax}
                 """, new { After = batch is [.., { } last] ? last.Id : 0 }, work.Transaction)];
             List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
+            await database.AwaitReplicationAsync(cancellationToken);
             await Task.WhenAll(next.GroupBy(static row => row.OrderingKey).Select(group => SendInOrderAsync(group, begun, cancellationToken)));
             tried.AddRange(next);
         }

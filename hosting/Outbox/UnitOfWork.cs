@@ -165,11 +165,15 @@ public sealed class UnitOfWork
 
     /// <summary>Marks a message as consumed by <paramref name="consumer"/>, in this transaction.</summary>
     /// <returns>False when it was already: do nothing, what it caused is committed. A concurrent duplicate waits here for the first.</returns>
+    /// <remarks>
+    /// A duplicate locks the row without changing it. Its commit then waits for the synchronous standby, so the message is not
+    /// acknowledged on the strength of an earlier commit whose outcome is unknown.
+    /// </remarks>
     public async Task<bool> InboxAsync(Guid messageId, string consumer) =>
         await Connection.ExecuteAsync(
             $"""
             INSERT INTO {_tables.Inbox} (message_id, consumer, received_at) VALUES (@messageId, @consumer, @now)
-            ON CONFLICT (message_id, consumer) DO NOTHING
+            ON CONFLICT (message_id, consumer) DO UPDATE SET received_at = excluded.received_at WHERE 1 = 0
             """,
             new { messageId, consumer, now = _time.GetUtcNow() },
             Transaction) == 1;

@@ -51,6 +51,7 @@ internal sealed class ReplyDispatcher(
             return null;
         }
         List<ReplyRow> rows = await ReadAsync(cancellationToken);
+        await database.AwaitReplicationAsync(cancellationToken);
         await Task.WhenAll(rows.Select(row => SendAsync(row, cancellationToken)));
         if (rows.Exists(static row => row.IsSent))
         {

@@ -76,7 +76,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
-        return Rows(await connection.QueryAsync<LeaseRecord>(
+        IReadOnlyList<LeaseRow> renewed = Rows(await connection.QueryAsync<LeaseRecord>(
             $"""
             WITH beat (node, incarnation, sequence, stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held, handing_over, problems) AS (VALUES {rows}),
             held AS (
@@ -103,6 +103,8 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             RETURNING {LeaseRecord.Columns}
             """,
             values, transaction));
+        CommitConfirmation.Require(connection);
+        return renewed;
     }
 
     /// <summary>Ends, or loses, an incarnation, if it still is as it was seen.</summary>

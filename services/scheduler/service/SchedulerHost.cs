@@ -56,6 +56,7 @@ public static class SchedulerHost
         ApiAccess.Add(services, options);
         services.AddOpenApi(static openApi => openApi.AddOperationTransformer<ApiDescription>());
         services.AddQuorateDatabase(options, SchedulerSchema.Owner, SchedulerSchema.Migrations, database);
+        services.AddQuoratePostgresMigrations(EventOrdering.Owner, EventOrdering.Migrations);
         services.AddHostedService<SqlInterface>();
         services.AddHostedService<ConfigurationStartup>();
         AddDecisions(services);

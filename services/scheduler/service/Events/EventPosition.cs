@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorate.Scheduler.Service.Events;
 
 /// <summary>A place in the order of events: by the transaction that wrote them, then as they were written in it.</summary>
-/// <param name="Transaction">Of the database; 0 on SQLite, whose transactions exclude each other.</param>
+/// <param name="Transaction">Grows in commit order; 0 on SQLite, whose transactions exclude each other.</param>
 /// <param name="Id">Of the row.</param>
 internal readonly record struct EventPosition(long Transaction, long Id) : IComparable<EventPosition>
 {

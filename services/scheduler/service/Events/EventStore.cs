@@ -10,8 +10,7 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Events;
 
 /// <summary>
-/// The events of the cluster, in the transaction that made each happen, and in an order that nothing can appear behind: transactions commit in
-/// another order than they begin, so a reader goes only as far as all have ended.
+/// The events of the cluster, written in the transaction that causes them and read in commit order (<see cref="EventOrdering"/>).
 /// </summary>
 internal static class EventStore
 {
@@ -61,7 +60,7 @@ internal static class EventStore
         IEnumerable<Row> rows = await connection.QueryAsync<Row>(new CommandDefinition(
             $"""
             SELECT {Columns} FROM scheduler_event
-            WHERE (transaction_id > @Transaction OR (transaction_id = @Transaction AND id > @Id)) AND {database.Dialect.IsSettled}
+            WHERE (transaction_id > @Transaction OR (transaction_id = @Transaction AND id > @Id))
                 AND (CAST(@service AS TEXT) IS NULL OR service = @service)
             ORDER BY transaction_id, id LIMIT @PageMax
             """,
@@ -79,19 +78,11 @@ internal static class EventStore
         await using DbConnection connection = await database.OpenAsync(ct);
         IEnumerable<Row> rows = await connection.QueryAsync<Row>(new CommandDefinition(
             $"""
-            SELECT {Columns} FROM scheduler_event WHERE {database.Dialect.IsSettled} AND (CAST(@service AS TEXT) IS NULL OR service = @service)
+            SELECT {Columns} FROM scheduler_event WHERE (CAST(@service AS TEXT) IS NULL OR service = @service)
             ORDER BY transaction_id DESC, id DESC LIMIT @last
             """,
             new { last, service = service?.Value }, cancellationToken: ct));
         return [.. rows.Reverse().Select(View)];
-    }
-
-    /// <summary>True while an event is written that an older transaction could still come before.</summary>
-    public static async Task<bool> HasUnsettledAsync(IDatabase database, CancellationToken ct)
-    {
-        await using DbConnection connection = await database.OpenAsync(ct);
-        return await connection.ExecuteScalarAsync<long>(new CommandDefinition(
-            $"SELECT COUNT(*) FROM (SELECT 1 FROM scheduler_event WHERE NOT ({database.Dialect.IsSettled}) LIMIT 1) unsettled", cancellationToken: ct)) > 0;
     }
 
     /// <summary>True for the position of an event that is kept.</summary>

@@ -16,9 +16,6 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
     /// <summary>A stream that has nothing to tell says so, or nobody would find out that the other end is gone.</summary>
     public static readonly TimeSpan AliveEvery = TimeSpan.FromSeconds(15);
 
-    /// <summary>What was written may have to wait for a transaction that began earlier; one is open for 15 s at most.</summary>
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(200);
-
     private const string Alive = "alive";
     private const string Gap = "gap";
 
@@ -57,7 +54,7 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
             while (true)
             {
                 Task next = bell.Next;
-                if (await PageAsync(position, service, ct) is not var (page, isUnsettled))
+                if (await PageAsync(position, service, ct) is not { } page)
                 {
                     yield break;
                 }
@@ -68,7 +65,7 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
                     yield return new SseItem<EventView?>(told, told.Kind) { EventId = told.Id };
                 }
 
-                if (page.Count == 0 && !await RangAsync(next, isUnsettled ? LookAgainAfter : AliveEvery, ct) && !isUnsettled)
+                if (page.Count == 0 && !await RangAsync(next, AliveEvery, ct))
                 {
                     yield return AliveAt(position);
                 }
@@ -100,13 +97,12 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
         }
     }
 
-    /// <summary>What can be told now, and whether something is written that cannot be yet; null while the database is away: the reader comes back.</summary>
-    private async Task<(IReadOnlyList<EventView> Page, bool IsUnsettled)?> PageAsync(EventPosition position, ServiceName? service, CancellationToken ct)
+    /// <summary>The next events; null while the database is unavailable, in which case the client reconnects.</summary>
+    private async Task<IReadOnlyList<EventView>?> PageAsync(EventPosition position, ServiceName? service, CancellationToken ct)
     {
         try
         {
-            IReadOnlyList<EventView> page = await EventStore.AfterAsync(database, position, service, ct);
-            return (page, page.Count == 0 && await EventStore.HasUnsettledAsync(database, ct));
+            return await EventStore.AfterAsync(database, position, service, ct);
         }
         catch (Exception outage) when (outage is DbException or TimeoutException or DatabaseForgetsException)
         {

@@ -1,0 +1,62 @@
+using System.Globalization;
+using Npgsql;
+
+namespace Quorate.Hosting.Database;
+
+/// <summary>The timeouts and pool size of one kind of PostgreSQL session.</summary>
+/// <param name="ConnectionsMax">Size of the pool; 0 for sessions that end when they are closed.</param>
+/// <param name="ConnectSeconds">Timeout for connecting.</param>
+/// <param name="CommandSeconds">Client-side timeout for a statement or commit.</param>
+internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, int CommandSeconds)
+{
+    /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
+    private const int IdleInTransactionMilliseconds = 8000;
+
+    public static PostgresLimits Default { get; } = new(ConnectionsMax: 30, ConnectSeconds: 5, CommandSeconds: 12);
+
+    /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
+    public string ApplicationName { get; init; } = "quorate";
+
+    /// <summary>After this time without a statement the server ends the session; 0 for never.</summary>
+    public int IdleSessionMilliseconds { get; init; }
+
+    /// <summary>
+    /// Statements rather than startup options, which PgBouncer refuses or ignores. The server times out before the client, so that a
+    /// wait for a lock does not cost the connection.
+    /// </summary>
+    public string SetStatements => string.Create(CultureInfo.InvariantCulture, $"""
+        SET statement_timeout = {CommandSeconds * 1000 * 5 / 6}; SET idle_in_transaction_session_timeout = {IdleInTransactionMilliseconds};
+        SET idle_session_timeout = {IdleSessionMilliseconds}; SET client_min_messages = warning;
+        SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 3
+        """);
+
+    /// <summary>
+    /// For lease renewals. On a server that hangs, a statement takes its timeout plus two connection attempts for Npgsql's cancel
+    /// request: 0.7 ttl in total, which leaves time for another renewal.
+    /// </summary>
+    public static PostgresLimits ForLease(int connectionsMax, TimeSpan ttl) => new(
+        connectionsMax,
+        (int)Math.Clamp(ttl.TotalSeconds * 0.2, 2, Default.ConnectSeconds),
+        (int)Math.Clamp(ttl.TotalSeconds * 0.3, 2, Default.CommandSeconds));
+
+    /// <summary>The connection string for one of the hosts in <paramref name="setting"/>.</summary>
+    public string ConnectionString(string setting, string host) => new NpgsqlConnectionStringBuilder(setting)
+    {
+        Host = host,
+        TargetSessionAttributes = null,
+        Options = null,
+        Pooling = ConnectionsMax > 0,
+        MaxPoolSize = Math.Max(ConnectionsMax, 1),
+        MinPoolSize = 0,
+        NoResetOnClose = true,
+        Timeout = ConnectSeconds,
+        CommandTimeout = CommandSeconds,
+        // Never read a result after a timeout: a commit whose wait for the standby was cancelled would report success.
+        CancellationTimeout = -1,
+        TcpKeepAlive = true,
+        TcpKeepAliveTime = 5,
+        TcpKeepAliveInterval = 2,
+        IncludeErrorDetail = true,
+        ApplicationName = ApplicationName,
+    }.ConnectionString;
+}

@@ -1,0 +1,125 @@
+using System.Data.Common;
+using Dapper;
+using Microsoft.Extensions.DependencyInjection;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Locks;
+using Quorate.Hosting.Settings;
+using Quorate.Hosting.Telemetry;
+using Quorate.Tests.Integration.Engines;
+using Quorate.Tests.Integration.Hosting;
+using Quorate.Tests.Integration.Scheduler;
+
+namespace Quorate.Tests.Integration.Postgres;
+
+[Trait("Rule", "S14")]
+public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
+{
+    private const string Waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+
+    private PostgresNode First { get; } = new();
+
+    private PostgresNode Second { get; } = new();
+
+    private QuorateOptions Options => new() { Database = PostgresNode.Setting(First, Second) };
+
+    public async Task InitializeAsync()
+    {
+        await First.CreatePrimaryAsync();
+        await Second.CreateStandbyAsync(First);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await Second.DisposeAsync();
+        await First.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task Startup_waits_for_a_primary_and_the_old_one_may_return_as_a_standby()
+    {
+        await First.StopAsync();
+        using LogBook logs = new();
+        Task<LampHost> starting = LampHost.StartAsync(Options, logs: logs);
+        await Eventually.HoldsAsync("startup waits", () => logs.Logged(1505).Any(line => line.Contains($"{Second.Port}: standby")));
+
+        await Second.PromoteAsync();
+        await using LampHost lamps = await starting;
+        await First.CreateStandbyAsync(Second);
+
+        await using IDatabase restarted = DatabaseFactory.Create(Options.Database);
+        await using IDistributedSynchronizationHandle held = await restarted.Locks.CreateLock("test").AcquireAsync();
+        Assert.Equal(Second.Port, await PortAsync(restarted));
+        await Second.StopAsync();
+        await First.PromoteAsync();
+        await lamps.SwitchAsync("hall");
+        await Eventually.HoldsAsync("the running process follows a second failover", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_primary_that_hangs_is_left_and_not_used_again_when_it_resumes()
+    {
+        TimeSpan ttl = TimeSpan.FromSeconds(10);
+        await using IDatabase database = DatabaseFactory.Create(Options.Database);
+        await using IDatabase leases = database.Reserve(2, ttl);
+        await using DbConnection open = await leases.OpenAsync();
+        long sessions = leases.Sessions;
+
+        await First.SignalAsync("STOP");
+        Task inProgress = open.ExecuteAsync("SELECT 1").WaitAsync(ttl);
+        await Second.PromoteAsync();
+
+        await Assert.ThrowsAnyAsync<DbException>(() => inProgress);
+        Assert.Equal(Second.Port, await PortAsync(leases));
+        Assert.True(leases.Sessions > sessions);
+        await First.SignalAsync("CONT");
+        await using IDatabase restarted = DatabaseFactory.Create(Options.Database);
+        Assert.Equal(Second.Port, await PortAsync(restarted));
+        await Second.StopAsync();
+        await Eventually.HoldsAsync("the old primary is refused", async () =>
+            (await Assert.ThrowsAnyAsync<DbException>(() => PortAsync(leases))).Message.Contains("former primary"));
+    }
+
+    [Fact]
+    public async Task A_commit_without_the_standby_is_unknown_and_its_messages_wait_for_the_standby()
+    {
+        await using LampHost lamps = await LampHost.StartAsync(Options);
+        await using IDatabase leases = lamps.Database.Reserve(1, TimeSpan.FromSeconds(2));
+        await First.SetAsync("synchronous_standby_names", "*");
+        await Second.StopAsync();
+
+        Task commit = lamps.Work().RunAsync(
+            (work, _) => work.Outbox.PublishAsync(new LampReported { Name = "hall", Count = 1 }, "hall"), CancellationToken.None);
+        await Eventually.HoldsAsync("the wait is cancelled", () => First.QueryAsync<bool>($"SELECT pg_cancel_backend(pid) {Waiting}"));
+
+        Assert.Contains("outcome is unknown", (await Assert.ThrowsAnyAsync<DbException>(() => commit)).Message);
+        await Eventually.HoldsAsync("the dispatcher waits", () => First.QueryAsync<bool>($"SELECT true {Waiting}"));
+        await using (DbConnection connection = await leases.OpenAsync())
+        {
+            await Assert.ThrowsAnyAsync<DbException>(() => connection.ExecuteAsync("CREATE TABLE timed_out ()"));
+        }
+        Assert.Equal(1, await lamps.OutboxRowsAsync());
+        Assert.Empty(lamps.Reports);
+        await Second.StartAsync();
+        await Eventually.HoldsAsync("the message is sent", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task Settings_that_lose_commits_in_a_failover_are_reported()
+    {
+        await using LampHost lamps = await LampHost.StartAsync(new QuorateOptions { Database = PostgresNode.Setting(First) });
+        PostgresDatabase database = (PostgresDatabase)lamps.Database;
+
+        await Eventually.HoldsAsync("health reports it", () => lamps.Services.GetServices<IDegradation>()
+            .SelectMany(part => part.Degradations).Any(reason => reason.Contains("synchronous_standby_names")));
+        await First.SetAsync("synchronous_standby_names", "*");
+        Assert.Null(await database.FindUnsafeSettingAsync(default));
+        await First.SetAsync("synchronous_commit", "local");
+        Assert.Contains("synchronous_commit=local", await database.FindUnsafeSettingAsync(default));
+    }
+
+    private static async Task<int> PortAsync(IDatabase database)
+    {
+        await using DbConnection connection = await database.OpenAsync();
+        return await connection.ExecuteScalarAsync<int>("SELECT inet_server_port()");
+    }
+}

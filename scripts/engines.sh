@@ -107,6 +107,7 @@ start_rabbitmq() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME MEMBER...]
   fi
   if (($# > 5)); then
     {
+      echo 'net_ticktime = 6' # by default a broker that hangs keeps its consumers' messages for a minute
       echo 'cluster_formation.peer_discovery_backend = classic_config'
       for member in "${@:6}"; do echo "cluster_formation.classic_config.nodes.$((++count)) = $member@localhost"; done
     } >>"$dir/rabbitmq.conf"

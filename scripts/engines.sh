@@ -85,7 +85,8 @@ rabbitmq_environment() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
     "RABBITMQ_MNESIA_BASE=$1/mnesia" "RABBITMQ_LOG_BASE=$1/log" "RABBITMQ_CONFIG_FILE=$1/rabbitmq" \
     "RABBITMQ_ENABLED_PLUGINS_FILE=$1/plugins" "RABBITMQ_CONF_ENV_FILE=$1/no-such-file" "RABBITMQ_PID_FILE=$1/pid" \
     "RABBITMQ_FEATURE_FLAGS_FILE=$1/feature_flags" "RABBITMQ_GENERATED_CONFIG_DIR=$1/generated" "RABBITMQ_SCHEMA_DIR=$1/schema" \
-    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {127,0,0,1}"
+    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 2 \
+-kernel inet_dist_use_interface {127,0,0,1}"
 }
 
 # Starts a broker and does not wait for it. Records it as NAME ("rabbitmq"), and its name server as "epmd", which must be our own: one
@@ -101,6 +102,7 @@ start_rabbitmq() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME MEMBER...]
   fi
   printf '[].\n' >"$dir/plugins"
   printf '%s\n' 'loopback_users = none' 'log.console = false' 'collect_statistics_interval = 60000' >"$dir/rabbitmq.conf"
+  echo 'max_message_size = 134217728' >>"$dir/rabbitmq.conf" # the default of 3.10; tests send oversized messages
   if [[ -n ${QUORATE_RABBITMQ_DENY_DEPRECATED:-} && $(rabbitmq_programs "$dir") != "$DEBIAN_RABBITMQ_PROGRAMS" ]]; then
     # The defaults of RabbitMQ 4.3.
     printf 'deprecated_features.permit.%s = false\n' transient_nonexcl_queues global_qos >>"$dir/rabbitmq.conf"

@@ -37,7 +37,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         IDatabase database, ConfigurationInForce configuration, QuorumTiming timing, ReplicaView view, BusProbe bus, TimeProvider time,
         ILogger<HeartbeatIntake> logger)
     {
-        _database = database.Reserve(connectionsMax: 3);
+        _database = database.Reserve(connectionsMax: 3, timing.Ttl);
         _configuration = configuration;
         _timing = timing;
         _view = view;

@@ -27,7 +27,7 @@ internal sealed class MembershipTicker(
 {
     private const string Component = "quorum";
 
-    private readonly IDatabase _beats = database.Reserve(connectionsMax: 2);
+    private readonly IDatabase _beats = database.Reserve(connectionsMax: 2, timing.Ttl);
     private readonly long _begun = time.GetTimestamp();
     private Watch _watch = Watch.Nothing;
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];

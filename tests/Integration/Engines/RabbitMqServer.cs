@@ -43,6 +43,7 @@ internal sealed class RabbitMqServer : IAsyncDisposable
         string directory = Directory.CreateTempSubdirectory("quorate-rabbitmq-").FullName;
         int port = FreePort.Find();
         int namesPort = FreePort.Find();
+        configuration = "max_message_size = 134217728\n" + configuration; // the default of 3.10; tests send oversized messages
         await File.WriteAllTextAsync($"{directory}/rabbitmq.conf", "loopback_users = none\nlog.console = false\ncollect_statistics_interval = 30000\n" + configuration);
         await File.WriteAllTextAsync($"{directory}/enabled_plugins", $"[{plugins}].\n");
         string namesDirectory = Directory.CreateDirectory($"{directory}/epmd").FullName;

@@ -8,4 +8,6 @@ readonly NFS_INIT=${BASH_SOURCE[0]%/*}/nfs-init
 has_nfsd_threads() { [[ -r $NFSD/threads && $(<"$NFSD/threads") != 0 ]]; }
 
 # The kernel asks one of these daemons whether a client may use an export.
-is_nfs_serving() { has_nfsd_threads && grep -qsxE 'rpc\.mountd|nfsv4\.exportd' /proc/[0-9]*/comm; }
+has_mountd() { grep -qsxE 'rpc\.mountd|nfsv4\.exportd' /proc/[0-9]*/comm; }
+
+is_nfs_serving() { has_nfsd_threads && has_mountd; }

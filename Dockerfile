@@ -98,7 +98,8 @@ FROM runtime AS executor
 # A node runs the agents of its own <unfence> devices.
 RUN apt-get update && apt-get install --yes --no-install-recommends fence-agents openssh-client sg3-utils snmp telnet \
  && rm -rf /var/lib/apt/lists/* /usr/lib/python3/dist-packages/botocore/data
-RUN apt-get update && apt-get install --yes --no-install-recommends resource-agents iproute2 kmod procps psmisc && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install --yes --no-install-recommends resource-agents iproute2 iputils-ping kmod procps psmisc \
+ && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/quorate /opt/quorate
 ARG VERSION=0.1.0
 ARG REVISION=unknown

@@ -29,7 +29,8 @@ internal sealed class AgentSandbox : IDisposable
 
     /// <summary>The tree of a <c>service</c> or <c>vm</c> element.</summary>
     public static ResourceNode Tree(string service) => ClusterConfigurationReader.Read(
-        $"<cluster name='c' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'/></clusternodes><rm>{service}</rm></cluster>",
+        "<cluster name='c' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'/></clusternodes>"
+            + $"<rm>{service}</rm></cluster>",
         ResourceTypeCatalog.BuiltIn).Configuration!.Services[0].Tree;
 
     public static ResourceNode Resource(string element) => Assert.Single(Tree($"<service name='s'>{element}</service>").Children);

@@ -24,6 +24,7 @@ public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IA
             while [ "${1#-}" != "$1" ]; do shift; done
             [ ! -e libvirt-down ] || { echo 'error: failed to connect to the hypervisor' >&2; exit 1; }
             case "$1 $2" in
+            list*) [ ! -e lookup-fails ] || echo mail ;;
             uri*) echo qemu:///system ;;
             create* | start*) touch guest ;;
             domstate*) [ $2 = mail ] && [ -e guest ] && echo running || { echo "error: failed to get domain '$2'" >&2; exit 1; } ;;
@@ -110,6 +111,19 @@ public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IA
 
         Assert.Null(probe.IsRunning);
         Assert.Equal(["shutdown"], _node.Written);
+    }
+
+    [DebianAgentsFact]
+    public async Task A_failed_lookup_of_a_listed_guest_verifies_nothing()
+    {
+        StopScenario service = await StartAsync(Guest);
+        File.Delete($"{Root}/definition.xml");
+        File.Move($"{Root}/guest", $"{Root}/lookup-fails");
+
+        OperationEnded probe = await service.RunAsync(NodeAction.Probe);
+        File.Delete($"{Root}/lookup-fails");
+
+        Assert.Null(probe.IsRunning);
     }
 
     /// <summary>Receive journals the tree without running its agents, so no name is recorded, as with an older guard.</summary>

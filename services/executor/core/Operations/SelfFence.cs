@@ -17,9 +17,9 @@ public static class SelfFence
         return [.. monitors.Where(monitor => resources.Contains(monitor.Resource))];
     }
 
-    /// <summary>True when those monitors, run after a failed stop, show a resource that is active, failing or hung.</summary>
-    /// <remarks>OCF codes 2 to 6 are setup errors. They would recur on the next node and reset one node after another.</remarks>
-    public static bool IsRequired(TreeProbe probe) => probe.IsRunning ?? probe.ExitCode is not (>= 2 and <= 6);
+    /// <summary>True when those monitors, run after a failed stop, show a resource that is active or hung.</summary>
+    /// <remarks>A monitor error alone is not enough. A wrong device would fail on every node and reset one after another.</remarks>
+    public static bool IsRequired(TreeProbe probe) => probe.IsRunning ?? (probe.HasLeftover || probe.ExitCode is null);
 
     private static bool IsSet(ResourceNode resource) =>
         resource.Attributes.TryGetValue(Attribute, out string? value) && BooleanText.Parse(value) == true;

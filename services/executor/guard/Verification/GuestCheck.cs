@@ -46,8 +46,11 @@ internal sealed class GuestCheck(CheckContext context, string uri)
         string error = CheckContext.ErrorOf(result);
         if (!result.IsSuccess || state.Length == 0)
         {
-            bool isUndefined = error.Contains("failed to get domain", StringComparison.OrdinalIgnoreCase)
-                || error.Contains("domain not found", StringComparison.OrdinalIgnoreCase);
+            // virsh reports any failed lookup as "failed to get domain", so the list must confirm that the guest is absent.
+            bool isUndefined = error.Contains("domain not found", StringComparison.OrdinalIgnoreCase)
+                || (error.Contains("failed to get domain", StringComparison.OrdinalIgnoreCase)
+                    && await context.TryAsync([.. _virsh, "list", "--name"]) is { IsSuccess: true } running
+                    && !running.Output.Split('\n').Contains(name));
             return isUndefined ? Finding.Absent : new Finding(SystemState.Unknown, $"libvirt gives no state for guest {name}: {error}");
         }
 

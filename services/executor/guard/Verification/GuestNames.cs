@@ -16,11 +16,13 @@ internal sealed class GuestNames(string directory)
             : null;
 
     /// <summary>Records the name before a start or an incoming migration.</summary>
+    /// <param name="context">The agent's run.</param>
+    /// <param name="fallback">The name that the agent uses without a definition; null if it cannot start the guest then.</param>
     /// <exception cref="IOException">The name is only kept in memory.</exception>
-    public async Task RecordAsync(CheckContext context)
+    public async Task RecordAsync(CheckContext context, string? fallback)
     {
         string path = PathOf(context);
-        _names[path] = (context.IsInstalled("virsh") ? await ReadAsync(context) : null) ?? Find(context) ?? "";
+        _names[path] = (context.IsInstalled("virsh") ? await ReadAsync(context) ?? fallback : null) ?? Find(context) ?? "";
         await File.WriteAllTextAsync(path, $"{_names[path]}\n");
     }
 

@@ -38,7 +38,8 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
 
         if (IsVirtualDomain(run) && run.Action is "start" or "migrate_from" or "validate-all")
         {
-            await TryAsync(service, $"cannot record the guest name of {run.Resource}", () => _guests.RecordAsync(context));
+            string? fallback = IsOwnAgent(run) ? context["name"] : null;
+            await TryAsync(service, $"cannot record the guest name of {run.Resource}", () => _guests.RecordAsync(context, fallback));
         }
 
         AgentResult result = await runner.RunAsync(service, run, limit, cancellation, killLimit);
@@ -58,9 +59,9 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
             await TryAsync(service, $"cannot complete the stop of {run.Resource}", remove);
         }
 
-        return isProbe && AgentMeaning.Judge(run.Class, result) != ResourceRunState.Running
-            ? Combine(result, await InspectAsync(context, wasStarted))
-            : result;
+        return !isProbe || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running ? result
+            : IsOwnAgent(run) ? await CompleteOwnProbeAsync(context, result, wasStarted)
+            : Combine(result, await QueryAsync(context, wasStarted));
     }
 
     /// <summary>Destroys the guest or kills the units of a resource, if any is left.</summary>
@@ -89,10 +90,22 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
 
     /// <summary>Quorate's own agents query the system themselves, and know options such as <c>no_kill</c> that forbid a removal.</summary>
     private Task<Finding> InspectAsync(CheckContext context, bool wasStarted) =>
-        ReplacementAgent.Of(context.Run) is { } own
-        && runner.Find(context.Run, out _)?.EndsWith($"/quorate/{own}", StringComparison.Ordinal) == true
-            ? Task.FromResult(Finding.Inconclusive)
-            : QueryAsync(context, wasStarted);
+        IsOwnAgent(context.Run) ? Task.FromResult(Finding.Inconclusive) : QueryAsync(context, wasStarted);
+
+    private bool IsOwnAgent(AgentInvocation run) =>
+        ReplacementAgent.Of(run) is { } own && runner.Find(run, out _)?.EndsWith($"/quorate/{own}", StringComparison.Ordinal) == true;
+
+    /// <summary>An agent's error does not say whether the resource is active but unhealthy, or was never able to start.</summary>
+    private async Task<AgentResult> CompleteOwnProbeAsync(CheckContext context, AgentResult result, bool wasStarted)
+    {
+        Finding finding = result.ExitCode == (int)OcfExitCode.NotRunning ? Finding.Inconclusive : await QueryAsync(context, wasStarted);
+        return finding.State switch
+        {
+            SystemState.Present => Combine(result, finding with { Detail = $"{finding.Detail} ({result.Reason})" }),
+            SystemState.Absent when result.ExitCode == (int)OcfExitCode.NotInstalled => Combine(result, finding),
+            _ => result,
+        };
+    }
 
     private async Task<Finding> QueryAsync(CheckContext context, bool wasStarted)
     {

@@ -18,4 +18,7 @@ public sealed record InventoryEntry
 
     /// <summary>True while an operation of that epoch has not ended.</summary>
     public required bool IsBusy { get; init; }
+
+    /// <summary>Why the verification of a stop in progress is still polling; null otherwise.</summary>
+    public string? StopWaitReason { get; init; }
 }

@@ -40,4 +40,7 @@ public sealed record OperateService
 
     /// <summary>True for a stop that an operator has confirmed. The node records the service as stopped and runs no agent.</summary>
     public bool IsConfirmedStopped { get; init; }
+
+    /// <summary>On a resent stop that an operator has confirmed meanwhile: scripts whose stop returns 0 count as stopped.</summary>
+    public bool TrustsScripts { get; init; }
 }

@@ -125,6 +125,7 @@ internal sealed class Draft(ServiceSituation situation)
             ConfigurationVersion = order.ConfigurationDigest is null ? situation.Configuration.Version : order.ConfigurationVersion,
             Peer = order.Peer,
             IsConfirmedStopped = isConfirmed,
+            TrustsScripts = order.TrustsScripts,
             Generation = situation.Membership.Generation,
             Reason = reason,
         }));

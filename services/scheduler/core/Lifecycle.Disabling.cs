@@ -87,6 +87,11 @@ public static partial class Lifecycle
             return Refuse(draft, command, ResultCode.Invalid, $"a migration may have brought it to {receiver.Node}, which proves a stop when it is disabled, or ends when it is fenced (quorate fence ack {receiver.Node} once you know it is off)");
         }
 
+        if (WaitingStop.TryConfirm(draft, command.Node))
+        {
+            return TurnStop(draft, command, Intent.Disable);
+        }
+
         if (service is { Hold: null, Pending: { Action: Contracts.V1.NodeAction.Stop } stop })
         {
             return Refuse(draft, command, ResultCode.Again, $"{stop.Node} has not proven yet that it stopped; it is asked again by itself: end there what is left of it");

@@ -71,6 +71,7 @@ public static partial class Lifecycle
         }
 
         NoteProgress(draft, report);
+        WaitingStop.Note(draft, report);
         if (StopConfirmation.TryResend(draft, report))
         {
             return draft.Done($"{report.Node} has not recorded the operator's confirmation; sending it again");

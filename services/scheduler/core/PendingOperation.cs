@@ -42,4 +42,10 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
 
     /// <summary>True for the start of a relocation until the node reports working on it, or message #59 is raised.</summary>
     public bool AwaitsDelivery { get; init; }
+
+    /// <summary>True once the node has reported an <see cref="InventoryEntry.StopWaitReason"/> for this stop.</summary>
+    public bool IsWaiting { get; init; }
+
+    /// <inheritdoc cref="OperateService.TrustsScripts"/>
+    public bool TrustsScripts { get; init; }
 }

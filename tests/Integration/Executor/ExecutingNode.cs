@@ -241,6 +241,8 @@ internal sealed class ExecutingNode : IAsyncDisposable
         ConfigurationVersion = 1,
     });
 
+    public Task SendOperationAsync(OperateService operation) => SendAsync(operation);
+
     /// <summary>Quorum dissolves in a generation after that of the leases.</summary>
     public Task DissolveAsync() => SendAsync(new QuorumDissolved { Generation = 2 });
 

@@ -76,6 +76,24 @@ public sealed class When_a_stop_is_unverified
     }
 
     [Fact]
+    public void A_waiting_stop_shows_its_reason_and_takes_a_confirmation_without_releasing_the_owner()
+    {
+        long epoch = _cluster.Command("s", CommandKind.Relocate, "b").Order()!.Epoch;
+        InventoryEntry entry = new() { Service = _cluster["s"].Name, Epoch = epoch, IsRunning = true, IsBusy = true };
+        ServiceEvent.InventoryReported waiting = new(new("a"), Cluster.Life("a"), entry with { StopWaitReason = "hook" });
+
+        Assert.Equal("waiting for the stop on a: hook", _cluster.Decide("s", waiting).Next.Reason);
+        Assert.Equal(ResultCode.Again, _cluster.Command("s", CommandKind.ConfirmStopped, "b", "r2").Answered("r2"));
+        OperateService resent = _cluster.Command("s", CommandKind.ConfirmStopped, "a", "r3").Order()!;
+
+        Assert.Equal((epoch, true, false), (resent.Epoch, resent.TrustsScripts, resent.IsConfirmedStopped));
+        Assert.Equal("a", _cluster["s"].Owner?.Value);
+        Assert.True(_cluster.Decide("s", waiting).Order()!.TrustsScripts);
+        Assert.Equal(ResultCode.Success, _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false).Answered("r3"));
+        Assert.Equal(ServiceState.Disabled, _cluster["s"].State);
+    }
+
+    [Fact]
     public void A_confirmation_does_not_cover_the_next_run()
     {
         _cluster.StatusFails("s");

@@ -24,11 +24,15 @@ public static class StopRules
     public static bool AreSameResource(AgentInvocation left, AgentInvocation right) =>
         left.Resource == right.Resource && ParametersOf(left).SequenceEqual(ParametersOf(right));
 
-    /// <summary>Advice to append when a user's script or agent contradicts its own successful stop; otherwise empty.</summary>
-    public static string Advice(AgentInvocation monitor, AgentResult result) =>
+    /// <summary>True if the result comes from a user's script or agent alone, which may be unable to report a stop.</summary>
+    public static bool MayBeHook(AgentInvocation monitor, AgentResult result) =>
         result is { End: AgentEnd.Exited, SystemState: SystemState.NotChecked }
         && (monitor.Class is AgentClass.Lsb or AgentClass.Rgmanager
-            || (monitor.Provider != "heartbeat" && monitor.Resource.StartsWith("ocf:", StringComparison.Ordinal)))
+            || (monitor.Provider != "heartbeat" && monitor.Resource.StartsWith("ocf:", StringComparison.Ordinal)));
+
+    /// <summary>Advice to append when a user's script or agent contradicts its own successful stop; otherwise empty.</summary>
+    public static string Advice(AgentInvocation monitor, AgentResult result) =>
+        MayBeHook(monitor, result)
             ? $". If {monitor.Resource} cannot report that it is stopped (a hook script), set __trust_stop=\"1\" on it"
             : "";
 

@@ -39,6 +39,9 @@ internal sealed record ActorContext
     /// <summary>An operation ended: store and publish its answer.</summary>
     public required Action<OperationEnded> Ended { get; init; }
 
+    /// <summary>Sends the inventory ahead of its schedule.</summary>
+    public Action InventoryChanged { get; init; } = static () => { };
+
     /// <summary>A status check failed: service, start epoch, resource, exit code, detail.</summary>
     public required StatusFailure Failed { get; init; }
 

@@ -40,6 +40,9 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     /// <inheritdoc cref="InventoryEntry.NotStarted"/>
     public string? NotStarted { get; private set; }
 
+    /// <summary>The latest stop operation, which may still be in progress.</summary>
+    public StopProgress? LastStop { get; private set; }
+
     /// <summary>True while the service may run here, and that resource with it.</summary>
     /// <param name="resource">As <c>type:name</c>.</param>
     public bool Holds(string resource) => MayRun && Volatile.Read(ref _local) is { } local && local.Monitor.Any(run => run.Resource == resource);
@@ -223,7 +226,8 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
         _checks = null;
         local = order.IsConfirmedStopped ? local with { Stop = [], Monitor = [] } : local;
-        OperationResult result = await context.Runner.StopAsync(order, local, LetGo, cancellation);
+        LastStop = new StopProgress(order, context.InventoryChanged);
+        OperationResult result = await context.Runner.StopAsync(order, local, LetGo, LastStop, cancellation);
         if (result.IsRunning == false && result.Outcome == OperationOutcome.Succeeded)
         {
             Volatile.Write(ref _mayRun, false);

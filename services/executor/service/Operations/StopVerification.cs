@@ -8,7 +8,8 @@ using Quorate.Executor.Service.Clocks;
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Verifies one stop operation by polling each resource's monitor until its stop timeout (rule S9).</summary>
-internal sealed class StopVerification(ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, ILogger logger)
+internal sealed class StopVerification(
+    ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, StopProgress? progress, ILogger logger)
 {
     /// <summary>Even a failed stop is checked this often.</summary>
     private const int RoundsMin = 3;
@@ -78,14 +79,17 @@ internal sealed class StopVerification(ServiceName service, Func<AgentInvocation
 
         // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
         bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && result.SystemState == SystemState.NotChecked;
-        return new Check(monitor, result, staysVerified ? ResourceRunState.NotRunning : state, stop);
+        bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true } && StopRules.MayBeHook(monitor, result);
+        return new Check(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop);
     }
 
     private Task PauseAsync(int round, Check check, CancellationToken cancellation)
     {
         if (round == RoundsMin && check.Stop is { } stop)
         {
-            logger.StopPending(service.Value, (stop.Deadline - BootClock.Milliseconds) / 1000, FailureOf([check]).Detail);
+            string reason = FailureOf([check]).Detail;
+            logger.StopPending(service.Value, (stop.Deadline - BootClock.Milliseconds) / 1000, reason);
+            progress?.ReportWait(reason);
         }
 
         return Task.Delay(round < RoundsMin ? PauseMilliseconds : PauseMaxMilliseconds, cancellation);

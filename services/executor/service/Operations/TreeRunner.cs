@@ -41,16 +41,19 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
     /// <param name="order">The stop.</param>
     /// <param name="local">What was started.</param>
     /// <param name="letGo">Told each mount point of a shared file system that the service uses no more.</param>
+    /// <param name="progress">Receives the reason of a wait, and delivers an operator's confirmation.</param>
     /// <param name="cancellation">The end of the incarnation.</param>
     /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<OperationResult> StopAsync(OperateService order, LocalTree local, Action<string> letGo, CancellationToken cancellation)
+    public async Task<OperationResult> StopAsync(
+        OperateService order, LocalTree local, Action<string> letGo, StopProgress progress, CancellationToken cancellation)
     {
         if (await TryBeginAsync(order, local, cancellation) is { } refused)
         {
             return refused;
         }
 
-        OperationResult ended = await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation);
+        OperationResult ended =
+            await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation, progress);
         return await FinishAsync(order, local, ended, isStopProven: ended.IsRunning == false, cancellation);
     }
 
@@ -154,9 +157,9 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
     /// <summary>Runs every stop in order, waits for each resource before stopping the next, and verifies all at the end.</summary>
     private async Task<OperationResult> StopAndVerifyAsync(
         ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors, Action<string>? letGo,
-        long? waitMax, CancellationToken cancellation)
+        long? waitMax, CancellationToken cancellation, StopProgress? progress = null)
     {
-        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), logger);
+        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), progress, logger);
         List<string> complaints = [];
         foreach ((int index, AgentInvocation stop) in stops.Index())
         {

@@ -69,6 +69,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Messages = parts.Messages,
             Logger = _logger,
             Ended = End,
+            InventoryChanged = () => _heartbeats?.TellAgain(),
             Failed = TellFailure,
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
@@ -181,6 +182,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
                     _parts.Bus.Publish(repeat.Answer);
                     break;
                 case Admission.Busy:
+                    _actors.GetValueOrDefault(order.Service)?.LastStop?.Update(order);
                     _logger.OperationBusy(order.Service.Value, order.Epoch, order.Attempt);
                     break;
                 case Admission.Ignore ignore:

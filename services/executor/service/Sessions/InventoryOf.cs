@@ -16,6 +16,7 @@ internal static class InventoryOf
         Epoch = taken.Order.Epoch,
         IsRunning = actor is { MayRun: true },
         IsBusy = taken.IsBusy,
+        StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
         IsPartial = actor is { IsPartial: true },
         NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
     };

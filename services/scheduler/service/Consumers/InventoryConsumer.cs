@@ -48,6 +48,7 @@ internal sealed class InventoryConsumer(
         HashSet<ServiceName> rightful = [.. here.Where(service => IsRecorded(service.Record, message)).Select(service => service.Record.Name)];
         concerned.UnionWith(message.Services.Where(entry => entry.IsRunning && !rightful.Contains(entry.Service)).Select(entry => entry.Service));
         concerned.UnionWith(here.Select(service => service.Record).Where(AwaitsInventory).Select(record => record.Name));
+        concerned.UnionWith(message.Services.Where(entry => entry.StopWaitReason is not null).Select(entry => entry.Service));
         concerned.ExceptWith(skipped);
         if (concerned.Count == 0)
         {

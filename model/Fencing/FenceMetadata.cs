@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.RegularExpressions;
 using System.Xml;
 using System.Xml.Linq;
 
@@ -7,6 +8,8 @@ namespace Quorate.Model.Fencing;
 /// <summary>The capabilities of a fence agent, from its <c>metadata</c> action.</summary>
 public sealed record FenceMetadata
 {
+    private const string MonitorCaseLabel = """^([^#\n]*(;;|\sin\s))?[ \t(]*([\w*="'-]+ *\| *)*[*"']*(action=)?monitor[*"']* *[|)]""";
+
     /// <summary>Assumed when the metadata cannot be read: <c>status</c> is required, and <c>on</c> is not known to be safe.</summary>
     public static FenceMetadata Unreadable { get; } = new();
 
@@ -42,7 +45,8 @@ public sealed record FenceMetadata
     {
         if (source.Script is { } script)
         {
-            bool hasMonitor = script.Contains("monitor", StringComparison.Ordinal);
+            // Only a case label counts. A script without one may handle monitor in a default branch that fences.
+            bool hasMonitor = Regex.IsMatch(script, MonitorCaseLabel, RegexOptions.Multiline | RegexOptions.NonBacktracking);
             return new() { IsPlainScript = true, Actions = hasMonitor ? Unreadable.Actions.Add("monitor") : Unreadable.Actions };
         }
 

@@ -45,6 +45,21 @@ public sealed class When_a_fence_device_is_classified
     }
 
     [Theory]
+    [InlineData("  monitor) exit 0 ;;", true)]
+    [InlineData("  status | 'monitor' | list) query ;;", true)]
+    [InlineData("case $input in *action=monitor*) ;;", true)]
+    [InlineData("  on) up ;; monitor|list) ;;", true)]
+    [InlineData("  # monitor) is not implemented", false)]
+    [InlineData("  off|*) cut_power; mail monitoring@example.org ;;", false)]
+    [InlineData("ssh monitor@pdu", false)]
+    public void A_script_without_metadata_is_sent_monitor_only_if_it_has_a_case_for_it(string line, bool isSent)
+    {
+        FenceDevice device = FenceClassifier.Classify(Device(Read("fence_x")), FenceMetadata.From((null, $"#!/bin/sh\n{line}\n")));
+
+        Assert.Equal(isSent, FenceCheck.ActionsOf(device).Contains(FenceAction.Monitor));
+    }
+
+    [Theory]
     [InlineData("", "off", 80)]
     [InlineData("power-timeout='100' login_timeout='7s' disable_timeout='1'", "off", 167)]
     [InlineData("retry_on='2' power_wait='5' port='1,2'", "on", 150)]

@@ -18,6 +18,11 @@ internal static class QuorumReader
         TieBreaker? tieBreaker = root.Element("quorumd") is { } quorumd
             ? TieBreakerReader.Read(quorumd, nodes.Length, ofNodes.VotesNeeded, ofNodes.Token, problems)
             : null;
+        foreach (XElement repeated in root.Elements("quorumd").Skip(1))
+        {
+            problems.NoEffect(repeated, "only the first <quorumd> is read");
+        }
+
         if (!isTwoNode && nodes.Length == TwoNodes && hasServices && nodes[0].Votes == nodes[1].Votes && tieBreaker is not { Votes: > 0 })
         {
             problems.Warning(

@@ -38,6 +38,19 @@ public sealed class When_quorumd_is_configured
     }
 
     [Fact]
+    public void A_second_quorumd_is_reported()
+    {
+        ConfigurationResult read = ClusterConfigurationReader.Read(
+            """
+            <cluster name="c" config_version="1"><clusternodes><clusternode name="n1" nodeid="1"/></clusternodes><quorumd/>
+            <quorumd votes="3"/></cluster>
+            """,
+            Quorate.Model.Resources.ResourceTypeCatalog.BuiltIn);
+
+        Assert.Contains(read.Diagnostics, problem => problem.Line == 2 && problem.Text.Contains("no effect", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_majority_of_nodes_is_quorate_whatever_the_votes_and_heuristics()
     {
         var cases = from nodes in Enumerable.Range(1, 5)

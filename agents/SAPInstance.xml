@@ -1,7 +1,7 @@
 <resource-type name="SAPInstance">
   <summary>One instance of an SAP system.</summary>
   <note>See [Daemons and databases](daemons.md).</note>
-  <run class="ocf" provider="heartbeat" type="SAPInstance" />
+  <run class="ocf" provider="heartbeat" type="SAPInstance" replaced-by="SAPInstance" />
   <attribute name="InstanceName" is="primary unique required" default="" />
   <attribute name="DIR_EXECUTABLE" default="" />
   <attribute name="DIR_PROFILE" default="" />

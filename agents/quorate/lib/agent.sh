@@ -48,6 +48,9 @@ within_timeout() {
 # True in a stop after the node has lost its lease, when only seconds remain.
 is_urgent() { [[ -n ${OCF_QUORATE_URGENT:-} ]]; }
 
+# is_in_container PID: a container may run the same command line as a resource.
+is_in_container() { [[ -e /proc/$1/ns/pid && ! /proc/$1/ns/pid -ef /proc/$$/ns/pid ]]; }
+
 # must MESSAGE COMMAND...: runs the command; if it fails, ends the agent with the message and the command's output.
 must() {
   local must_output

@@ -12,6 +12,8 @@ shopt -s nullglob
 
 # Seconds of an action's timeout that are kept for SIGKILL and for reporting.
 readonly RESERVE_SECONDS=5
+# After a lease loss the node reboots unless time remains to remove the service's addresses and mounts.
+readonly URGENT_SECONDS=2
 
 # Daemons drop their privileges and cannot enter HA_RSCTMP. Its checksum separates nodes that share a machine, as in a lab.
 read -r node_key _ < <(cksum <<<"${HA_RSCTMP:-}")
@@ -60,8 +62,7 @@ processes_matching() {
   for pid in $(pgrep -x -- "$1" 2>/dev/null); do
     arguments=" $(tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline")"
     [[ $arguments != */quorate-daemons/* ]] || continue
-    # Containers may run the same command line.
-    [[ ! -e /proc/$pid/ns/pid || /proc/$pid/ns/pid -ef /proc/$$/ns/pid ]] || continue
+    ! is_in_container "$pid" || continue
     for text in "${@:2}"; do
       [[ $arguments != *" $text "* ]] || echo "$pid"
     done
@@ -114,6 +115,7 @@ wait_limit() {
   left=$((left > 2 * RESERVE_SECONDS ? left - RESERVE_SECONDS : left / 2))
   # SECONDS counts whole seconds: one more ensures that the wait is never shorter than configured.
   if [[ ${1:-} =~ ^0*([1-9][0-9]{0,8})$ ]] && ((BASH_REMATCH[1] < left)); then left=$((BASH_REMATCH[1] + 1)); fi
+  ! is_urgent || left=$((SECONDS < URGENT_SECONDS ? URGENT_SECONDS - SECONDS : 0))
   echo "$left"
 }
 
@@ -259,7 +261,11 @@ agent_stop() {
   deadline=$((SECONDS + limit))
   if [[ -n $(main_processes) ]]; then request_shutdown; else all_processes | send TERM; fi
   if ! wait_until $((deadline - SECONDS)) has_shut_down; then
-    log "the server did not shut down within $limit s; killing it. Raise shutdown_wait if it needs longer"
+    is_urgent || log "the server did not shut down within $limit s; killing it. Raise shutdown_wait if it needs longer"
+  fi
+  if is_urgent && ! is_stopped; then
+    log "the node has lost its lease and cannot wait for the server; killing it"
+    kill_all
   fi
   wait_until 1 is_stopped || wait_until $((RESERVE_SECONDS - 2)) kill_all ||
     fail "processes $(all_processes | sort -un | xargs) survived SIGKILL; check for blocked I/O"

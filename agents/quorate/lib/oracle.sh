@@ -44,14 +44,14 @@ must_run_sql() {
 instance_processes() {
   local pid name
   ps -eww -o pid=,args= | while read -r pid name _; do
-    [[ ! $name =~ ^(ora|xe|db)_${1:-[a-z0-9]+}_"$sid"$ ]] || echo "$pid"
+    [[ ! $name =~ ^(ora|xe|db)_${1:-[a-z0-9]+}_"$sid"$ ]] || is_in_container "$pid" || echo "$pid"
   done
 }
 
 listener_processes() {
   local pid program name
   ps -ww -U "$user" -o pid=,args= 2>/dev/null | while read -r pid program name _; do
-    [[ ${program##*/} != tnslsnr || ${name^^} != "${1^^}" ]] || echo "$pid"
+    [[ ${program##*/} != tnslsnr || ${name^^} != "${1^^}" ]] || is_in_container "$pid" || echo "$pid"
   done
 }
 
@@ -91,7 +91,7 @@ database_monitor() {
 
 database_stop() {
   none instance_processes && return
-  sql 'shutdown immediate' $(($(seconds_left) * 2 / 3 + 1)) >&2 || sql 'shutdown abort' 10 >&2
+  if is_urgent || ! sql 'shutdown immediate' $(($(seconds_left) * 2 / 3 + 1)) >&2; then sql 'shutdown abort' 10 >&2; fi
   kill_remaining instance_processes
 }
 

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Wraps the ocf:heartbeat agent of a commercial database. The wrapper sets $wrapped and defines server_runs.
+# Wraps the ocf:heartbeat agent of a commercial server. The wrapper sets $wrapped and defines server_runs.
 #
-# Those agents report "not running" or "not installed" when the database's files are unavailable, whether the server runs or not.
+# Those agents report "not running" or "not installed" when the server's files are unavailable, whether the server runs or not.
 # The process list decides in that case.
 
 # shellcheck source-path=SCRIPTDIR

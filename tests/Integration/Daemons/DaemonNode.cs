@@ -34,6 +34,9 @@ internal sealed class DaemonNode : IAsyncDisposable
 
     public ExecutingNode Node { get; } = new() { MoreAgents = ["/usr/lib/ocf"], TtlMilliseconds = 60_000 };
 
+    /// <summary>Additional NAME=VALUE settings for <see cref="AgentAsync"/>.</summary>
+    public List<string> Variables { get; } = [];
+
     public static async Task<DaemonNode> StartAsync()
     {
         DaemonNode node = new();
@@ -65,7 +68,7 @@ internal sealed class DaemonNode : IAsyncDisposable
         AgentInvocation run = InvocationOf.Action(resource, action, depth)!;
         string file = isDebians ? $"/usr/lib/ocf/resource.d/heartbeat/{run.Type}"
             : Path.Combine(AppContext.BaseDirectory, "agents", "quorate", ReplacementAgent.Of(run) ?? run.Type);
-        string[] variables = [.. run.Environment.Select(variable => $"{variable.Key}={variable.Value}")];
+        string[] variables = [.. run.Environment.Select(variable => $"{variable.Key}={variable.Value}"), .. Variables];
 
         // Debian's agents leave their output open in the server they start.
         string[] redirect = isDebians ? ["sh", "-c", "\"$@\" >/srv/agent.log 2>&1 || { cat /srv/agent.log >&2; exit 1; }", "sh"] : [];

@@ -32,6 +32,23 @@ public sealed class When_Oracle_agents_run
     }
 
     [DebianAgentsFact]
+    public async Task An_urgent_stop_aborts_the_instance_and_spares_a_container_with_the_same_SID()
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        await node.ShellAsync(Install);
+        string other = await node.ShellAsync(
+            "unshare --pid --fork bash -c 'exec -a ora_pmon_SHOP sleep 300' &>/dev/null & until pgrep -f ^ora_; do :; done");
+        node.Configure($"<service name='s'><orainstance {Common}/></service>");
+        await node.ExpectAgentAsync(0, "orainstance:SHOP", "start");
+
+        node.Variables.Add("OCF_QUORATE_URGENT=1");
+        await node.ExpectAgentAsync(0, "orainstance:SHOP", "stop");
+
+        Assert.Equal("SHOP startup|SHOP shutdown abort", await node.ShellAsync("paste -sd'|' /srv/calls"));
+        Assert.Equal(other, await node.ShellAsync("pgrep -f ^ora_"));
+    }
+
+    [DebianAgentsFact]
     public async Task A_database_started_without_a_listener_is_healthy_and_its_stop_spares_a_similar_SID()
     {
         await using DaemonNode node = await DaemonNode.StartAsync();

@@ -81,6 +81,22 @@ public sealed class When_daemon_agents_run
     }
 
     [DebianAgentsFact]
+    public async Task After_a_lease_loss_a_server_is_killed_without_its_shutdown_wait()
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        await node.ShellAsync(MySql);
+        node.Configure("""
+            <service name="s"><mysql name="m" config_file="/srv/my1.cnf" shutdown_wait="600" mysqld_options="--stubborn"/></service>
+            """);
+        await node.ExpectAgentAsync(0, "mysql:m", "start");
+
+        node.Variables.Add("OCF_QUORATE_URGENT=1");
+        await node.ExpectAgentAsync(0, "mysql:m", "stop");
+
+        Assert.Empty(await node.ShellAsync("pgrep -fx 'sleep 280' || true"));
+    }
+
+    [DebianAgentsFact]
     public async Task Without_software_or_configuration_a_start_fails_and_the_stop_is_verified()
     {
         string[] daemons = ["apache", "mysql", "postgres-8", "named", "openldap", "samba", "tomcat-6"];
@@ -107,6 +123,7 @@ public sealed class When_daemon_agents_run
     [DaemonTheory]
     [InlineData("<db2 instance='root'/>", "db2:root", "db2sysc 0")]
     [InlineData("<SAPDatabase SID='ABC' DBTYPE='ORA'/>", "SAPDatabase:ABC", "ora_pmon_ABC")]
+    [InlineData("<SAPInstance InstanceName='ABC_ASCS00_host'/>", "SAPInstance:ABC_ASCS00_host", "ms.sapABC_ASCS00 pf=/profile")]
     public async Task A_database_whose_tools_are_gone_is_not_reported_as_stopped(string resource, string label, string process)
     {
         await using DaemonNode node = await DaemonNode.StartAsync();
@@ -114,6 +131,7 @@ public sealed class When_daemon_agents_run
 
         await node.ShellAsync($"sleep 300 2>&- | (exec -a '{process}' cat) &>/dev/null & until pgrep -fx '{process}'; do :; done");
 
+        node.Variables.Add("OCF_RESKEY_CRM_meta_interval=0"); // as in the verification of a stop
         await node.ExpectAgentAsync(1, label, "monitor");
     }
 

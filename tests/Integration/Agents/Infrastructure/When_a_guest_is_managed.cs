@@ -68,6 +68,16 @@ public sealed class When_a_guest_is_managed : IDisposable
     }
 
     [SandboxFact]
+    public void A_memory_image_left_by_rgmanager_is_not_restored()
+    {
+        _node.Shell("touch /srv/g");
+
+        _node.Expect(0, Tree("<vm name='g' snapshot='/srv'/>"), "start");
+
+        Assert.Equal("start g", _node.Shell("test -e /srv/g; cat /run/started"));
+    }
+
+    [SandboxFact]
     public void The_migration_attributes_become_the_arguments_of_virsh()
     {
         (string Attributes, string Arguments)[] cases =

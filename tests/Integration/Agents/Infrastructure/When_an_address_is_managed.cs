@@ -66,6 +66,14 @@ public sealed class When_an_address_is_managed : IDisposable
     }
 
     [SandboxFact]
+    public void A_preferred_interface_that_the_node_lacks_does_not_prevent_the_start()
+    {
+        _node.Expect(0, Resource("<ip address='192.0.2.50' prefer_interface='eth1'/>"), "start", "eth1 does not exist");
+
+        Assert.NotEmpty(_node.Shell("ip -o addr show to 192.0.2.50"));
+    }
+
+    [SandboxFact]
     public void An_IPv6_address_is_recognized_in_any_notation()
     {
         ResourceNode ip = Resource("<ip address='2001:DB8:0::0050'/>");

@@ -17,9 +17,10 @@ internal static class QueueProbe
                 await channel.BasicPublishAsync("", queue, mandatory: true, "{}"u8.ToArray());
                 return false;
             }
-            catch (PublishException refused) when (refused.IsReturn)
+            catch (PublishException refused)
             {
-                return true;
+                // RabbitMQ 4 rejects a message while the queue is being deleted, and returns it afterwards.
+                return refused.IsReturn;
             }
         });
     }

@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Failover;
@@ -61,7 +62,10 @@ public sealed class When_the_owner_becomes_unhealthy : IDisposable
 
     private async Task AssertRunsOnlyOnAsync(Lab lab, string node)
     {
-        await lab.WaitForServiceAsync("app", node, LabStory.StepTimeout);
+        await lab.WaitAsync(
+            $"app is started on {node}",
+            async () => (await lab.ClusterAsync())?.Services is [{ State: ServiceState.Started, Owner: { } owner }] && owner.Value == node,
+            LabStory.StepTimeout);
         Assert.Equal([$"{_directory}/running.{node}"], Directory.GetFiles(_directory, "running.*"));
     }
 

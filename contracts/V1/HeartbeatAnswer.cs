@@ -46,4 +46,10 @@ public sealed record HeartbeatAnswer
 
     /// <summary>True if the active configuration has <c>quorumd</c> heuristics, which the node must fetch and run.</summary>
     public bool HasHeuristics { get; init; }
+
+    /// <summary>Over HTTP, the ID of the responding replica; null when it takes no part in failsafe (S15).</summary>
+    public string? FailsafeReplica { get; init; }
+
+    /// <summary>The replica set in the lease row, this heartbeat counted; null without a row, and from an older version.</summary>
+    public IReadOnlyList<string>? StoredFailsafeReplicas { get; init; }
 }

@@ -14,4 +14,10 @@ public enum HeartbeatVerdict
 
     /// <summary>Not admitted; <see cref="HeartbeatAnswer.Reason"/> says why. This incarnation must run nothing.</summary>
     Refused,
+
+    /// <summary>
+    /// This replica cannot commit the renewal and votes to extend the lease (rule S15). Sent only over HTTP, and only for a heartbeat with
+    /// <see cref="NodeHeartbeat.FailsafeReplicas"/>.
+    /// </summary>
+    Extended,
 }

@@ -22,6 +22,12 @@ public sealed record NodeHeartbeat
     /// <summary>What this node promises to do when its lease runs out; stored with the lease (S4).</summary>
     public required NodePromise Promise { get; init; }
 
+    /// <summary>
+    /// The IDs of the quorum replicas whose majority may extend this lease (S15), at most 32; stored when this heartbeat is granted.
+    /// Empty turns failsafe off for this node. Null leaves the stored set unchanged.
+    /// </summary>
+    public IReadOnlyList<string>? FailsafeReplicas { get; init; }
+
     /// <summary>Earlier incarnations of this node that its guard proved ended: all their services stopped. Empty as a rule.</summary>
     public IReadOnlyList<Incarnation> ProvenEnded { get; init; } = [];
 

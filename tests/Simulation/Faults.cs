@@ -79,11 +79,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
         _paused.ForEach(_world.Resume);
         _paused.Clear();
-        for (int index = 0; index < 2; index++)
-        {
-            cluster.StartQuorum(index);
-            cluster.StartScheduler(index);
-        }
+        cluster.StartReplicas();
 
         foreach (Machine machine in cluster.Machines)
         {
@@ -96,7 +92,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
     private Machine AnyMachine() => Chance.OneOf(cluster.Machines);
 
-    private void KillExecutor()
+    public void KillExecutor()
     {
         if (AnyMachine() is { IsOn: true, Guard: { Life.IsDead: false } guard })
         {
@@ -264,7 +260,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         int way = Chance.Below(3);
         int duration = Chance.Between(200, LongestCut);
         _world.Tell($"{host}: cut off for {duration} ms, {(way == 0 ? "both ways" : way == 1 ? "hears nobody" : "nobody hears it")}");
-        foreach (Host other in Enum.GetValues<Host>())
+        foreach (Host other in cluster.Hosts)
         {
             Cut(host, other, way, duration);
         }
@@ -279,7 +275,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Cut(one, other, way, duration);
     }
 
-    private void Cut(Host host, Host other, int way, int duration)
+    public void Cut(Host host, Host other, int way, int duration)
     {
         if (way != 1)
         {
@@ -309,14 +305,14 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     }
 
     /// <summary>The database comes back as it was a while ago. What it forgot may have run long since.</summary>
-    private void GoBack()
+    public void GoBack()
     {
         var kept = cluster.Store.Keep();
         ArbiterState before = cluster.Arbiter;
         int behind = Chance.Between(200, LongestGoBack);
         _world.After(behind, null, () =>
         {
-            if (!cluster.Remembers(before) || cluster.Arbiter.Era != before.Era)
+            if (!cluster.Remembers(before) || cluster.Arbiter.Era != before.Era || !cluster.FailsafeJudge.AreSetsRemembered())
             {
                 // A gap of rule S14: what a replica does not remember, nobody can miss.
                 return;
@@ -327,8 +323,11 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
             Outage(Host.Database);
             // Whoever finds the way back before quorum does sees an old database that nobody has found out yet.
             int late = Chance.Between(0, LatestLook);
-            Cut(Host.Q1, Host.Database, way: 0, late);
-            Cut(Host.Q2, Host.Database, way: 0, late);
+            foreach (Host host in cluster.QuorumHosts.Where(host => !_world.HasFailsafe || !cluster.Network.IsCut(host, Host.Database)))
+            {
+                Cut(host, Host.Database, way: 0, late);
+            }
+
             @operator.HurryToAccept();
         });
     }
@@ -367,7 +366,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Machine machine = cluster.Machines.FirstOrDefault(busy => busy.Running.Count > 0 && Chance.PerThousand(500)) ?? AnyMachine();
         int duration = Chance.Between(3_500, LongestCut);
         _world.Tell($"{machine.Name}: cut off, and its stops hang, for {duration} ms");
-        foreach (Host other in Enum.GetValues<Host>())
+        foreach (Host other in cluster.Hosts)
         {
             Cut(machine.Host, other, way: 0, duration);
         }
@@ -383,7 +382,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Hang(machine, duration);
     }
 
-    private void Hang(Machine machine, int duration) => cluster.Services.ToList().ForEach(service => machine.Hang(service, duration));
+    public void Hang(Machine machine, int duration) => cluster.Services.ToList().ForEach(service => machine.Hang(service, duration));
 
     private void BreakDevice()
     {

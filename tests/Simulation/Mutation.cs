@@ -111,4 +111,55 @@ internal enum Mutation
 
     /// <summary>S14: schedulers decide from what a database says that quorum has not looked at.</summary>
     SchedulerForgets,
+
+    /// <summary>S15: no replica extends a lease.</summary>
+    NeverExtends,
+
+    /// <summary>S15: a restarted replica has forgotten the leases.</summary>
+    LeasesNotSaved,
+
+    /// <summary>S15: a replica declares a node lost while it extends its lease.</summary>
+    ExtendedNodeIsSilent,
+
+    /// <summary>S15: a replica extends a lease that it saw lost or withdrawn.</summary>
+    ClosedLeaseExtended,
+
+    /// <summary>S15: the extension of one replica is enough.</summary>
+    MinorityExtends,
+
+    /// <summary>S15: an extension counts from when it arrived.</summary>
+    ExtensionCountsFromArrival,
+
+    /// <summary>S15: an extension permits a start.</summary>
+    StartInFailsafe,
+
+    /// <summary>S15: extensions count after a refusal.</summary>
+    RefusalIgnored,
+
+    /// <summary>S15: a node uses a new replica set before a grant confirms it.</summary>
+    NewSetAlone,
+
+    /// <summary>S15: a node uses only the old replica set during a change.</summary>
+    OldSetAlone,
+
+    /// <summary>S15: a restarted executor has forgotten its replica set.</summary>
+    SetNotSaved,
+
+    /// <summary>S15: a replica reports before the closed lease is on its disk.</summary>
+    CloseNotDurable,
+
+    /// <summary>S15: a replica reports without waiting after its last extension.</summary>
+    ReportTooEarly,
+
+    /// <summary>S15: a restarted replica assumes that it never extended.</summary>
+    RestartSkipsWait,
+
+    /// <summary>S15: time counts as fencing without reports.</summary>
+    ReportsIgnored,
+
+    /// <summary>S15: a restored database is accepted without reports.</summary>
+    AcceptanceWithoutReports,
+
+    /// <summary>S15: the database lets a replica without failsafe fence an extendable lease by time.</summary>
+    OldVersionFencesByTime,
 }

@@ -10,7 +10,7 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
-        ulong from = 1;
+        ulong? from = null;
         int seeds = SeedsDefault;
         bool isTold = false;
         bool isMutated = false;
@@ -22,7 +22,7 @@ internal static class Program
             switch (arguments[index])
             {
                 case "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out seeds) && seeds > 0: index++; break;
-                case "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out from): index++; break;
+                case "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out ulong first): from = first; index++; break;
                 case "--mutation" when Enum.TryParse(value, out mutation): index++; break;
                 case "--transcript": isTold = true; break;
                 case "--slow-evaluators": isSlow = true; break;
@@ -33,14 +33,21 @@ internal static class Program
             }
         }
 
-        return isMutated ? MutationTable.Print(Console.Out, seeds, from) : Play(seeds, from, mutation, isSlow || mutation.HasSlowEvaluators(), isTold);
+        return isMutated
+            ? MutationTable.Print(Console.Out, seeds, from ?? 1, mutation)
+            : Play(seeds, from, mutation, isSlow || mutation.HasSlowEvaluators(), isTold);
     }
 
-    private static int Play(int seeds, ulong from, Mutation mutation, bool isSlow, bool isTold)
+    private static int Play(int seeds, ulong? from, Mutation mutation, bool isSlow, bool isTold)
     {
         Stopwatch watch = Stopwatch.StartNew();
         Campaign campaign = new(mutation, isSlow);
-        campaign.Run(from, seeds, stopsAtFirst: false);
+
+        // Without --from, half of the schedules have failsafe.
+        (ulong First, int Count)[] ranges = from is null && mutation == Mutation.None
+            ? [(1, seeds - (seeds / 2)), (Schedule.FirstFailsafeSeed, seeds / 2)]
+            : [(from ?? mutation.FirstSeed(), seeds)];
+        Array.ForEach(ranges, range => campaign.Run(range.First, range.Count, stopsAtFirst: false));
         foreach (Outcome failed in campaign.Failed)
         {
             Replay.Print(Console.Out, failed, mutation, isSlow, isWhole: isTold && seeds == 1);
@@ -48,7 +55,7 @@ internal static class Program
 
         if (isTold && campaign.Failed.Count == 0)
         {
-            for (ulong seed = from; seed < from + (ulong)seeds; seed++)
+            foreach (ulong seed in ranges.SelectMany(range => Enumerable.Range(0, range.Count).Select(at => range.First + (ulong)at)))
             {
                 Replay.PrintTranscript(Console.Out, seed, mutation, isSlow);
             }

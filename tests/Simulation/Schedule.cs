@@ -1,11 +1,15 @@
 using System.Globalization;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation;
 
 /// <summary>One schedule: a cluster forms, everything goes wrong for a while, everything heals, and all is judged. A seed is all there is to it.</summary>
 internal static class Schedule
 {
+    /// <summary>Schedules from this seed on have failsafe, and faults aimed at it. Lower seeds play a cluster with failsafe off.</summary>
+    public const ulong FirstFailsafeSeed = 1_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -30,11 +34,13 @@ internal static class Schedule
         world.Tell($"seed {seed}: {cluster.Configuration.Services.Length} services, {(cluster.IsSelfFencing ? "self-fencing nodes" : "fence devices alone")}");
         cluster.Start();
         long trouble = world.Chance.Between(CalmMin, CalmMax);
+        FailsafeFaults? failsafe = world.HasFailsafe ? new FailsafeFaults(cluster, faults, @operator) : null;
+        trouble += failsafe?.PlanHarmlessOutage(trouble) ?? 0;
         long healing = trouble + world.Chance.Between(TroubleMin, TroubleMax);
         world.After(trouble, null, () =>
         {
             faults.Begin();
-            InjectUntil(world, faults, healing);
+            InjectUntil(world, failsafe is null ? faults.Inject : failsafe.Inject, healing);
         });
         bool isHealed = false;
         bool isSettled = false;
@@ -75,12 +81,12 @@ internal static class Schedule
         }
     }
 
-    private static void InjectUntil(World world, Faults faults, long end)
+    private static void InjectUntil(World world, Action inject, long end)
     {
         if (world.Now < end)
         {
-            faults.Inject();
-            world.After(world.Chance.Between(1, FaultEveryMax), null, () => InjectUntil(world, faults, end));
+            inject();
+            world.After(world.Chance.Between(1, FaultEveryMax), null, () => InjectUntil(world, inject, end));
         }
     }
 }

@@ -5,6 +5,7 @@ using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Tests.Simulation.Arbiter;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
 
@@ -30,7 +31,7 @@ internal sealed class SimulatedCluster
     private readonly int _ttl;
     private readonly Dictionary<Host, long> _skews = [];
     private readonly SortedSet<(NodeName, int)> _brokenDevices = [];
-    private readonly QuorumReplica?[] _quorum = new QuorumReplica?[2];
+    private readonly QuorumReplica?[] _quorum;
     private readonly SchedulerReplica?[] _schedulers = new SchedulerReplica?[2];
 
     public SimulatedCluster(World world)
@@ -40,10 +41,14 @@ internal sealed class SimulatedCluster
         IsSelfFencing = world.Chance.PerThousand(550);
         _ttl = world.Chance.OneOf(Ttls);
         Configuration = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(IsSelfFencing ? 300 : 650));
+        QuorumHosts = world.HasFailsafe && world.Chance.PerThousand(700) ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
+        _quorum = new QuorumReplica?[QuorumHosts.Length];
+        Installations = QuorumHosts.ToDictionary(host => host, host => new ReplicaInstallation($"{host}"));
         Network = new Network(world);
         Bus = new Bus(world, Network);
         Store = new Store(world, Network);
         Judge = new Judge(this);
+        FailsafeJudge = new FailsafeJudge(this);
         Machines = [.. Configuration.Nodes.Select((_, index) => new Machine(this, index))];
         foreach (ServiceName service in Services)
         {
@@ -64,7 +69,8 @@ internal sealed class SimulatedCluster
 
     /// <summary>True when both replicas saw the arbiter go on from there, in the same era: should the database go back to it, they notice.</summary>
     public bool Remembers(ArbiterState before) =>
-        ArbiterMemories.Count == 2 && ArbiterMemories.Values.All(memory => memory.Era == before.Era && memory.Sequence > before.Sequence);
+        ArbiterMemories.Count == QuorumHosts.Length
+        && ArbiterMemories.Values.All(memory => memory.Era == before.Era && memory.Sequence > before.Sequence);
 
     public Network Network { get; }
 
@@ -73,6 +79,17 @@ internal sealed class SimulatedCluster
     public Store Store { get; }
 
     public Judge Judge { get; }
+
+    public FailsafeJudge FailsafeJudge { get; }
+
+    public ImmutableArray<Host> QuorumHosts { get; }
+
+    public IEnumerable<Host> Hosts => Enum.GetValues<Host>().Where(host => host != Host.Q3 || QuorumHosts.Contains(host));
+
+    public Dictionary<Host, ReplicaInstallation> Installations { get; }
+
+    /// <summary>The lease length that replicas start with, in milliseconds.</summary>
+    public int Ttl => _ttl;
 
     public ImmutableArray<Machine> Machines { get; }
 
@@ -96,15 +113,21 @@ internal sealed class SimulatedCluster
 
     public void Start()
     {
-        for (int index = 0; index < 2; index++)
-        {
-            StartQuorum(index);
-            StartScheduler(index);
-        }
+        StartReplicas();
 
         foreach (Machine machine in Machines)
         {
             World.After(World.Chance.Between(0, 500), null, machine.SwitchOn);
+        }
+    }
+
+    /// <summary>Starts every replica that is not running.</summary>
+    public void StartReplicas()
+    {
+        for (int index = 0; index < _quorum.Length; index++)
+        {
+            StartQuorum(index);
+            StartScheduler(index % _schedulers.Length);
         }
     }
 
@@ -116,7 +139,7 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        _quorum[index] = new QuorumReplica(this, index == 0 ? Host.Q1 : Host.Q2, QuorumTiming.For(TimeSpan.FromMilliseconds(ttl ?? _ttl)));
+        _quorum[index] = new QuorumReplica(this, QuorumHosts[index], QuorumTiming.For(TimeSpan.FromMilliseconds(ttl ?? _ttl)));
         _quorum[index]!.Start(); // Set in the line before.
     }
 

@@ -22,14 +22,15 @@ public sealed class When_a_rule_is_broken
     public void The_simulation_notices(string broken)
     {
         Campaign campaign = new(Enum.Parse<Mutation>(broken));
+        ulong first = Enum.Parse<Mutation>(broken).FirstSeed();
 
         if (Documented(broken) is { } seed)
         {
-            campaign.Run(seed, seeds: 1, stopsAtFirst: true);
+            campaign.Run(first + seed - 1, seeds: 1, stopsAtFirst: true);
         }
         if (campaign.Failed.Count == 0)
         {
-            campaign.Run(from: 1, Schedules, stopsAtFirst: true);
+            campaign.Run(first, Schedules, stopsAtFirst: true);
         }
 
         Assert.NotEmpty(campaign.Failed);

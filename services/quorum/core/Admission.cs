@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Failsafe;
 
 namespace Quorate.Quorum.Core;
 
@@ -53,6 +54,8 @@ public static class Admission
             _ when !provenEnded.Append(heartbeat.Incarnation).All(IsIncarnation) =>
                 $"an incarnation is 1 to {IncarnationLengthMax} letters, digits, '-', '_' and '.'",
             _ when provenEnded.Count > ProvenEndedMax => $"a heartbeat names at most {ProvenEndedMax} ended incarnations",
+            { FailsafeReplicas: { } ids } when ids.Count > ReplicaSet.CountMax || !ids.All(ReplicaSet.IsId) =>
+                $"failsafeReplicas holds at most {ReplicaSet.CountMax} IDs, each of 1 to 128 letters, digits, '-', '_' and '.'",
             { Sequence: <= 0 } => $"a heartbeat's sequence is 1 or more, and this one's is {heartbeat.Sequence}",
             _ when heartbeat.NewestAnswer < 0 || heartbeat.NewestAnswer > heartbeat.Sequence
                 || heartbeat.NewestBusAnswer < 0 || heartbeat.NewestBusAnswer > heartbeat.Sequence =>
@@ -76,6 +79,7 @@ public static class Admission
         {
             Sequence = heartbeat.Sequence,
             GrantedSequence = isGranted ? heartbeat.Sequence : row.GrantedSequence,
+            FailsafeReplicas = isGranted && heartbeat.FailsafeReplicas is { } ids ? ReplicaSet.Of(ids) : row.FailsafeReplicas,
             GrantedIn = isGranted ? arbiter.FormedAt : HasForgotten(row, heartbeat) ? LeaseRow.ForgottenFormation : row.GrantedIn,
             // Within one incarnation a promise can only get weaker: an earlier lease may still count on the longer time (S4).
             StopDeadline = stopDeadline > row.StopDeadline ? stopDeadline : row.StopDeadline,

@@ -3,6 +3,7 @@ using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Model.Failsafe;
 
 namespace Quorate.Quorum.Core;
 
@@ -54,6 +55,17 @@ public static class ArbiterAcceptance
                     + "one that is lost make sure that it is off and say quorate fence ack NODE")
             : new ArbiterAcceptanceDecision(ResultCode.Success, Math.Max(stored.Era, highest.Era) + 1, Text($"era {Math.Max(stored.Era, highest.Era) + 1} begins"));
     }
+
+    /// <summary>Postpones an acceptance while a majority of replicas may still extend a lease (rule S15).</summary>
+    /// <param name="decision">The result of <see cref="Decide"/>.</param>
+    /// <param name="missing"><see cref="Reading.MissingReports"/> of the newest reading.</param>
+    public static ArbiterAcceptanceDecision AwaitReports(
+        ArbiterAcceptanceDecision decision, ImmutableSortedDictionary<NodeName, ReplicaSet> missing) =>
+        decision.NewEra is null || missing.IsEmpty ? decision : new ArbiterAcceptanceDecision(
+            ResultCode.Again, null,
+            $"failsafe may still extend the leases of {string.Join(", ", missing.Keys)}. Make sure that these quorum replicas run and "
+                + $"reach the database, then retry: {ReplicaSet.Of(missing.Values.SelectMany(set => set.Ids))}. "
+                + "If they are permanently gone, see docs/failsafe.md");
 
     /// <summary>
     /// True for an incarnation that has not ended and that no time ends: it may run what the forgotten time placed on it, which the rows of the

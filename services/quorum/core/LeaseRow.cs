@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Failsafe;
 
 namespace Quorate.Quorum.Core;
 
@@ -38,6 +39,9 @@ public sealed record LeaseRow
     /// True while its guard destroys what it cannot stop, for every lease it may still hold: only then does time count as fencing (rule S7).
     /// </summary>
     public required bool IsSelfFencing { get; init; }
+
+    /// <summary>The replicas whose majority may extend the lease without the database; changes only with a grant (rule S15).</summary>
+    public ReplicaSet FailsafeReplicas { get; init; }
 
     /// <summary>What it does when its lease runs out, or is about to do: the node says so before its guard stops ending it (rule S4).</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }

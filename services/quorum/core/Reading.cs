@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Core;
@@ -22,4 +24,11 @@ public sealed record Reading
 
     /// <summary>True when this replica failed to store heartbeats since the reading before: it cannot tell silence from its own failure.</summary>
     public bool RenewalsFailed { get; init; }
+
+    /// <summary>When this replica last extended the lease of each node. The node was not silent then, whatever its row says.</summary>
+    public ImmutableDictionary<NodeName, TimeSpan> ExtendedAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
+
+    /// <summary>The nodes whose lease a majority may still extend, each with the replicas that have not reported (rule S15).</summary>
+    public ImmutableSortedDictionary<NodeName, ReplicaSet> MissingReports { get; init; } =
+        ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
 }

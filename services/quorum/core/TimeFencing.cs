@@ -13,7 +13,7 @@ public static class TimeFencing
 {
     /// <summary>The rows that are due, as they become: fenced.</summary>
     public static ImmutableArray<LeaseRow> FindDue(Watch watch, Reading reading, ClusterConfiguration configuration, DateTimeOffset now) =>
-        [.. reading.Rows
+        [.. Unextendable(reading)
             .Where(row => IsDue(row, watch, reading, configuration))
             .OrderBy(row => row.Node)
             .Select(row => row.Become(LeaseState.Fenced, now, ReasonFor(row)))];
@@ -41,12 +41,23 @@ public static class TimeFencing
     /// <summary>What a node may take from the withdrawal of its lease to the end of all it ran, by its own promise (rule S4).</summary>
     internal static TimeSpan LongestAfterWithdrawal(LeaseRow row) => row.Ttl + QuorumTiming.MarginFor(row.Ttl) + row.StopDeadline + row.Watchdog;
 
+    /// <summary>The nodes that would count as fenced by now if their failsafe reports had arrived in time (rule S15).</summary>
+    public static IEnumerable<NodeName> FindAwaitingReports(
+        Watch watch, Reading reading, ClusterConfiguration configuration, QuorumTiming timing) => reading.Rows
+        .Where(row => reading.MissingReports.ContainsKey(row.Node) && watch.HeldFor(FactOf(row))
+            >= WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) + WorstCase.DelayAfterOutage(timing))
+        .Select(row => row.Node);
+
     /// <summary>When the next row will be due; null when none waits for a time.</summary>
     public static TimeSpan? NextAt(Watch watch, Reading reading, ClusterConfiguration configuration) =>
-        reading.Rows.Min(row => WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait ? watch.HeldAt(FactOf(row), wait) : null);
+        Unextendable(reading).Min(row => WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait ? watch.HeldAt(FactOf(row), wait) : null);
 
     /// <summary>True when the guard's word is enough: what the incarnation runs ends with its lease, its stop deadline and its watchdog time.</summary>
     internal static bool EndsByTime(LeaseRow row, bool hasFenceDevice) => row.IsSelfFencing && (!hasFenceDevice || row.Watchdog > TimeSpan.Zero);
+
+    /// <summary>Time proves nothing about a lease that a majority of its replicas may still extend (rule S15).</summary>
+    private static IEnumerable<LeaseRow> Unextendable(Reading reading) =>
+        reading.Rows.Where(row => !reading.MissingReports.ContainsKey(row.Node));
 
     private static bool IsDue(LeaseRow row, Watch watch, Reading reading, ClusterConfiguration configuration) =>
         WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait && watch.HeldFor(FactOf(row)) >= wait;

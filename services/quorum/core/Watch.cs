@@ -29,6 +29,10 @@ public sealed record Watch
         foreach (Fact fact in FactsOf(reading, configuration))
         {
             since[fact] = isContinuous && Since.TryGetValue(fact, out TimeSpan seen) ? seen : reading.EndedAt;
+            if (fact.Kind == FactKind.Silent && reading.ExtendedAt.TryGetValue(fact.Node, out TimeSpan extended) && extended > since[fact])
+            {
+                since[fact] = extended;
+            }
         }
 
         return new Watch { Since = since.ToImmutable(), LastEndedAt = reading.EndedAt, BeganAt = reading.BeganAt };

@@ -17,6 +17,15 @@ namespace Quorate.Quorum.Core;
 /// <param name="StopBegins">Until a node that hears nothing any more begins to stop its services: what is left of its lease.</param>
 public sealed record WorstCase(TimeSpan Lost, TimeSpan FencedByTime, TimeSpan FencingBegins, TimeSpan StopBegins)
 {
+    /// <summary>One tick to resume after an outage, one to store a failsafe report, and one to read it.</summary>
+    private const int TicksAfterOutage = 3;
+
+    /// <summary>
+    /// What a takeover takes in addition when the node failed during a database outage. All times then count from the moment the replicas
+    /// can use the database again (rules S2, S15).
+    /// </summary>
+    public static TimeSpan DelayAfterOutage(QuorumTiming timing) => TicksAfterOutage * timing.TickInterval;
+
     /// <summary>The worst cases that these times lead to.</summary>
     /// <param name="timing">Without problems.</param>
     /// <param name="fencing">What <c>fence_daemon</c> says.</param>

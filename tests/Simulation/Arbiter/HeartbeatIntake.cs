@@ -53,10 +53,15 @@ internal sealed class HeartbeatIntake(SimulatedCluster cluster, QuorumReplica re
 
     private async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat)
     {
+        if (cluster.Store.RenewalsHangUntil > _world.Now)
+        {
+            await _world.Delay(cluster.Store.RenewalsHangUntil - _world.Now, replica.Life);
+        }
+
         string? deafness = Judge(heartbeat);
         if (deafness is null && !heartbeat.Leaving && await RenewAsync(heartbeat) is { } renewed)
         {
-            return AnswerOf(heartbeat, renewed);
+            return AnswerOf(heartbeat, renewed) with { StoredFailsafeReplicas = StoredIn(renewed) };
         }
 
         return await DecideAsync(heartbeat, deafness);
@@ -112,8 +117,13 @@ internal sealed class HeartbeatIntake(SimulatedCluster cluster, QuorumReplica re
             replica.Kick();
         }
 
-        return AnswerOf(heartbeat, decision, own?.Ttl ?? replica.Timing.Ttl, arbiter);
+        return AnswerOf(heartbeat, decision, own?.Ttl ?? replica.Timing.Ttl, arbiter) with
+        {
+            StoredFailsafeReplicas = StoredIn((next ?? leases).Find(heartbeat.Incarnation)),
+        };
     }
+
+    private string[]? StoredIn(LeaseRow? row) => row is null || replica.Failsafe.IsOldVersion ? null : [.. row.FailsafeReplicas.Ids];
 
     private AdmissionSituation SituationOf(
         NodeHeartbeat heartbeat, LeaseRow? own, LeaseRow? current, ArbiterState arbiter, string? deafness) => new()

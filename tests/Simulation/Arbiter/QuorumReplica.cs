@@ -5,6 +5,7 @@ using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation.Arbiter;
 
@@ -33,16 +34,19 @@ internal sealed class QuorumReplica
     public QuorumReplica(SimulatedCluster cluster, Host host, QuorumTiming timing)
     {
         (_cluster, _world, _store) = (cluster, cluster.World, cluster.Store);
-        Life = new Life(host == Host.Q1 ? "quorum 1" : "quorum 2", host);
+        Life = new Life($"quorum {cluster.QuorumHosts.IndexOf(host) + 1}", host);
         Timing = timing;
         _begunAt = _world.Now;
         _intake = new HeartbeatIntake(cluster, this);
         _fencing = new FencingTasks(cluster, this);
+        Failsafe = new ReplicaFailsafe(cluster, this);
     }
 
     public Life Life { get; }
 
     public QuorumTiming Timing { get; }
+
+    public ReplicaFailsafe Failsafe { get; }
 
     /// <summary>What this replica knows; a hint.</summary>
     public ArbiterState Arbiter { get; private set; } = ArbiterState.New;
@@ -61,7 +65,7 @@ internal sealed class QuorumReplica
         set => _cluster.ArbiterMemories[Life.Host] = value;
     }
 
-    private TimeSpan Monotonic => TimeSpan.FromMilliseconds(_world.Breaks(Mutation.LossByWallClock)
+    public TimeSpan Monotonic => TimeSpan.FromMilliseconds(_world.Breaks(Mutation.LossByWallClock)
         ? (Wall - SimulatedCluster.Epoch).TotalMilliseconds
         : _world.Now - _begunAt);
 
@@ -75,7 +79,8 @@ internal sealed class QuorumReplica
         _world.Begin(Life, () => _cluster.SendOutboxAsync(Life));
     }
 
-    public void Hear(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> answer) => _intake.Add(heartbeat, answer);
+    public void Hear(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> answer) =>
+        _intake.Add(Failsafe.IsOldVersion ? heartbeat with { FailsafeReplicas = null } : heartbeat, answer);
 
     /// <summary>Something changed: look now and not at the next tick.</summary>
     public void Kick()
@@ -110,7 +115,7 @@ internal sealed class QuorumReplica
             IsTrusted = Arbiter.IsTrusted,
             Look = look,
         };
-        foreach (Host host in (ReadOnlySpan<Host>)[Host.Q1, Host.Q2, Host.S1, Host.S2])
+        foreach (Host host in _cluster.QuorumHosts.Concat([Host.S1, Host.S2]))
         {
             _cluster.Bus.Publish(Life.Host, new Envelope(SimulatedCluster.SeenQueueOf(host), seen));
         }
@@ -168,6 +173,7 @@ internal sealed class QuorumReplica
         ImmutableArray<LeaseRow> rows = CurrentOf(await LeasesAsync(work));
         TimeSpan? distrustedFor = _world.Breaks(Mutation.AcceptanceTooEarly) ? TimeSpan.MaxValue : _distrustedFor;
         ArbiterAcceptanceDecision decision = ArbiterAcceptance.Decide(order, row.State, Highest, rows, distrustedFor, _cluster.Configuration, Timing);
+        decision = Failsafe.AwaitReports(decision);
         if (decision.NewEra is { } era)
         {
             work.Write(ArbiterRow.Key, row with { State = row.State with { IsTrusted = true, IsQuorate = false, Era = era } });
@@ -256,6 +262,7 @@ internal sealed class QuorumReplica
     {
         (Reading reading, MembershipChanged? membership) = await BeatAsync();
         Highest = Highest.With(ArbiterSight.Of(reading.Arbiter));
+        reading = await Failsafe.ObserveAsync(reading, Highest.Era);
         Reading seen = _world.Breaks(Mutation.FencesWhileInquorate) ? reading with { Arbiter = reading.Arbiter with { IsQuorate = true } } : reading;
         _watch = _watch.Next(seen, _cluster.Configuration, Timing);
         _distrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));
@@ -359,6 +366,7 @@ internal sealed class QuorumReplica
             bool isByName = _world.Breaks(Mutation.FencedByName) && change.State == LeaseState.Fenced;
             if (now.Changed(seen, change, isByName) is { } next)
             {
+                Failsafe.CheckConstraint(seen, change);
                 work.Write(key, next);
                 work.OnCommitted(Kick);
                 _world.Tell($"{Life}: {change.Incarnation} becomes {change.State}: {change.Reason}");

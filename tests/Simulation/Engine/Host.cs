@@ -13,4 +13,7 @@ internal enum Host
     Database,
     Broker,
     Operator,
+
+    /// <summary>Only in schedules with failsafe.</summary>
+    Q3,
 }

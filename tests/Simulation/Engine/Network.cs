@@ -13,6 +13,8 @@ internal sealed class Network(World world)
 
     public void Cut(Host from, Host to, bool isCut) => _isCut[(int)from, (int)to] = isCut;
 
+    public bool IsCut(Host from, Host to) => _isCut[(int)from, (int)to];
+
     public void TakeDown(Host host, bool isDown) => _isDown[(int)host] = isDown;
 
     public bool Passes(Host from, Host to) => !_isCut[(int)from, (int)to] && !_isDown[(int)from] && !_isDown[(int)to];

@@ -29,6 +29,15 @@ internal sealed class Store
     /// <summary>Per thousand statements that take long.</summary>
     public int Slowness { get; set; }
 
+    /// <summary>Until this instant no statement returns.</summary>
+    public long FrozenUntil { get; set; }
+
+    /// <summary>Until this instant lease renewals hang, while other statements work.</summary>
+    public long RenewalsHangUntil { get; set; }
+
+    /// <summary>True once the database has lost committed data.</summary>
+    public bool WasRestored { get; private set; }
+
     /// <summary>Grows whenever every session has ended, so that everybody opens a new one. A database cannot go back below an open one.</summary>
     public long Sessions { get; private set; } = 1;
 
@@ -51,6 +60,7 @@ internal sealed class Store
     public void Restore((IReadOnlyDictionary<string, object> Rows, IReadOnlyList<Envelope> Outbox) kept)
     {
         EndEverySession();
+        WasRestored = true;
         _rows.Clear();
         foreach ((string key, object row) in kept.Rows)
         {
@@ -86,6 +96,11 @@ internal sealed class Store
     public async Task ReachAsync(Transaction transaction)
     {
         await _world.Delay(_world.Chance.PerThousand(Slowness) ? _world.Chance.Between(20, LongestStatement) : _world.Chance.Between(0, 3), transaction.Life);
+        if (FrozenUntil > _world.Now)
+        {
+            await _world.Delay(FrozenUntil - _world.Now, transaction.Life);
+        }
+
         if (!transaction.IsOpen || !_network.Connects(transaction.Life.Host, Host.Database))
         {
             Release(transaction);

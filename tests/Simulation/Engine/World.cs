@@ -25,6 +25,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>What must never happen and did; empty when all is well.</summary>
     public List<string> Violations { get; } = [];
 
+    /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
+    public bool HasFailsafe { get; } = seed >= Schedule.FirstFailsafeSeed;
+
     public bool IsTold => transcript is not null;
 
     /// <summary>Called with each life that ended, so that its sessions and deliveries end too.</summary>

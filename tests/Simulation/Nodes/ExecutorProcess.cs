@@ -5,6 +5,7 @@ using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation.Nodes;
 
@@ -20,7 +21,7 @@ internal sealed class ExecutorProcess
     private readonly World _world;
     private readonly ServiceWork _work;
     private readonly bool _hasInheritedLease;
-    private LeaseState _lease = LeaseState.None;
+    private LeaseState _lease;
     private long _lastSequence;
     private bool _hasSaidGoodbye;
     private long _lastInventory = long.MinValue;
@@ -32,11 +33,15 @@ internal sealed class ExecutorProcess
         Life = new Life($"executor of {Incarnation}", _machine.Host, _machine.Life);
         _work = new ServiceWork(this, guard);
         _hasInheritedLease = guard.LeaseDeadline != 0;
+        Failsafe = new NodeFailsafe(_machine, this);
+        _lease = LeaseState.None with { Failsafe = Failsafe.Restore() };
     }
 
     public Life Life { get; }
 
     public Incarnation Incarnation { get; }
+
+    public NodeFailsafe Failsafe { get; }
 
     /// <summary>True once the incarnation ends: no work begins any more.</summary>
     public bool IsClosed { get; private set; }
@@ -85,6 +90,7 @@ internal sealed class ExecutorProcess
             _lastSequence = HeartbeatRhythm.NextSequence(_lastSequence, now);
             _lease = Lease.WithSent(_lastSequence, now);
             Send(HeartbeatOf(_lastSequence));
+            Failsafe.Save(saved => _lease = _lease with { Failsafe = _lease.Failsafe.WithSaved(saved) });
             await _world.Delay((long)HeartbeatRhythm.Pause(_lease, beats).TotalMilliseconds, Life);
             Review();
         }
@@ -96,7 +102,7 @@ internal sealed class ExecutorProcess
         foreach (Arbiter.QuorumReplica replica in _cluster.QuorumReplicas)
         {
             Life life = replica.Life;
-            _cluster.Network.Post(_machine.Host, life, AnswerLagMax, () => replica.Hear(heartbeat, answer =>
+            _cluster.Network.Post(_machine.Host, life, AnswerLagMax, () => replica.Failsafe.Hear(heartbeat, answer =>
                 _cluster.Network.Post(life.Host, Life, AnswerLagMax, () => Take(answer, overBus: false))));
         }
     }
@@ -116,6 +122,7 @@ internal sealed class ExecutorProcess
             OnLeaseLoss = OnLeaseLoss.Stop,
         },
         ProvenEnded = _guard.ProvenEnded,
+        FailsafeReplicas = _lease.Failsafe.Promise?.Current.Ids,
         HasHeldLease = _hasInheritedLease || _lease.IsAdmitted,
     };
 
@@ -160,7 +167,14 @@ internal sealed class ExecutorProcess
 
         LeaseState before = Lease;
         bool isWithdrawal = before.IsWithdrawnBy(answer);
-        _lease = After(answer, overBus, before);
+        _lease = Failsafe.Mutate(answer, before) ?? After(answer, overBus, before);
+        Failsafe.Check(answer, before, _lease);
+        if (before.IsInFailsafeAt(_machine.Clock) && !_lease.IsInFailsafeAt(_machine.Clock))
+        {
+            _world.Tell($"{Life}: leaves failsafe");
+            TellInventory();
+        }
+
         if (_lease.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_lease.HasEnded)
         {
             // A line on the pipe: it arrives whatever becomes of this process.

@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
 using Quorate.Tests.Simulation.Engine;
 
@@ -70,6 +71,9 @@ internal sealed class Machine
 
     /// <summary>On disk: the operations the executor has taken, of one incarnation.</summary>
     public (Incarnation Of, SortedDictionary<ServiceName, TakenOperation> Taken) Operations { get; set; }
+
+    /// <summary>On disk: the replica sets of one incarnation.</summary>
+    public (Incarnation Of, FailsafePromise? Promise) Failsafe { get; set; }
 
     /// <summary>On disk.</summary>
     public Incarnation Incarnation { get; private set; }

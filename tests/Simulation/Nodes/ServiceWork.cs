@@ -34,7 +34,9 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
         TakenOperation? newest = _world.Breaks(Mutation.EpochUnchecked) ? null : Taken.GetValueOrDefault(order.Service);
         switch (OperationAdmission.Decide(newest, order, _machine.Name, executor.Incarnation, executor.Lease, _machine.Clock, mayWait))
         {
+            case Admission.Ignore when _world.Breaks(Mutation.StartInFailsafe) && executor.Lease.IsInFailsafeAt(_machine.Clock):
             case Admission.Run:
+                executor.Failsafe.CheckAdmitted(order);
                 Taken[order.Service] = new TakenOperation(order, Answer: null);
                 Line(order.Service, () => OperateAsync(order));
                 break;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts.V1;
+using Quorate.Model.Failsafe;
 
 namespace Quorate.Executor.Core.Leases;
 
@@ -69,6 +70,21 @@ public sealed record LeaseState
     /// <summary>True once the arbiter counted this incarnation, with a lease or without.</summary>
     public bool WasCounted { get; private init; }
 
+    /// <summary>The replicas that may extend this lease while the database is unavailable (rule S15).</summary>
+    public FailsafeReplicas Failsafe { get; init; } = FailsafeReplicas.None;
+
+    /// <summary>The deadline by grants alone; 0 before the first.</summary>
+    private long GrantedUntil { get; init; }
+
+    /// <summary>The newest sequence that a replica with a working database did not grant.</summary>
+    private long NewestDenial { get; init; }
+
+    /// <summary>The newest sequence that was extended after the last grant had expired. The bus carries no answers then.</summary>
+    private long NewestInFailsafe { get; init; }
+
+    /// <summary>The replicas that extended each remembered heartbeat.</summary>
+    private ImmutableDictionary<long, ReplicaSet> Extensions { get; init; } = ImmutableDictionary<long, ReplicaSet>.Empty;
+
     /// <summary>For how long answers may come over HTTP alone; half a lease has two heartbeats.</summary>
     private TimeSpan BusSilenceMax => Ttl / 2 > BusSilenceMin ? Ttl / 2 : BusSilenceMin;
 
@@ -78,12 +94,16 @@ public sealed record LeaseState
     /// <summary>True while services may run.</summary>
     public bool IsValidAt(long now) => !HasEnded && DeadlineMilliseconds > now;
 
+    /// <summary>True while only extensions keep the lease valid: services keep running, and none may start (rule S15).</summary>
+    public bool IsInFailsafeAt(long now) => IsValidAt(now) && GrantedUntil <= now;
+
     /// <summary>
     /// True when this incarnation's queue brings nothing although the broker is there: heartbeats are answered over HTTP, and none has been over the bus
     /// for longer than it may (rule S3).
     /// </summary>
     /// <param name="since">When the queue was connected, or the broker was there again, whichever was later.</param>
-    public bool IsDeafSince(long since) => NewestAnswer - Math.Max(NewestBusAnswer, since) > BusSilenceMax.TotalMilliseconds;
+    public bool IsDeafSince(long since) =>
+        NewestAnswer - Math.Max(Math.Max(NewestBusAnswer, NewestInFailsafe), since) > BusSilenceMax.TotalMilliseconds;
 
     /// <summary>Remembers a heartbeat; to be called before it leaves, so that the lease never counts from too late.</summary>
     /// <param name="sequence">Greater than any before.</param>
@@ -91,7 +111,9 @@ public sealed record LeaseState
     public LeaseState WithSent(long sequence, long at)
     {
         ImmutableSortedDictionary<long, long> sent = Sent.Add(sequence, at);
-        return this with { Sent = sent.Count > SentMax ? sent.Remove(sent.Keys.First()) : sent };
+        LeaseState state = this with { Sent = sent, Failsafe = Failsafe.WithSent(sequence) };
+        long oldest = sent.Keys.First();
+        return sent.Count > SentMax ? state with { Sent = sent.Remove(oldest), Extensions = Extensions.Remove(oldest) } : state;
     }
 
     /// <summary>What the guard said that it does from now on. Its word counts: while it holds the incarnation, that has not ended.</summary>
@@ -112,8 +134,16 @@ public sealed record LeaseState
             return state;
         }
 
+        if (answer.Verdict == HeartbeatVerdict.Extended)
+        {
+            return state.WithExtension(answer, sentAt, now);
+        }
+
         state = state with
         {
+            Failsafe = state.Failsafe.WithAnswer(answer, overBus),
+            NewestDenial = answer.Verdict == HeartbeatVerdict.Granted ? state.NewestDenial : Math.Max(state.NewestDenial, answer.Sequence),
+
             // A node that waits for quorum is lost like any other when it beats too slowly for its ttl.
             Ttl = answer.Verdict == HeartbeatVerdict.Present && answer.TtlMilliseconds >= TtlMin.TotalMilliseconds && answer.Sequence >= state.NewestAnswer
                 ? TimeSpan.FromMilliseconds(answer.TtlMilliseconds)
@@ -149,11 +179,40 @@ public sealed record LeaseState
     public bool IsRejectedForGood(long now) =>
         RefusedSince is { } since && !IsValidAt(now) && now - since >= (WasCounted ? IsHeld ? Ttl : Ttl / HeartbeatRhythm.BeatsPerTtl : Ttl * RejectionTtls).TotalMilliseconds;
 
+    /// <summary>Counts one replica's extension. After a denial none takes effect until the next grant.</summary>
+    private LeaseState WithExtension(HeartbeatAnswer answer, long sentAt, long now)
+    {
+        if (answer.FailsafeReplica is not { } id || !ReplicaSet.IsId(id) || answer.TtlMilliseconds < TtlMin.TotalMilliseconds)
+        {
+            return this;
+        }
+
+        ReplicaSet extending = ReplicaSet.Of([.. Extensions.GetValueOrDefault(answer.Sequence).Ids, id]);
+        LeaseState state = this with
+        {
+            Extensions = Extensions.SetItem(answer.Sequence, extending),
+            NewestAnswer = Math.Max(NewestAnswer, answer.Sequence),
+        };
+        long deadline = sentAt + answer.TtlMilliseconds;
+        bool counts = !HasEnded && deadline > now && NewestDenial <= NewestGrant && Failsafe.Promise?.IsSatisfiedBy(extending) == true;
+        return !counts ? state : state with
+        {
+            DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, deadline),
+            NewestInFailsafe = GrantedUntil <= now ? Math.Max(NewestInFailsafe, answer.Sequence) : NewestInFailsafe,
+
+            // An executor that restarted during the outage has no grant to learn these from.
+            Ttl = TimeSpan.FromMilliseconds(answer.TtlMilliseconds),
+            GrantedGeneration = Math.Max(GrantedGeneration, answer.Generation),
+            WasCounted = true,
+        };
+    }
+
     private LeaseState WithGrant(HeartbeatAnswer answer, long sentAt) => this with
     {
         DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, sentAt + answer.TtlMilliseconds),
         Ttl = answer.Sequence >= NewestGrant ? TimeSpan.FromMilliseconds(answer.TtlMilliseconds) : Ttl,
         NewestGrant = Math.Max(NewestGrant, answer.Sequence),
+        GrantedUntil = Math.Max(GrantedUntil, sentAt + answer.TtlMilliseconds),
         GrantedGeneration = Math.Max(GrantedGeneration, answer.Generation),
     };
 }

@@ -85,6 +85,12 @@ public static class OperationAdmission
             return new Admission.Refuse(TakesEpoch: true, $"this node may not run services: {why}");
         }
 
+        if (lease.IsInFailsafeAt(now))
+        {
+            // A refusal would count as a failed start and move the service, although the next heartbeat usually brings a grant.
+            return new Admission.Ignore("failsafe permits no start; the scheduler repeats the operation after the lease is renewed");
+        }
+
         if (order.Generation > 0 && order.Generation < lease.GrantedGeneration)
         {
             return new Admission.Ignore(Text($"it was ordered in generation {order.Generation}, before quorum formed in {lease.GrantedGeneration}: whoever still wants it orders it again"));

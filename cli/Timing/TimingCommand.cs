@@ -96,7 +96,8 @@ internal static class TimingCommand
         output.WriteLine("At worst, after a node died");
         Line("it is called lost", worst.Lost);
         // Where a node can be cut off, its guard alone is not believed (rule S7).
-        if (watchdog > TimeSpan.Zero || !configuration.Nodes.All(node => node.HasFenceDevice) || configuration.Nodes.IsEmpty)
+        bool timeFences = watchdog > TimeSpan.Zero || !configuration.Nodes.All(node => node.HasFenceDevice) || configuration.Nodes.IsEmpty;
+        if (timeFences)
         {
             string which = hasDevices && watchdog == TimeSpan.Zero ? "without a fence device: " : "";
             Line($"{which}its guard {(watchdog > TimeSpan.Zero ? "or watchdog " : "")}has ended all it ran, its services start elsewhere", worst.FencedByTime);
@@ -109,6 +110,19 @@ internal static class TimingCommand
 
         output.WriteLine("At worst, after a node was cut off");
         Line("it begins to stop its services", worst.StopBegins);
+        output.WriteLine("At worst, after the database returns, for a node that failed during the outage (failsafe)");
+        TimeSpan delay = WorstCase.DelayAfterOutage(timing);
+        if (timeFences)
+        {
+            Line("takeover by self-fencing: its services start elsewhere", worst.FencedByTime + delay);
+        }
+
+        if (hasDevices)
+        {
+            // post_join_delay counts again, like every wait that an outage interrupts.
+            TimeSpan begins = new[] { worst.FencingBegins, configuration.Fencing.PostJoinDelay }.Max();
+            Line("takeover by fence device: fencing begins", begins + delay);
+        }
 
         void Line(string what, TimeSpan time) => output.WriteLine(
             string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds,9:0} ms  {what}"));

@@ -60,6 +60,9 @@ public sealed class QuorateOptions
     /// <summary>The length of a lease in milliseconds, from 200; null takes <c>totem/@token</c>.</summary>
     public int? TtlMilliseconds { get; set; }
 
+    /// <summary>Quorum: whether leases are extended while the database is unavailable. Needs <see cref="StateDirectory"/>.</summary>
+    public bool Failsafe { get; set; } = true;
+
     /// <summary>Quorum and executor: where fence agents may come from, separated by colons.</summary>
     public string FenceAgentDirectories { get; set; } = "/usr/sbin";
 

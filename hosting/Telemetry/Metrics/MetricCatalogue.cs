@@ -21,6 +21,14 @@ public static class MetricCatalogue
         Bounds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600],
     };
 
+    /// <summary>Whether leases are extended without the database.</summary>
+    public static readonly MetricDefinition Failsafe = new(
+        "quorate.failsafe", MetricKind.Gauge, "", "1 while leases are extended without the database, 0 otherwise", []);
+
+    /// <summary>The size of a node's confirmed replica set.</summary>
+    public static readonly MetricDefinition FailsafeReplicas = new(
+        "quorate.failsafe_replicas", MetricKind.Gauge, "{replica}", "Quorum replicas that may extend the lease of a node", ["node"]);
+
     /// <summary>The results of the periodic fence device checks.</summary>
     public static readonly MetricDefinition FenceDeviceUp = new(
         "quorate.fence_device_up", MetricKind.Gauge, "", "1 if a fence device passed its last check, 0 if it failed", ["node", "device"])
@@ -63,7 +71,7 @@ public static class MetricCatalogue
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, FenceDeviceUp, LeaseMargin,
+        AgentDuration, Failsafe, FailsafeReplicas, FenceDeviceUp, LeaseMargin,
         MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services, Transitions,
     ];
 }

@@ -338,6 +338,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         Blocking = (decision as AdmissionDecision.Refuse)?.Blocking,
         HasHeuristics = _configuration.Current.Quorum.TieBreaker is { Heuristics.IsEmpty: false },
         StoredOnLeaseLoss = stored?.OnLeaseLoss,
+        StoredFailsafeReplicas = stored?.FailsafeReplicas.Ids.ToArray(),
         LeaseLossOrder = !string.IsNullOrEmpty(heartbeat.Node.Value) && _configuration.Current.FindNode(heartbeat.Node) is { } node ? LeaseLossPolicy.OrderFor(node, arbiter, _configuration.Current.Version) : null,
     };
 }

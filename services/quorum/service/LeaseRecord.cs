@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
@@ -10,6 +11,7 @@ internal sealed class LeaseRecord
 {
     public const string Columns =
         "quorum_lease.node, quorum_lease.incarnation, quorum_lease.state, quorum_lease.sequence, quorum_lease.granted_sequence, quorum_lease.granted_in, "
+        + "quorum_lease.failsafe_replicas, "
         + "quorum_lease.ttl_milliseconds, quorum_lease.stop_deadline_milliseconds, quorum_lease.watchdog_milliseconds, quorum_lease.is_self_fencing, "
         + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason, "
         + "quorum_lease.problems";
@@ -25,6 +27,8 @@ internal sealed class LeaseRecord
     public long GrantedSequence { get; set; }
 
     public long GrantedIn { get; set; }
+
+    public string FailsafeReplicas { get; set; } = "";
 
     public long TtlMilliseconds { get; set; }
 
@@ -58,6 +62,7 @@ internal sealed class LeaseRecord
         Sequence = Sequence,
         GrantedSequence = GrantedSequence,
         GrantedIn = GrantedIn,
+        FailsafeReplicas = ReplicaSet.Parse(FailsafeReplicas),
         Ttl = TimeSpan.FromMilliseconds(TtlMilliseconds),
         StopDeadline = TimeSpan.FromMilliseconds(StopDeadlineMilliseconds),
         Watchdog = TimeSpan.FromMilliseconds(WatchdogMilliseconds),

@@ -6,6 +6,7 @@ using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
+using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
@@ -57,10 +58,11 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         {
             NodeHeartbeat heartbeat = heartbeats[index];
             string at = index.ToString(CultureInfo.InvariantCulture);
-            rows.Append(index == 0 ? "" : ", ").Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @d{at}, @w{at}, @f{at}, @l{at}, @c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at})");
+            rows.Append(index == 0 ? "" : ", ").Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @r{at}, @d{at}, @w{at}, @f{at}, @l{at}, @c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at})");
             values.Add($"n{at}", heartbeat.Node.Value);
             values.Add($"i{at}", heartbeat.Incarnation.Value);
             values.Add($"s{at}", heartbeat.Sequence);
+            values.Add($"r{at}", heartbeat.FailsafeReplicas is { } ids ? ReplicaSet.Of(ids).ToString() : null, System.Data.DbType.String);
             values.Add($"d{at}", heartbeat.Promise.StopDeadlineMilliseconds);
             values.Add($"w{at}", heartbeat.Promise.WatchdogMilliseconds);
             values.Add($"f{at}", heartbeat.Promise.IsSelfFencing ? 1 : 0);
@@ -78,13 +80,15 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
         IReadOnlyList<LeaseRow> renewed = Rows(await connection.QueryAsync<LeaseRecord>(
             $"""
-            WITH beat (node, incarnation, sequence, stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held, handing_over, problems) AS (VALUES {rows}),
+            WITH beat (node, incarnation, sequence, failsafe,
+                stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held, handing_over, problems) AS (VALUES {rows}),
             held AS (
                 SELECT node, incarnation FROM quorum_lease WHERE (node, incarnation) IN (SELECT node, incarnation FROM beat)
                 ORDER BY node, incarnation{dialect.ForUpdate})
             UPDATE quorum_lease SET
                 sequence = beat.sequence,
                 granted_sequence = CASE WHEN {IsPermitted} THEN beat.sequence ELSE quorum_lease.granted_sequence END,
+                failsafe_replicas = COALESCE(CASE WHEN {IsPermitted} THEN beat.failsafe END, quorum_lease.failsafe_replicas),
                 granted_in = CASE WHEN {IsPermitted} THEN q.formed_at
                     WHEN quorum_lease.granted_in = 0 AND beat.has_held = 1 THEN {LeaseRow.ForgottenFormation} ELSE quorum_lease.granted_in END,
                 stop_deadline_milliseconds = CASE WHEN beat.stop_deadline > quorum_lease.stop_deadline_milliseconds
@@ -113,7 +117,8 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
     public async Task<bool> ChangeStateAsync(LeaseRow seen, LeaseRow next) =>
         await connection.ExecuteAsync(
             """
-            UPDATE quorum_lease SET state = @Next, since = @Since, reason = @Reason
+            UPDATE quorum_lease SET state = @Next, since = @Since, reason = @Reason,
+                failsafe_replicas = CASE WHEN @Next = 'lost' THEN failsafe_replicas ELSE '' END
             WHERE node = @Node AND incarnation = @Incarnation AND state = @Seen AND granted_sequence = @GrantedSequence
                 AND (sequence = @Sequence OR @Next <> 'lost')
             """,

@@ -8,10 +8,11 @@ using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
-using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Maintenance;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 
@@ -23,12 +24,13 @@ namespace Quorate.Quorum.Service;
 /// </summary>
 internal sealed class MembershipTicker(
     IDatabase database, UnitOfWorkFactory units, ConfigurationInForce configuration, QuorumTiming timing, QuorateOptions options,
+    FailsafeReporter failsafe,
     ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, MessageRaiser raiser, TimeProvider time, ILogger<MembershipTicker> logger) : BackgroundService
 {
     private const string Component = "quorum";
 
     private readonly IDatabase _beats = database.Reserve(connectionsMax: 2, timing.Ttl);
-    private readonly long _begun = time.GetTimestamp();
+    private readonly long _begun = failsafe.Begun;
     private Watch _watch = Watch.Nothing;
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
     private TimeSpan? _nextDueAt;
@@ -91,6 +93,7 @@ internal sealed class MembershipTicker(
         (Reading reading, MembershipChanged? membership, IReadOnlyList<MaintenanceRequest> requests) = await BeatAsync(cancellationToken);
         view.Note(ArbiterSight.Of(reading.Arbiter));
         _watch = _watch.Next(reading, configuration.Current, timing);
+        failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
         view.DistrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));
         view.Leases = new SeenLeases(_begun, reading.EndedAt, LeaseEnds.Find(_watch, reading));
         _nextDueAt = new[] { Silence.NextAt(_watch, reading), TimeFencing.NextAt(_watch, reading, configuration.Current) }.Min();
@@ -146,9 +149,9 @@ internal sealed class MembershipTicker(
             Arbiter = beaten with { IsTrusted = beaten.IsTrusted && !hasGoneBack },
             Rows = [.. rows],
             Fences = [.. fences],
-            RenewalsFailed = view.TakeRenewalsFailed(),
         };
-        return (reading, state.ToMembership(), requests);
+        reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work.Connection);
+        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.ToMembership(), requests);
     }
 
     private async Task ReadFenceDevicesAsync(DbConnection connection)

@@ -11,6 +11,7 @@ using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Arbiter;
 using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
@@ -58,6 +59,7 @@ public static class QuorumHost
 
         IServiceCollection services = builder.Services;
         ApiAccess.Add(services, options);
+        int firstOwn = services.Count;
         services.AddQuorateDatabase(options, QuorumTables.Prefix, QuorumTables.Migrations, database);
         services.AddQuorateEndpoint(Queue, static endpoint => endpoint
             .Consumer<AcknowledgeFenceConsumer, AcknowledgeFence>()
@@ -97,11 +99,13 @@ public static class QuorumHost
         services.AddSingleton<RestraintKeeper>();
         services.AddHostedService(provider => provider.GetRequiredService<HeartbeatIntake>());
         services.AddHostedService(provider => provider.GetRequiredService<FencingWorker>());
+        services.AddHostedService(provider => provider.GetRequiredService<FailsafeKeeper>());
         services.AddHostedService<MembershipTicker>();
         services.AddHostedService<MembershipRepublisher>();
         services.AddHostedService<RecordCleaning>();
         services.AddHostedService(provider => provider.GetRequiredService<ArbiterKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);
+        AddFailsafe(builder, options, firstOwn);
     }
 
     private static void AddFencing(IServiceCollection services, QuorateOptions options)
@@ -121,18 +125,25 @@ public static class QuorumHost
         app.MapQuorateMetrics();
         app.MapQuorateHealth(static services =>
             services.GetRequiredService<ReplicaView>().Membership is null ? "the membership was not read yet" : null);
-        app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, HeartbeatIntake intake, CancellationToken cancellationToken) =>
-        {
-            try
-            {
-                return await intake.AskAsync(heartbeat, cancellationToken) is { } answer
-                    ? Results.Ok(answer)
-                    : Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
-            }
-            catch (TimeoutException)
-            {
-                return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
-            }
-        }).RequireAuthorization(ApiRole.Node);
+        app.MapPost("/heartbeats", static async (NodeHeartbeat heartbeat, FailsafeResponder responder, CancellationToken cancellation) =>
+            await responder.RespondAsync(heartbeat, cancellation) is { } answer
+                ? Results.Ok(answer)
+                : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node);
+    }
+
+    private static void AddFailsafe(WebApplicationBuilder builder, QuorateOptions options, int firstOwn)
+    {
+        IServiceCollection services = builder.Services;
+
+        // Not options.Replica, whose default changes with every process.
+        string name = builder.Configuration[$"{QuorateOptions.Section}:{nameof(QuorateOptions.Replica)}"] ?? QuorumTables.Prefix;
+        services.AddSingleton(new FailsafeFiles(options.StateDirectory, name));
+        services.AddSingleton<FailsafeKeeper>();
+        services.AddSingleton<FailsafeReporter>();
+        services.AddSingleton<FailsafeResponder>();
+        services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<FailsafeKeeper>());
+        services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<FailsafeReporter>());
+        services.AddSingleton<IGaugeSource>(static provider => provider.GetRequiredService<FailsafeResponder>());
+        DeferredStartup.Add(services, firstOwn);
     }
 }

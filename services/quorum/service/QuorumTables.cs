@@ -69,5 +69,13 @@ internal static class QuorumTables
         "ALTER TABLE quorum_replica_beat ADD COLUMN fence_warnings TEXT NOT NULL DEFAULT '[]'",
         // Equals beat for a replica that counts the votes of quorumd; older replicas do not update it.
         "ALTER TABLE quorum_replica_beat ADD COLUMN tie_breaker_beat BIGINT NOT NULL DEFAULT 0",
+        // Replica IDs, separated by spaces; cleared when the incarnation ends. A replica of a release without failsafe would count time
+        // as fencing while the others extend the lease. It does not clear the column, so the constraint rejects its update (rule S15).
+        """
+        ALTER TABLE quorum_lease ADD COLUMN failsafe_replicas TEXT NOT NULL DEFAULT ''
+            CONSTRAINT time_fencing_needs_an_upgraded_replica
+            CHECK (failsafe_replicas = '' OR state <> 'fenced' OR reason NOT LIKE 'its guard has ended%')
+        """,
+        "CREATE TABLE quorum_failsafe_report (subject TEXT NOT NULL, replica TEXT NOT NULL, PRIMARY KEY (subject, replica))",
     ];
 }

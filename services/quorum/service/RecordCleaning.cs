@@ -65,6 +65,10 @@ internal sealed class RecordCleaning(IDatabase database, TimeProvider time, ILog
                 SELECT request_id, ROW_NUMBER() OVER (ORDER BY asked_at DESC, request_id) AS place FROM quorum_restraint) AS ranked
             WHERE place > @RequestsMax LIMIT @BatchMax)
         """,
+        """
+        DELETE FROM quorum_failsafe_report WHERE subject LIKE 'lease %' AND subject NOT IN (
+            SELECT 'lease ' || node || ' ' || incarnation FROM quorum_lease WHERE state IN ('live', 'lost'))
+        """,
         "DELETE FROM quorum_replica_beat WHERE beaten_at < @before",
     ];
 

@@ -27,8 +27,9 @@ public sealed class When_the_database_is_away_and_nodes_keep_their_services(When
 
         public int Shots { get; private set; }
 
-        /// <summary>A database of its own, since it is to be killed.</summary>
-        protected override IReadOnlyDictionary<string, string?>? Environment => new Dictionary<string, string?> { ["QUORATE_LAB_POSTGRES"] = null };
+        /// <summary>A database of its own, since it is to be killed. Failsafe is off, so that the leases do expire.</summary>
+        protected override IReadOnlyDictionary<string, string?>? Environment =>
+            new Dictionary<string, string?> { ["QUORATE_LAB_POSTGRES"] = null, ["Quorate__Failsafe"] = "false" };
 
         protected override IReadOnlyList<string> Options => ["--fence", "--keep"];
 

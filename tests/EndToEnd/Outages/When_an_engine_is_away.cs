@@ -117,11 +117,9 @@ public sealed class When_an_engine_is_away(When_an_engine_is_away.Story story, I
         {
             int before = observer.Doings().Count;
             await Lab.RunAsync("kill", "postgres");
-            await Lab.WaitAsync("every service is stopped", () => Task.FromResult(observer.Doings().Skip(before).Count() >= 5), StepTimeout);
+            await Observer.LastAsync(TimeSpan.FromMilliseconds(2 * TtlMilliseconds));
             await Lab.RunAsync("start", "postgres");
-            long began = Stopwatch.GetTimestamp();
-            await Lab.WaitAsync("every service is started", () => Task.FromResult(observer.Doings().Skip(before).Count() >= 10), StepTimeout);
-            Measured["all services started after the database is back"] = Stopwatch.GetElapsedTime(began);
+            await Observer.LastAsync(TimeSpan.FromMilliseconds(1.5 * TtlMilliseconds));
             DoneDuringLongOutage = [.. observer.Doings().Skip(before)];
         }
 
@@ -161,14 +159,8 @@ public sealed class When_an_engine_is_away(When_an_engine_is_away.Story story, I
         Assert.Equal(story.LivesBefore, story.LivesAfterShortOutages);
     }
 
-    [Fact, Trait("Rule", "S9")]
-    public void Without_a_database_for_longer_every_service_stops_once_and_starts_again_by_itself()
-    {
-        string[] services = ["batch", "files", "mail", "spare", "web"];
-
-        Assert.Equal(services, story.DoneDuringLongOutage.Take(5).Select(NameStopped).Order(StringComparer.Ordinal));
-        Assert.Equal(services, story.DoneDuringLongOutage.Skip(5).Select(NameStarted).Order(StringComparer.Ordinal));
-    }
+    [Fact, Trait("Rule", "S15")]
+    public void No_service_stops_in_a_longer_database_outage() => Assert.Empty(story.DoneDuringLongOutage);
 
     [Fact, Trait("Rule", "S2")]
     public void Nobody_is_fenced_for_it()
@@ -197,8 +189,4 @@ public sealed class When_an_engine_is_away(When_an_engine_is_away.Story story, I
     {
         await story.Lab.AssertNeverTwoOwnersAsync();
     }
-
-    private static string NameStopped(string doing) => doing.Split(' ') is ["stop", var name, ..] ? name : doing;
-
-    private static string NameStarted(string doing) => doing.Split(' ') is ["start", var name, ..] ? name : doing;
 }

@@ -59,9 +59,10 @@ public sealed class When_an_engine_is_away_for_a_minute
     }
 
     [LongFact, Trait("Rule", "S2")]
-    public async Task A_database_that_is_gone_for_60_s_stops_all_and_fences_nobody_and_all_starts_again()
+    public async Task With_failsafe_off_a_database_outage_stops_all_services_and_they_start_again_without_fencing()
     {
-        await using Lab lab = await Lab.UpAsync(Observer.OwnEngines, options: "--fence");
+        Dictionary<string, string?> settings = new(Observer.OwnEngines) { ["Quorate__Failsafe"] = "false" };
+        await using Lab lab = await Lab.UpAsync(settings, options: "--fence");
         using Observer observer = new(lab);
         await lab.WaitForServiceAsync("web", "n1", StepTimeout);
         await lab.WaitForServiceAsync("mail", "n1", StepTimeout);

@@ -7,7 +7,7 @@ namespace Quorate.Tests.Unit.House;
 /// <remarks>Source: DESIGN 3: breaking any of the rules must turn a test red.</remarks>
 public sealed partial class When_the_safety_rules_are_documented
 {
-    private const int RulesCount = 14;
+    private const int RulesCount = 15;
 
     private static readonly string Document = File.ReadAllText(Path.Combine(Repository.Root, "docs", "safety.md"));
 

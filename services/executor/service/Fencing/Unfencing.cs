@@ -81,6 +81,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
 
     /// <summary>An <c>off</c> still in progress, even one for the previous incarnation, could undo the unfencing.</summary>
     private bool IsPermitted() => lease.Current.IsValidAt(BootClock.Milliseconds)
+        && !lease.Current.IsInFailsafeAt(BootClock.Milliseconds) // replicas without the database do not know of a fencing
         && lease.NewestAnswer is { Verdict: HeartbeatVerdict.Granted, IsBeingFenced: false };
 
     private ClusterNode? Pending() =>

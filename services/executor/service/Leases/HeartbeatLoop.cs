@@ -36,6 +36,8 @@ internal sealed class HeartbeatLoop(
     private readonly CancellationTokenSource _farewell = new();
     private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WakeSignal _hurry = new();
+    private readonly FailsafeTracker _failsafe =
+        new(lease, new FailsafeFile(parts.Settings.StateDirectory, greeting.Incarnation, parts.Logger), parts.Logger);
     private volatile bool _isHandingOver;
     private volatile TaskCompletionSource? _deaf;
     private long? _busWorksSince;
@@ -70,6 +72,7 @@ internal sealed class HeartbeatLoop(
     private async Task BeatAsync(CancellationToken cancellation)
     {
         _begunAt = BootClock.Milliseconds;
+        _failsafe.Restore();
         List<Task> sending = [];
         try
         {
@@ -80,6 +83,7 @@ internal sealed class HeartbeatLoop(
                 parts.Bus.Publish(heartbeat);
                 sending.RemoveAll(task => task.IsCompleted);
                 sending.Add(SendAsync(heartbeat, state.Ttl / 2, cancellation));
+                sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));
                 await _hurry.WaitAsync(HeartbeatRhythm.Pause(state, beats), cancellation);
                 Review();
             }
@@ -103,6 +107,12 @@ internal sealed class HeartbeatLoop(
         {
             parts.Logger.Admitted(greeting.Node.Value, greeting.Incarnation.Value, answer.Generation, answer.TtlMilliseconds);
             admitted();
+            TellInventory();
+        }
+
+        if (_failsafe.Review())
+        {
+            // The inventory makes the scheduler repeat the starts that failsafe did not permit.
             TellInventory();
         }
     }
@@ -171,6 +181,7 @@ internal sealed class HeartbeatLoop(
             OnLeaseLoss = loss.Said,
             IsOnLeaseLossApplied = loss.Said == loss.Applied,
         },
+        FailsafeReplicas = state.Failsafe.Promise?.Current.Ids.ToArray(),
         ProvenEnded = greeting.ProvenEnded,
         HighestArbiter = parts.Arbiter.Highest,
         HasHeldLease = greeting.LeaseDeadlineMilliseconds != 0 || state.IsAdmitted,
@@ -224,7 +235,7 @@ internal sealed class HeartbeatLoop(
         }
 
         HeartbeatAnswer? newest = lease.NewestAnswer;
-        if (newest is { Verdict: not HeartbeatVerdict.Granted } && MayTell())
+        if (newest is { Verdict: HeartbeatVerdict.Present or HeartbeatVerdict.Refused } && MayTell())
         {
             parts.Logger.NotGranted(newest.Verdict, newest.Reason, newest.Blocking is { } other ? $" ({other})" : "");
         }

@@ -11,10 +11,19 @@ internal sealed class LeaseGauge(ExecutorSettings settings, ExecutorLoop loop) :
 {
     private const double MillisecondsInSecond = 1000;
 
-    public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.LeaseMargin];
+    public ImmutableArray<MetricDefinition> Gauges =>
+        [MetricCatalogue.LeaseMargin, MetricCatalogue.Failsafe, MetricCatalogue.FailsafeReplicas];
 
     public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<GaugeValue>>(
-        loop.Current?.Lease is { HasEnded: false, DeadlineMilliseconds: { } deadline }
-            ? [new GaugeValue(MetricCatalogue.LeaseMargin, (deadline - BootClock.Milliseconds) / MillisecondsInSecond, settings.Node.Value)]
+        loop.Current?.Lease is { HasEnded: false, DeadlineMilliseconds: { } deadline } lease
+            ? [
+                new GaugeValue(
+                    MetricCatalogue.LeaseMargin, (deadline - BootClock.Milliseconds) / MillisecondsInSecond, settings.Node.Value),
+                new GaugeValue(MetricCatalogue.Failsafe, lease.IsInFailsafeAt(BootClock.Milliseconds) ? 1 : 0),
+                new GaugeValue(MetricCatalogue.FailsafeReplicas, ReplicasOf(lease.Failsafe.Promise), settings.Node.Value),
+            ]
             : []);
+
+    private static int ReplicasOf(FailsafePromise? promise) =>
+        promise is null ? 0 : Math.Min(promise.Current.Ids.Length, promise.Previous.Ids.Length);
 }

@@ -86,7 +86,8 @@ internal sealed class LeaseKeeper(
             LeaseState before = _state;
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
             _state = before.WithAnswer(answer, overBus, BootClock.Milliseconds);
-            _newest = _newest is null || answer.Sequence >= _newest.Sequence ? answer : _newest;
+            bool isExtension = answer.Verdict == HeartbeatVerdict.Extended; // must not hide the reason of a refusal
+            _newest = _newest is null || (answer.Sequence >= _newest.Sequence && !isExtension) ? answer : _newest;
             isAdmission = !before.IsAdmitted && _state.IsAdmitted;
             if (_state.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_state.HasEnded)
             {
@@ -111,6 +112,15 @@ internal sealed class LeaseKeeper(
         }
 
         return isAdmission;
+    }
+
+    /// <summary>Updates the replica set after it was read from disk or written to it.</summary>
+    public void ChangeFailsafe(Func<FailsafeReplicas, FailsafeReplicas> change)
+    {
+        lock (_gate)
+        {
+            _state = _state with { Failsafe = change(_state.Failsafe) };
+        }
     }
 
     /// <summary>Takes the news that quorum was lost.</summary>

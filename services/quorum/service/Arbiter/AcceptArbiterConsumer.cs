@@ -6,6 +6,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Orders;
 
 namespace Quorate.Quorum.Service.Arbiter;
@@ -13,7 +14,7 @@ namespace Quorate.Quorum.Service.Arbiter;
 /// <summary>An operator's word that a database that went back is the truth from now on; answered by <see cref="CommandAnswered"/>.</summary>
 internal sealed class AcceptArbiterConsumer(
     OrderKeeper orders, ReplicaView view, ConfigurationInForce configuration, QuorumTiming timing, MessageRaiser raiser, TimeProvider time,
-    ILogger<AcceptArbiterConsumer> logger) : InboxConsumer<AcceptArbiter>
+    FailsafeReporter failsafe, ILogger<AcceptArbiterConsumer> logger) : InboxConsumer<AcceptArbiter>
 {
     private const string OrderingKey = "arbiter";
 
@@ -31,6 +32,7 @@ internal sealed class AcceptArbiterConsumer(
             ArbiterSight highest = view.Highest;
             ArbiterAcceptanceDecision decision = ArbiterAcceptance.Decide(
                 message, stored, highest, [.. await store.ReadCurrentAsync()], view.DistrustedFor, configuration.Current, timing);
+            decision = ArbiterAcceptance.AwaitReports(decision, failsafe.Missing);
             // The row was read under its lock and cannot have changed since.
             if (decision.NewEra is { } era && await store.AcceptAsync(stored.Era, era))
             {

@@ -1,0 +1,56 @@
+using System.Text.Json;
+using Quorate.Contracts;
+using Quorate.Executor.Core.Leases;
+using Quorate.Hosting.Files;
+using Quorate.Model.Failsafe;
+
+namespace Quorate.Executor.Service.Leases;
+
+/// <summary>Keeps an incarnation's replica sets on disk, so that an executor can restart during a database outage (rule S15).</summary>
+internal sealed class FailsafeFile(string directory, Incarnation incarnation, ILogger logger)
+{
+    private readonly string _path = Path.Combine(directory, "failsafe.json");
+    private bool _isFailing;
+
+    /// <summary>Null when this incarnation has saved nothing, or the file is unreadable.</summary>
+    public FailsafePromise? Read()
+    {
+        try
+        {
+            Content? content = File.Exists(_path) ? JsonSerializer.Deserialize<Content>(File.ReadAllBytes(_path)) : null;
+            return content is { Current: { } current, Previous: { } previous } && content.Incarnation == incarnation.Value
+                && ReplicaSet.Parse(current).Ids.All(ReplicaSet.IsId)
+                ? new FailsafePromise(ReplicaSet.Parse(current), ReplicaSet.Parse(previous))
+                : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
+        {
+            logger.FailsafeFileUnusable(_path, failure.Message);
+            return null;
+        }
+    }
+
+    /// <summary>False when the write failed.</summary>
+    public bool TryWrite(FailsafePromise promise)
+    {
+        try
+        {
+            Content content = new(incarnation.Value, promise.Current.ToString(), promise.Previous.ToString());
+            DurableFile.Write(_path, JsonSerializer.SerializeToUtf8Bytes(content));
+            _isFailing = false;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            if (!_isFailing)
+            {
+                logger.FailsafeFileUnusable(_path, failure.Message);
+            }
+
+            _isFailing = true;
+        }
+
+        return !_isFailing;
+    }
+
+    private sealed record Content(string? Incarnation, string? Current, string? Previous);
+}

@@ -1,0 +1,92 @@
+using Quorate.Executor.Core.Leases;
+using Quorate.Executor.Service.Clocks;
+using Quorate.Model.Failsafe;
+
+namespace Quorate.Executor.Service.Leases;
+
+/// <summary>Saves changes of a node's replica set, and logs when failsafe becomes available, begins and ends (rule S15).</summary>
+internal sealed class FailsafeTracker(LeaseKeeper lease, FailsafeFile file, ILogger logger)
+{
+    private readonly Lock _gate = new();
+    private Task _saving = Task.CompletedTask;
+    private ReplicaSet? _logged;
+    private long? _firstGrant;
+    private bool _isActive;
+
+    /// <summary>To be called before the first heartbeat.</summary>
+    public void Restore()
+    {
+        FailsafeReplicas restored = FailsafeReplicas.Restore(file.Read());
+        lease.ChangeFailsafe(_ => restored);
+    }
+
+    /// <summary>Begins the next write, if one is due and none is in progress.</summary>
+    /// <param name="proposed">Called when a new set is ready to be named in a heartbeat.</param>
+    /// <param name="cancellation">Ends the wait for the disk.</param>
+    public Task SaveAsync(Action proposed, CancellationToken cancellation) =>
+        _saving.IsCompleted && lease.Current.Failsafe.ToSave is { } promise
+            ? _saving = WriteAsync(promise, proposed, cancellation)
+            : Task.CompletedTask;
+
+    /// <summary>Logs what the last response changed.</summary>
+    /// <returns>True when a grant has just ended failsafe.</returns>
+    public bool Review()
+    {
+        lock (_gate)
+        {
+            (LeaseState state, long now, bool wasActive) = (lease.Current, BootClock.Milliseconds, _isActive);
+            LogReplicas(state);
+            _isActive = state.IsValidAt(now) ? state.IsInFailsafeAt(now) : wasActive;
+            if (_isActive && !wasActive)
+            {
+                logger.FailsafeActive();
+            }
+            else if (wasActive && !_isActive)
+            {
+                logger.FailsafeEnded();
+            }
+
+            return wasActive && !_isActive;
+        }
+    }
+
+    private void LogReplicas(LeaseState state)
+    {
+        _firstGrant ??= state.NewestGrant > 0 ? state.NewestGrant : null;
+        ReplicaSet? known = state.Failsafe.Promise switch
+        {
+            { IsConfirmed: true } or { Current.IsEmpty: true } => state.Failsafe.Promise.Current,
+            null when state.NewestGrant - _firstGrant > state.Ttl.TotalMilliseconds => default(ReplicaSet),
+            _ => _logged,
+        };
+        if (known is { IsEmpty: false } replicas && known != _logged)
+        {
+            logger.FailsafeAvailable(replicas);
+        }
+        else if (known != _logged)
+        {
+            logger.FailsafeUnavailable();
+        }
+
+        _logged = known;
+    }
+
+    private async Task WriteAsync(FailsafePromise promise, Action proposed, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await Task.Run(() => file.TryWrite(promise), cancellation).WaitAsync(cancellation))
+            {
+                lease.ChangeFailsafe(replicas => replicas.WithSaved(promise));
+                if (!promise.IsConfirmed)
+                {
+                    proposed();
+                }
+            }
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // The session is ending.
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json;
+using Quorate.Contracts;
+using Quorate.Hosting.Files;
+using Quorate.Model.Failsafe;
+using Quorate.Quorum.Core.Failsafe;
+
+namespace Quorate.Quorum.Service.Failsafe;
+
+/// <summary>A replica's ID and known leases in its state directory.</summary>
+/// <param name="directory">Of this replica alone; empty when it has none.</param>
+/// <param name="name">The configured replica name. It is part of the ID, so that a cloned machine with a new name has a new ID.</param>
+internal sealed class FailsafeFiles(string directory, string name)
+{
+    private const int NameLengthMax = 100;
+    private const int TokenLength = 12;
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    private string IdPath => Path.Combine(directory, "failsafe.id");
+
+    private string LeasesPath => Path.Combine(directory, "failsafe-leases.json");
+
+    /// <summary>True for the exceptions that the methods of this class throw.</summary>
+    public static bool IsFailure(Exception failure) => failure is IOException or UnauthorizedAccessException or JsonException;
+
+    /// <summary>Reads the ID, or creates one. Null without a state directory.</summary>
+    public string? ReadId()
+    {
+        if (directory.Length == 0)
+        {
+            return null;
+        }
+
+        string token = File.Exists(IdPath) ? File.ReadAllText(IdPath).Trim() : "";
+        if (token.Length != TokenLength || !ReplicaSet.IsId(token))
+        {
+            token = Guid.NewGuid().ToString("N")[..TokenLength];
+            DurableFile.Write(IdPath, Encoding.ASCII.GetBytes(token));
+        }
+
+        return $"{string.Concat(name.Take(NameLengthMax).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}.{token}";
+    }
+
+    public ImmutableArray<KnownLease> ReadLeases() => File.Exists(LeasesPath) && File.ReadAllBytes(LeasesPath) is [_, ..] content
+        ? [.. (JsonSerializer.Deserialize<Entry?[]>(content, Json) ?? []).OfType<Entry>().Select(entry => new KnownLease(
+            entry.Node, entry.Incarnation, entry.GrantedIn, entry.Ttl, entry.StopTime, ReplicaSet.Parse(entry.Replicas), entry.IsOpen))]
+        : [];
+
+    public void WriteLeases(ImmutableArray<KnownLease> leases) => DurableFile.Write(LeasesPath, JsonSerializer.SerializeToUtf8Bytes(
+        leases.Select(lease => new Entry(
+            lease.Node, lease.Incarnation, lease.GrantedIn, lease.Ttl, lease.StopTime, lease.Replicas.ToString(), lease.IsOpen)),
+        Json));
+
+    /// <summary>Truncates the file, which needs no free space. After a restart the replica then extends no lease from it.</summary>
+    public void ClearLeases()
+    {
+        using FileStream file = new(LeasesPath, FileMode.Create, FileAccess.Write);
+        file.Flush(flushToDisk: true);
+    }
+
+    private sealed record Entry(
+        NodeName Node, Incarnation Incarnation, long GrantedIn, TimeSpan Ttl, TimeSpan StopTime, string Replicas, bool IsOpen);
+}

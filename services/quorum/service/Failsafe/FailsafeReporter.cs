@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using Dapper;
+using Quorate.Contracts;
+using Quorate.Hosting.Telemetry;
+using Quorate.Model.Configuration;
+using Quorate.Model.Failsafe;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Failsafe;
+
+namespace Quorate.Quorum.Service.Failsafe;
+
+/// <summary>Stores this replica's failsafe reports and reads those of the others (rule S15). Called by the membership ticker.</summary>
+internal sealed class FailsafeReporter(FailsafeKeeper keeper, QuorumTiming timing, ILogger<FailsafeReporter> logger) : IDegradation
+{
+    private ImmutableSortedDictionary<NodeName, ReplicaSet> _overdue = ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
+
+    /// <summary><see cref="Reading.MissingReports"/> of the newest reading.</summary>
+    public ImmutableSortedDictionary<NodeName, ReplicaSet> Missing { get; private set; } =
+        ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
+
+    /// <summary>The timestamp from which the instants of a reading must count.</summary>
+    public long Begun => keeper.Begun;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<string> Degradations =>
+        [.. _overdue.Select(pair => $"the takeover from node {pair.Key} waits for failsafe reports from quorum replicas {pair.Value}")];
+
+    /// <summary>Closes leases, stores the reports that are due, and returns the reading with the failsafe facts added.</summary>
+    public async Task<Reading> ObserveAsync(Reading reading, int era, DbConnection connection)
+    {
+        FailsafeLedger ledger = keeper.Take(reading);
+        List<FailsafeReport> reports = [];
+        if (FailsafeLedger.NeedsReports(reading))
+        {
+            reports.AddRange(await connection.QueryAsync<FailsafeReport>("SELECT subject, replica FROM quorum_failsafe_report"));
+            foreach (FailsafeReport report in ledger.FindDueReports(reading, reports, era))
+            {
+                await connection.ExecuteAsync(
+                    "INSERT INTO quorum_failsafe_report (subject, replica) VALUES (@Subject, @Replica) ON CONFLICT DO NOTHING", report);
+                reports.Add(report);
+            }
+        }
+
+        Reading annotated = ledger.Annotate(reading, reports, era);
+        Missing = annotated.MissingReports;
+        return annotated;
+    }
+
+    /// <summary>Logs, once, each takeover that only missing reports delay.</summary>
+    public void WarnOfOverdue(Watch watch, Reading reading, ClusterConfiguration configuration)
+    {
+        ImmutableSortedDictionary<NodeName, ReplicaSet> overdue = TimeFencing.FindAwaitingReports(watch, reading, configuration, timing)
+            .ToImmutableSortedDictionary(node => node, node => reading.MissingReports[node]);
+        foreach ((NodeName node, ReplicaSet replicas) in overdue.Except(_overdue))
+        {
+            logger.TakeoverAwaitsReports(node, replicas);
+        }
+
+        _overdue = overdue;
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Settings;
+using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Quorum.Core;
+
+namespace Quorate.Quorum.Service.Failsafe;
+
+/// <summary>Responds to heartbeats over HTTP: from the database, or with an extension when that fails or is late (rule S15).</summary>
+internal sealed class FailsafeResponder(
+    HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, QuorateOptions options, TimeProvider time,
+    ILogger<FailsafeResponder> logger) : IGaugeSource
+{
+    private readonly string? _id = options.Failsafe ? keeper.Id : null;
+    private bool _isActive;
+
+    public ImmutableArray<MetricDefinition> Gauges => _id is null ? [] : [MetricCatalogue.Failsafe];
+
+    /// <summary>True when nodes may depend on this replica's extensions.</summary>
+    public bool HasLeasesToExtend =>
+        _id is not null && keeper.Ledger.Leases.Any(lease => lease is { IsOpen: true, Replicas.IsEmpty: false });
+
+    private bool IsExtending => keeper.Ledger.IsExtendingAt(time.GetElapsedTime(keeper.Begun));
+
+    public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<GaugeValue>>([new GaugeValue(MetricCatalogue.Failsafe, IsExtending ? 1 : 0)]);
+
+    /// <summary>Null when the heartbeat can be neither stored nor extended.</summary>
+    public async Task<HeartbeatAnswer?> RespondAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
+    {
+        if (keeper.Take(heartbeat).FindOpen(heartbeat) is not { } lease || _id is null)
+        {
+            return await StoreAsync(heartbeat, cancellationToken);
+        }
+
+        if (!view.FirstLook.IsCompleted)
+        {
+            return Extend(heartbeat, "this replica has not reached the database since its start");
+        }
+
+        // The renewal outlives the request, within the intake's own timeout: a slow commit still shows the others that the node is alive.
+        Task<HeartbeatAnswer?> storing = StoreAsync(heartbeat, CancellationToken.None);
+        try
+        {
+            return await storing.WaitAsync(QuorumTiming.For(lease.Ttl).HeartbeatInterval, time, cancellationToken)
+                ?? Extend(heartbeat, "a lease renewal failed");
+        }
+        catch (TimeoutException)
+        {
+            return Extend(heartbeat, "a lease renewal was not committed within a heartbeat interval") ?? await storing;
+        }
+    }
+
+    private async Task<HeartbeatAnswer?> StoreAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await intake.AskAsync(heartbeat, cancellationToken) is not { } answer)
+            {
+                return null;
+            }
+
+            if (Volatile.Read(ref _isActive) && !IsExtending && Interlocked.Exchange(ref _isActive, false))
+            {
+                logger.FailsafeEnded();
+            }
+
+            return answer with { FailsafeReplica = _id };
+        }
+        catch (TimeoutException)
+        {
+            return null;
+        }
+    }
+
+    private HeartbeatAnswer? Extend(NodeHeartbeat heartbeat, string reason)
+    {
+        HeartbeatAnswer? answer = keeper.Extend(heartbeat);
+        if (answer is not null && !Interlocked.Exchange(ref _isActive, true))
+        {
+            logger.FailsafeActive(reason);
+        }
+
+        return answer;
+    }
+}

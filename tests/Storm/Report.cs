@@ -49,6 +49,12 @@ internal sealed record Report(
         Row(to, "nodes proven off by a fence device", reports, report => Text(report.Evidence.Fencings.Count(attempt => attempt.Outcome == "isOff")));
         Row(to, "longest outage of a service", reports, report => report.Outage());
         Row(to, "longest healing", reports, report => Seconds(report.LongestHealing));
+        if (reports.Any(report => !report.Verdict.Trials.IsEmpty))
+        {
+            Row(to, "single faults", reports, report => Text(report.Verdict.Trials.Length));
+            Row(to, "needless stops from them", reports, report => Text(report.Verdict.Trials.Sum(trial => trial.NeedlessStops.Length)));
+        }
+
         Row(to, "overlapping owners", reports, report => Text(report.Verdict.Overlaps.Length));
         Row(to, "services not running at the end", reports, report => Text(report.Verdict.NotRunning.Length));
         foreach (Report report in reports.Where(report => report.Verdict.Violations.Any()))

@@ -13,6 +13,17 @@ internal sealed record StormCluster(bool HasFenceDevices)
 
     public IReadOnlyList<string> Services { get; } = ["web", "mail", "files", "batch", "ledger"];
 
+    /// <summary>True for the layout of <c>./lab up --ha</c>.</summary>
+    public bool IsReplicated { get; init; }
+
+    public IReadOnlyList<string> QuorumReplicas => Numbered("quorum");
+
+    public IReadOnlyList<string> Schedulers => Numbered("scheduler");
+
+    public IReadOnlyList<string> Brokers => IsReplicated ? Numbered("rabbitmq") : ["rabbitmq"];
+
+    public IReadOnlyList<string> Databases => IsReplicated ? Numbered("postgres") : ["postgres"];
+
     /// <summary>Its cluster.conf.</summary>
     /// <param name="lab">The lab's directory, where its fence devices look.</param>
     /// <param name="witness">Where agents leave their tracks.</param>
@@ -71,4 +82,6 @@ internal sealed record StormCluster(bool HasFenceDevices)
         string.Concat(nodes.Select((node, index) => $"""<failoverdomainnode name="{node}" priority="{index + 1}"/>"""));
 
     private static string Text(string value) => SecurityElement.Escape(value);
+
+    private string[] Numbered(string name) => [.. Enumerable.Range(1, IsReplicated ? 3 : 2).Select(number => $"{name}{number}")];
 }

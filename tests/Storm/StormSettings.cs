@@ -11,12 +11,14 @@ namespace Quorate.Tests.Storm;
 internal sealed record StormSettings(double Minutes, ulong Seed, int TtlMilliseconds, IReadOnlyList<StormCluster> Clusters, bool LetsSecondOwnersIn)
 {
     public const string Usage = """
-        usage: ./test --storm [--minutes M] [--seed S] [--fence | --no-fence] [--ttl MS] [--second-owner]
+        usage: ./test --storm [--minutes M] [--seed S] [--fence | --no-fence] [--ha] [--ttl MS] [--second-owner]
 
           --minutes M      how long faults happen, over both clusters (1); starting and healing them comes on top
           --seed S         of all dice; without it a new one, which is printed
           --fence          only the cluster whose nodes have fence devices
           --no-fence       only the cluster whose nodes have none
+          --ha             the replicated layout; the first 6.5 minutes of each cluster go to single control plane faults, which
+                           must stop no service and delay no takeover by more than 10 s
           --ttl MS         the lease of the clusters (2000)
           --second-owner   break rule S8 on purpose: the storm must end with overlaps and status 1
         """;
@@ -33,6 +35,7 @@ internal sealed record StormSettings(double Minutes, ulong Seed, int TtlMillisec
     public static StormSettings? Read(IReadOnlyList<string> arguments, ulong seed)
     {
         StormSettings settings = new(MinutesDefault, seed, TtlDefault, [new StormCluster(true), new StormCluster(false)], false);
+        bool isReplicated = false;
         for (int index = 0; index < arguments.Count; index++)
         {
             string value = index + 1 < arguments.Count ? arguments[index + 1] : "";
@@ -50,10 +53,11 @@ internal sealed record StormSettings(double Minutes, ulong Seed, int TtlMillisec
                 case "--fence": settings = settings with { Clusters = [new StormCluster(true)] }; break;
                 case "--no-fence": settings = settings with { Clusters = [new StormCluster(false)] }; break;
                 case "--second-owner": settings = settings with { LetsSecondOwnersIn = true }; break;
+                case "--ha": isReplicated = true; break;
                 default: return null;
             }
         }
 
-        return settings;
+        return settings with { Clusters = [.. settings.Clusters.Select(cluster => cluster with { IsReplicated = isReplicated })] };
     }
 }

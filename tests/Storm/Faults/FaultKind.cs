@@ -47,4 +47,19 @@ internal enum FaultKind
 
     /// <summary>The first fence device of every node does not answer.</summary>
     FenceDeviceFails,
+
+    /// <summary>The primary database server hangs.</summary>
+    DatabasePause,
+
+    /// <summary>A quorum replica hangs.</summary>
+    QuorumPause,
+
+    /// <summary>A scheduler hangs.</summary>
+    SchedulerPause,
+
+    /// <summary>A quorum replica or a scheduler receives nothing from the brokers.</summary>
+    BusInboundLoss,
+
+    /// <summary>The brokers receive nothing from a quorum replica or a scheduler.</summary>
+    BusOutboundLoss,
 }

@@ -23,6 +23,11 @@ internal static class FaultSchedule
     private const int AgentMillisecondsMin = 2_000;
     private const int AgentMillisecondsMax = 8_000;
     private const int LastsMillisecondsMin = 500;
+    private const int ImpairedMillisecondsMax = 15_000;
+
+    /// <summary>Long enough for a Patroni failover, and for a takeover that is delayed by more than the limit.</summary>
+    private const int SingleFaultSeconds = 30;
+    private const int LongPauseSeconds = 90;
 
     private static readonly string[] Actions = ["start", "stop", "monitor"];
 
@@ -32,6 +37,7 @@ internal static class FaultSchedule
         FaultKind.PowerLoss, FaultKind.PowerLoss, FaultKind.Shutdown, FaultKind.ExecutorCrash, FaultKind.ExecutorPause, FaultKind.NodeFreeze, FaultKind.NodeFreeze,
         FaultKind.Partition, FaultKind.Partition, FaultKind.Deafness, FaultKind.Muteness, FaultKind.QuorumKill, FaultKind.SchedulerKill,
         FaultKind.BrokerKill, FaultKind.DatabaseKill, FaultKind.AgentFails, FaultKind.AgentFails, FaultKind.AgentHangs, FaultKind.FenceDeviceFails,
+        FaultKind.DatabasePause, FaultKind.QuorumPause, FaultKind.SchedulerPause, FaultKind.BusInboundLoss, FaultKind.BusOutboundLoss,
     ];
 
     /// <summary>The faults of a round, by time; no target is broken twice at once.</summary>
@@ -51,6 +57,26 @@ internal static class FaultSchedule
 
         return faults.ToImmutable();
     }
+
+    /// <summary>Each kind of control plane fault once, to be run one at a time. They last six and a half minutes in total.</summary>
+    public static ImmutableArray<Fault> DrawSingle(Chance chance, StormCluster cluster)
+    {
+        return
+        [
+            One(FaultKind.DatabaseKill, ["postgres"]), One(FaultKind.BrokerKill, cluster.Brokers), One(FaultKind.DatabasePause, ["postgres"]),
+            One(FaultKind.BusInboundLoss, cluster.Schedulers), One(FaultKind.BusOutboundLoss, cluster.QuorumReplicas),
+            One(FaultKind.BusOutboundLoss, cluster.Schedulers), One(FaultKind.BusInboundLoss, cluster.QuorumReplicas),
+            One(FaultKind.SchedulerPause, cluster.Schedulers, LongPauseSeconds),
+            One(FaultKind.QuorumPause, cluster.QuorumReplicas, LongPauseSeconds),
+        ];
+
+        Fault One(FaultKind kind, IReadOnlyList<string> targets, int seconds = SingleFaultSeconds) =>
+            new(TimeSpan.Zero, kind, chance.OneOf(targets), TimeSpan.FromSeconds(seconds));
+    }
+
+    /// <summary>True for a fault that leaves a replica alive but unable to work.</summary>
+    public static bool ImpairsReplica(FaultKind kind) =>
+        kind is FaultKind.QuorumPause or FaultKind.SchedulerPause or FaultKind.BusInboundLoss or FaultKind.BusOutboundLoss;
 
     /// <summary>True for what takes a node away.</summary>
     public static bool BreaksNode(FaultKind kind) =>
@@ -78,10 +104,11 @@ internal static class FaultSchedule
 
     private static IReadOnlyList<string> TargetsOf(Chance chance, FaultKind kind, StormCluster cluster) => kind switch
     {
-        FaultKind.QuorumKill => ["quorum1", "quorum2"],
-        FaultKind.SchedulerKill => ["scheduler1", "scheduler2"],
-        FaultKind.BrokerKill => ["rabbitmq"],
-        FaultKind.DatabaseKill => ["postgres"],
+        FaultKind.QuorumKill or FaultKind.QuorumPause => cluster.QuorumReplicas,
+        FaultKind.SchedulerKill or FaultKind.SchedulerPause => cluster.Schedulers,
+        FaultKind.BusInboundLoss or FaultKind.BusOutboundLoss => [.. cluster.QuorumReplicas, .. cluster.Schedulers],
+        FaultKind.BrokerKill => cluster.Brokers,
+        FaultKind.DatabaseKill or FaultKind.DatabasePause => ["postgres"],
         FaultKind.AgentFails or FaultKind.AgentHangs => [$"{chance.OneOf(cluster.Services)}.{chance.OneOf(Actions)}"],
         FaultKind.FenceDeviceFails => ["board"],
         _ => cluster.Nodes,
@@ -90,6 +117,7 @@ internal static class FaultSchedule
     private static TimeSpan LastsOf(Chance chance, FaultKind kind) => TimeSpan.FromMilliseconds(kind switch
     {
         FaultKind.ExecutorCrash => 0,
+        _ when ImpairsReplica(kind) => chance.Between(LastsMillisecondsMin, ImpairedMillisecondsMax),
         FaultKind.QuorumKill or FaultKind.SchedulerKill => chance.Between(LastsMillisecondsMin, ReplicaMillisecondsMax),
         FaultKind.BrokerKill or FaultKind.DatabaseKill => chance.Between(LastsMillisecondsMin, EngineMillisecondsMax),
         FaultKind.AgentFails or FaultKind.AgentHangs or FaultKind.FenceDeviceFails => chance.Between(AgentMillisecondsMin, AgentMillisecondsMax),

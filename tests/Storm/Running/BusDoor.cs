@@ -11,7 +11,7 @@ namespace Quorate.Tests.Storm.Running;
 /// question over HTTP would itself repeat a command that got lost. Queue and binding are declared with each connection, as every program
 /// should: a broker that loses its power forgets what was declared in the last moments before.
 /// </summary>
-internal sealed class BusDoor(string address, Diary diary)
+internal sealed class BusDoor(string address, Diary diary, bool isReplicated = false)
 {
     private const string Answers = "storm-answers";
     private const int ReadsMax = 100_000;
@@ -86,9 +86,11 @@ internal sealed class BusDoor(string address, Diary diary)
         return answers;
     }
 
-    private static async Task DeclareAsync(IChannel channel, CancellationToken ct)
+    private async Task DeclareAsync(IChannel channel, CancellationToken ct)
     {
-        await channel.QueueDeclareAsync(Answers, durable: true, exclusive: false, autoDelete: false, cancellationToken: ct);
+        // In a broker cluster, a classic queue misses what is published while its broker is down.
+        Dictionary<string, object?> arguments = new() { ["x-queue-type"] = isReplicated ? "quorum" : "classic" };
+        await channel.QueueDeclareAsync(Answers, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: ct);
         await channel.QueueBindAsync(Answers, nameof(CommandAnswered), "", cancellationToken: ct);
     }
 

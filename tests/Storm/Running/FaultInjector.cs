@@ -38,7 +38,7 @@ internal sealed class FaultInjector(Lab lab, DirectoryInfo faultFiles, Diary dia
             await lab.TryAsync("thaw", node);
         }
 
-        foreach (string name in new[] { "postgres", "rabbitmq", "quorum1", "quorum2", "scheduler1", "scheduler2" })
+        foreach (string name in cluster.Databases.Concat(cluster.Brokers).Concat(cluster.QuorumReplicas).Concat(cluster.Schedulers))
         {
             await lab.TryAsync("start", name);
         }
@@ -58,6 +58,11 @@ internal sealed class FaultInjector(Lab lab, DirectoryInfo faultFiles, Diary dia
     private async Task<bool> RunAsync(Fault fault)
     {
         await Task.Delay(fault.At);
+        if (fault.Kind is FaultKind.DatabaseKill or FaultKind.DatabasePause && await lab.TryAsync("primary") is { ExitCode: Done } primary)
+        {
+            fault = fault with { Target = primary.Output.Trim() };
+        }
+
         bool happened = await BeginAsync(fault);
         diary.Write($"{fault.Kind} {fault.Target} for {fault.Lasts.TotalMilliseconds:0} ms{(happened ? "" : ": not possible")}");
         if (fault.Lasts > TimeSpan.Zero)
@@ -115,10 +120,10 @@ internal sealed class FaultInjector(Lab lab, DirectoryInfo faultFiles, Diary dia
         FaultKind.PowerLoss or FaultKind.Shutdown => ("kill", "start"),
         FaultKind.ExecutorCrash => ("crash", ""),
         FaultKind.ExecutorPause => ("pause", "resume"),
-        FaultKind.NodeFreeze => ("freeze", "thaw"),
+        FaultKind.NodeFreeze or FaultKind.DatabasePause or FaultKind.QuorumPause or FaultKind.SchedulerPause => ("freeze", "thaw"),
         FaultKind.Partition => ("cut", "heal"),
-        FaultKind.Deafness => ("deafen", "heal"),
-        FaultKind.Muteness => ("mute", "heal"),
+        FaultKind.Deafness or FaultKind.BusInboundLoss => ("deafen", "heal"),
+        FaultKind.Muteness or FaultKind.BusOutboundLoss => ("mute", "heal"),
         FaultKind.QuorumKill or FaultKind.SchedulerKill or FaultKind.BrokerKill or FaultKind.DatabaseKill => ("kill", "start"),
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "no verb of a lab"),
     };

@@ -58,7 +58,8 @@ internal sealed class StormRun : IAsyncDisposable
             ["QUORATE_TEST_UNSAFE_SECOND_OWNER"] = settings.LetsSecondOwnersIn ? "1" : null,
         };
         string ttl = settings.TtlMilliseconds.ToString(CultureInfo.InvariantCulture);
-        Lab up = await Lab.UpInAsync(Directory.CreateDirectory(lab), environment, ["--config", configuration, "--ttl", ttl, "--network"]);
+        string[] options = ["--config", configuration, "--ttl", ttl, "--network"];
+        Lab up = await Lab.UpInAsync(Directory.CreateDirectory(lab), environment, cluster.IsReplicated ? [.. options, "--ha"] : options);
         return new StormRun(settings, cluster, directory, up);
     }
 
@@ -67,12 +68,14 @@ internal sealed class StormRun : IAsyncDisposable
     public async Task<Report> BlowAsync(TimeSpan length)
     {
         using SchedulerDoor http = new();
-        BusDoor bus = new(_lab.Bus, _diary);
+        BusDoor bus = new(_lab.Bus, _diary, _cluster.IsReplicated);
         await bus.OpenAsync(CancellationToken.None);
         OrderDesk desk = new(_lab.Schedulers, http, bus, _diary);
         using CancellationTokenSource isDone = new();
         Task hearing = desk.HearAsync(isDone.Token);
-        List<Fault> happened = [];
+        ImmutableArray<TrialResult> trials = _cluster.IsReplicated ? await TrialsAsync(desk, length) : [];
+        length = trials.Aggregate(length, (left, trial) => left - trial.Fault.Lasts);
+        List<Fault> happened = [.. trials.Select(trial => trial.Fault)];
         TimeSpan longestHealing = TimeSpan.Zero;
         int rounds = Math.Max(1, (int)Math.Ceiling(length / RoundMax));
         for (int round = 1; ; round++)
@@ -85,6 +88,7 @@ internal sealed class StormRun : IAsyncDisposable
             Verdict verdict = Judge.Decide(evidence);
             if (round == rounds || verdict.Violations.Any())
             {
+                verdict = verdict with { Trials = trials };
                 await isDone.CancelAsync();
                 await hearing;
                 await File.WriteAllTextAsync(
@@ -108,6 +112,34 @@ internal sealed class StormRun : IAsyncDisposable
 
     /// <summary>Removes the logs of a storm that has shown nothing wrong.</summary>
     public void Forget() => _directory.Delete(recursive: true);
+
+    /// <summary>Runs as many single faults as fit into the time, each on a healed cluster.</summary>
+    private async Task<ImmutableArray<TrialResult>> TrialsAsync(OrderDesk desk, TimeSpan length)
+    {
+        FaultInjector injector = new(_lab, new DirectoryInfo(Path.Combine(_directory.FullName, "faults")), _diary);
+        SingleFaultTrials trials = new(_lab, _cluster, injector, _diary);
+        TimeSpan baseline = await trials.TakeoverAsync();
+        await HealAsync();
+        List<TrialResult> results = [];
+        foreach (Fault fault in FaultSchedule.DrawSingle(_chance, _cluster).TakeWhile(fault => (length -= fault.Lasts) >= TimeSpan.Zero))
+        {
+            results.Add(await trials.RunAsync(fault, baseline));
+            Console.WriteLine(results[^1]);
+            await HealAsync();
+        }
+
+        return [.. results];
+
+        async Task HealAsync()
+        {
+            using CancellationTokenSource isOver = new(SettleMax);
+            await injector.PowerOnAsync(_cluster.Nodes);
+            Healing healing = new(_lab, _cluster, injector, desk, _diary);
+            await healing.UntilAllRunsAsync($"trial-{Lab.Now()}", SettleMax, () => EvidenceAsync(desk), isOver.Token);
+            // The failback must not count as a stop of the next trial.
+            await _lab.WaitForServiceAsync("web", _cluster.Nodes[0], SettleMax);
+        }
+    }
 
     private async Task<(IReadOnlyList<Fault> Happened, TimeSpan Healing)> RoundAsync(OrderDesk desk, int round, TimeSpan length)
     {

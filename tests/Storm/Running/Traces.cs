@@ -19,7 +19,7 @@ internal static class Traces
     /// <param name="diary">Its file.</param>
     public static async Task<IReadOnlyList<string>> ReadAsync(Lab lab, Evidence evidence, string diary)
     {
-        string broker = lab.FileCalled("rabbitmq/rabbitmqctl");
+        string broker = lab.FileCalled(Directory.Exists(lab.FileCalled("rabbitmq")) ? "rabbitmq/rabbitmqctl" : "rabbitmq1/rabbitmqctl");
         string unanswered = string.Join(", ", evidence.Orders.Where(outcome => outcome.Result is null).Select(outcome => $"'{outcome.Order.RequestId}'"));
         string rows = $"SELECT request_id, state, result, answered_at FROM scheduler_operation WHERE request_id IN ({(unanswered.Length == 0 ? "''" : unanswered)})";
         return

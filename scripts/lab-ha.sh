@@ -36,6 +36,7 @@ etcd_start() { # NUMBER
     --initial-cluster "$members" --initial-cluster-token "$LAB_ID" --heartbeat-interval 200 --election-timeout 2000
 }
 
+# Debian's Patroni supports Debian's PostgreSQL but not the newer one that QUORATE_ENGINES can select.
 patroni_configuration() { # NUMBER
   local api server
   api=127.0.0.1:$(port_of "patroni$1") server=127.0.0.1:$(port_of "postgres$1")
@@ -58,7 +59,7 @@ postgresql:
   listen: "$server"
   connect_address: "$server"
   data_dir: $POSTGRES_MOUNT/data
-  bin_dir: $(dirname "$(compgen -G '/usr/lib/postgresql/*/bin/postgres' | sort -V | tail -n 1)")
+  bin_dir: $(debian_postgres_programs)
   pgpass: $POSTGRES_MOUNT/pgpass
   authentication: {superuser: {username: postgres}, replication: {username: replicator}}
   basebackup: {checkpoint: fast}

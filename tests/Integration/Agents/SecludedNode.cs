@@ -86,10 +86,11 @@ internal sealed class SecludedNode : IAsyncDisposable
     public bool IsMounted => File.ReadAllText($"/proc/{GuardId}/mounts").Contains($" {MountPoint} ", StringComparison.Ordinal);
 
     /// <summary>A process that has the mount point as its working directory; killed at the end at the latest.</summary>
-    public async Task<int> UseFileSystemAsync()
+    /// <param name="wrapper">A command that runs the process, such as <c>unshare --mount</c>.</param>
+    public async Task<int> UseFileSystemAsync(string wrapper = "")
     {
         string pid = Path.Combine(Node.Root, "user.pid");
-        await InsideAsync("sh", "-c", $"cd {MountPoint} && (setsid sh -c 'echo $$ > {pid}.new; mv {pid}.new {pid}; exec sleep 1000' > /dev/null 2>&1 &)");
+        await InsideAsync("sh", "-c", $"cd {MountPoint} && rm -f {pid} && (setsid {wrapper} sh -c 'echo $$ > {pid}.new; mv {pid}.new {pid}; exec sleep 1000' > /dev/null 2>&1 &)");
         await Node.UntilAsync(() => File.Exists(pid), "the user of the file system is there");
         int user = int.Parse(File.ReadAllText(pid), CultureInfo.InvariantCulture);
         _started.Add(user);

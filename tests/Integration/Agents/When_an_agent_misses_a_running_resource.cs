@@ -84,6 +84,23 @@ public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IA
     }
 
     [DebianAgentsFact]
+    public async Task A_mount_in_another_namespace_is_removed_unless_it_is_busy()
+    {
+        StopScenario service = await StartAsync(
+            $"<fs name='a' device='{await _node.LoopDeviceAsync()}' mountpoint='{_node.MountPoint}'><action name='stop' timeout='4'/></fs>");
+        int idle = await _node.UseFileSystemAsync("unshare --mount --wd=/");
+        int writer = await _node.UseFileSystemAsync("unshare --mount");
+
+        OperationEnded busy = await service.RunAsync(NodeAction.Stop);
+        await _node.InsideAsync("kill", "-KILL", $"{writer}");
+        await service.SucceedAsync(NodeAction.Stop);
+
+        Assert.Equal(OperationOutcome.Failed, busy.Outcome);
+        Assert.Contains($"in the namespace of process {writer}", busy.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain(_node.MountPoint, await File.ReadAllTextAsync($"/proc/{idle}/mounts"), StringComparison.Ordinal);
+    }
+
+    [DebianAgentsFact]
     public async Task An_active_volume_is_deactivated_and_missing_tools_hold_nothing()
     {
         _node.Node.Agent("LVM-activate", "[ $1 = start ] || exit 5", "heartbeat");

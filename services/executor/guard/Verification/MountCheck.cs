@@ -25,8 +25,7 @@ internal static class MountCheck
             };
         }
 
-        // Btrfs subvolumes and cluster file systems share one device between services.
-        if (SharedFileSystem.Is(context.Run) || context["fstype"] == "btrfs" || DeviceOf(context["device"]) is not { } device)
+        if (ExclusiveDevice(context) is not { } device)
         {
             return Finding.Absent;
         }
@@ -35,6 +34,57 @@ internal static class MountCheck
             ? new Finding(SystemState.Unknown, $"{device} is still mounted on {other}")
             : Finding.Absent;
     }
+
+    /// <summary>Finds a device that is unmounted here but still mounted in another mount namespace, such as a container's.</summary>
+    /// <returns>Null if there is no such mount.</returns>
+    public static Finding? InspectOtherNamespaces(CheckContext context)
+    {
+        HashSet<string?> namespaces = [];
+        if (ExclusiveDevice(context) is not { } device || MountsOf("self", device, namespaces).Count > 0)
+        {
+            return null;
+        }
+
+        List<(string Process, string Target)> copies = [.. Directory.EnumerateDirectories("/proc").Select(path => Path.GetFileName(path))
+            .Where(name => name.All(char.IsAsciiDigit))
+            .SelectMany(process => MountsOf(process, device, namespaces).Select(target => (process, target))).Reverse()];
+        if (copies is not [var first, ..])
+        {
+            return null;
+        }
+
+        return new Finding(SystemState.Present, $"{device} is still mounted on {first.Target} in the namespace of process {first.Process}")
+        {
+            RemoveAsync = async () =>
+            {
+                foreach ((string process, string target) in copies)
+                {
+                    await context.ExecuteAsync("umount", "--namespace", process, "--", target);
+                }
+            },
+        };
+    }
+
+    /// <summary>The mount points of a device in the namespace of a process, unless that namespace was visited already.</summary>
+    private static List<string> MountsOf(string process, string device, HashSet<string?> visited)
+    {
+        try
+        {
+            string? name = new FileInfo($"/proc/{process}/ns/mnt").LinkTarget;
+            List<(string Source, string Target)> mounts = visited.Contains(name) ? [] : SystemTable.Read($"/proc/{process}/mounts");
+            visited.Add(name);
+            return [.. mounts.Where(mount => DeviceOf(mount.Source) == device).Select(mount => mount.Target)];
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException && process != "self")
+        {
+            // The process has exited, or is not accessible.
+            return [];
+        }
+    }
+
+    /// <summary>Null for Btrfs subvolumes and cluster file systems, which share one device between services.</summary>
+    private static string? ExclusiveDevice(CheckContext context) =>
+        SharedFileSystem.Is(context.Run) || context["fstype"] == "btrfs" ? null : DeviceOf(context["device"]);
 
     private static string? DeviceOf(string source)
     {

@@ -53,10 +53,21 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
             return result;
         }
 
-        if (run.Action == "stop" && await InspectAsync(context, wasStarted) is { RemoveAsync: { } remove } leftover)
+        if (run.Action == "stop")
         {
-            log.RemovingLeftover(service, run.Resource, leftover.Detail);
-            await TryAsync(service, $"cannot complete the stop of {run.Resource}", remove);
+            await RemoveAsync(service, run, await InspectAsync(context, wasStarted));
+        }
+
+        // No agent looks beyond its own mount namespace.
+        if (wasStarted && (isProbe || run.Action == "stop") && run is { Provider: "heartbeat", Type: "Filesystem" }
+            && MountCheck.InspectOtherNamespaces(context) is { } copies)
+        {
+            if (isProbe)
+            {
+                return Combine(result, copies);
+            }
+
+            await RemoveAsync(service, run, copies);
         }
 
         return !isProbe || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running ? result
@@ -132,6 +143,15 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
         }
 
         return finding.State == SystemState.Unknown && !wasStarted ? Finding.Inconclusive : finding;
+    }
+
+    private async Task RemoveAsync(ServiceName service, AgentInvocation stop, Finding leftover)
+    {
+        if (leftover.RemoveAsync is { } remove)
+        {
+            log.RemovingLeftover(service, stop.Resource, leftover.Detail);
+            await TryAsync(service, $"cannot complete the stop of {stop.Resource}", remove);
+        }
     }
 
     /// <summary>A failure is only logged: the probe that follows decides whether the resource is stopped.</summary>

@@ -112,6 +112,17 @@ public sealed class When_quorumd_is_configured
         Assert.Equal(passes ? null : "quorumd heuristic score 1 is below min_score 2, heuristic 1 (check) is down", score.Problem?.Reason);
     }
 
+    [Fact]
+    public void A_restarted_executor_tolerates_tko_failures_from_the_first_run()
+    {
+        TieBreaker settings = Configure("<quorumd><heuristic program='check' tko='2'/></quorumd>", 2).Quorum.TieBreaker!;
+
+        HeuristicScore score = new HeuristicScore(settings) { IsMember = true }.After(0, 1);
+
+        Assert.Null(score.Problem);
+        Assert.NotNull(score.After(0, 1).Problem);
+    }
+
     private static MembershipChanged? Evaluate(ClusterConfiguration configuration, int online, params NodeProblem[] problems) =>
         Cluster.Evaluate(Cluster.Quorate, null, null, configuration,
             [.. Enumerable.Range(1, online).Select(id => Cluster.Leased($"n{id}", "a", 1) with { Problems = problems })])?.Membership;

@@ -4,12 +4,15 @@ using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Core.Health;
 
-/// <summary>The results of a node's heuristics. As in qdiskd, a heuristic is down until it has passed once.</summary>
+/// <summary>The results of a node's heuristics. As in qdiskd, a joining node's heuristic is down until it has passed once.</summary>
 /// <param name="Settings">The heuristics and the required score.</param>
 public sealed record HeuristicScore(TieBreaker Settings)
 {
     /// <summary>By position of the heuristic: how many more failures take it down; 0 if it is down.</summary>
     private ImmutableSortedDictionary<int, int> FailuresLeft { get; init; } = ImmutableSortedDictionary<int, int>.Empty;
+
+    /// <summary>True on a node that is already a member. Its first failures are tolerated like any others.</summary>
+    public bool IsMember { get; init; }
 
     /// <summary>True once the node passes, or every heuristic has a result.</summary>
     public bool IsKnown => Score >= Settings.MinScore || FailuresLeft.Count == Settings.Heuristics.Length;
@@ -34,7 +37,7 @@ public sealed record HeuristicScore(TieBreaker Settings)
         {
             0 => Settings.Heuristics[index].FailuresMax,
             null => 0,
-            _ => Math.Max(0, FailuresLeft.GetValueOrDefault(index) - 1),
+            _ => Math.Max(0, FailuresLeft.GetValueOrDefault(index, IsMember ? Settings.Heuristics[index].FailuresMax : 0) - 1),
         }),
     };
 

@@ -22,7 +22,7 @@ internal sealed class HeuristicRunner : IAsyncDisposable
 
     public HeuristicRunner(TieBreaker settings, NodeHealth health, ILogger logger)
     {
-        (_score, _health, _logger) = (new HeuristicScore(settings), health, logger);
+        (_score, _health, _logger) = (new HeuristicScore(settings) { IsMember = !health.AreHeuristicsPending }, health, logger);
         _running = Task.WhenAll(settings.Heuristics.Select(RepeatAsync));
     }
 

@@ -174,6 +174,11 @@ start_node() { # NODE
     "${agents[@]}" --stop-deadline "$deadline" --escalate reboot --watchdog none -- "$(program quorate-executor)"
   wait_until "$INIT_START_SECONDS_MAX" "node-$node" record_init "$node" ||
     die_with_log "$DIR/log/$node.log" "the namespace of $node did not come up"
+  # A node that reboots itself loses its addresses too; see drop_service_addresses.
+  # shellcheck disable=SC2016 # expanded by the inner shell
+  [[ -z $NETWORK ]] || spawn "reset-$node" "$DIR/log/$node.log" env "QUORATE_LAB_ID=$LAB_ID" /bin/sh -c \
+    'tail --pid="$0" --sleep-interval=0.2 --follow /dev/null; ip -n "$1" -4 address flush secondary' \
+    "$(pid_of "init-$node")" "$(namespace_of "$node")"
 }
 
 # The executor of a node. The kernel keeps 15 characters of a program's name.

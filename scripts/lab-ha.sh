@@ -122,6 +122,7 @@ machine_kill() { # NUMBER
   ((${#pids[@]})) || die "machine$1 is not running"
   kill -STOP "${pids[@]}" 2>/dev/null || true
   for name in $(machine_parts "$1"); do kill_recorded "$name"; done
+  drop_service_addresses "${NODES[$1 - 1]}"
 }
 
 machine_start() { # NUMBER

@@ -83,3 +83,8 @@ filter_replica() { # REPLICA none|input|output|both
     fi
   } | nft -f -
 }
+
+# Removes the service addresses of a node that lost power. Its namespace outlives it and would keep responding on them.
+drop_service_addresses() { # NODE
+  [[ -z $NETWORK ]] || ip -n "$(namespace_of "$1")" -4 address flush secondary
+}

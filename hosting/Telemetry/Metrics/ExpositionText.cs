@@ -29,10 +29,6 @@ internal static class ExpositionText
     /// <summary>One metric: what it is, its type, and its series.</summary>
     public static void Write(StringBuilder page, MetricDefinition metric, IEnumerable<Series> series)
     {
-        if (metric.IsOptional && !series.Any())
-        {
-            return;
-        }
         string name = metric.PrometheusName;
         page.Append("# HELP ").Append(name).Append(' ').Append(Escaped(metric.Help)).Append('\n');
         page.Append("# TYPE ").Append(name).Append(' ').Append(metric.Kind.ToString().ToLowerInvariant()).Append('\n');

@@ -30,11 +30,8 @@ public static class MetricCatalogue
         "quorate.failsafe_replicas", MetricKind.Gauge, "{replica}", "Quorum replicas that may extend the lease of a node", ["node"]);
 
     /// <summary>The results of the periodic fence device checks.</summary>
-    public static readonly MetricDefinition FenceDeviceUp = new(
-        "quorate.fence_device_up", MetricKind.Gauge, "", "1 if a fence device passed its last check, 0 if it failed", ["node", "device"])
-    {
-        IsOptional = true,
-    };
+    public static readonly MetricDefinition FenceWarnings = new(
+        "quorate.fence_warnings", MetricKind.Gauge, "{warning}", "Warnings from the checks of fence devices", []);
 
     /// <summary>What is left of leases.</summary>
     public static readonly MetricDefinition LeaseMargin = new(
@@ -71,7 +68,7 @@ public static class MetricCatalogue
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, Failsafe, FailsafeReplicas, FenceDeviceUp, LeaseMargin,
+        AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin,
         MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services, Transitions,
     ];
 }

@@ -19,7 +19,4 @@ public sealed record MetricDefinition(string Name, MetricKind Kind, string Unit,
     /// <remarks>Source: OpenTelemetry, "Prometheus and OpenMetrics compatibility": dots become underscores, then the unit, then <c>_total</c>.</remarks>
     public string PrometheusName =>
         $"{Name.Replace('.', '_')}{(Unit == Seconds ? "_seconds" : "")}{(Kind == MetricKind.Counter ? "_total" : "")}";
-
-    /// <summary>True for the metric of an optional feature: it is left off the page while it has no values.</summary>
-    public bool IsOptional { get; init; }
 }

@@ -113,9 +113,7 @@ public static class QuorumHost
         services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
         services.AddSingleton<FenceAgents>();
         services.AddSingleton<FencingWorker>();
-        services.AddSingleton<FenceMonitor>();
-        services.AddSingleton<IGaugeSource>(static provider => provider.GetRequiredService<FenceMonitor>());
-        services.AddHostedService(static provider => provider.GetRequiredService<FenceMonitor>());
+        services.AddHostedService<FenceMonitor>();
     }
 
     /// <summary>Maps <c>POST /heartbeats</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>

@@ -65,6 +65,7 @@ public static class SchedulerHost
         services.AddQuorateParkedMessages(
             "scheduler", static (provider, token) => QueuesApi.NamesAsync(provider.GetRequiredService<UnitOfWorkFactory>(), token));
         services.AddSingleton<IGaugeSource, ServiceGauges>();
+        services.AddSingleton<IGaugeSource, FenceGauges>();
         services.AddHostedService<Evaluator>();
         services.AddHostedService<DeadlineTicker>();
         services.AddHostedService<CommandSweep>();

@@ -138,13 +138,11 @@ public sealed class When_fence_devices_differ_in_kind : IDisposable
         await using QuorumReplica replica = await StartAsync(OnlyA, monitorSeconds: 5);
 
         MembershipChanged warned = await replica.PassUntilHeardAsync<MembershipChanged>(next => next.FenceWarnings is not null, all);
-        double up = (await replica.ScrapeAsync()).ValueOf("quorate_fence_device_up", ("node", "n3"), ("device", "a"));
         _sandbox.Clear(fault);
         await replica.PassUntilHeardAsync<MembershipChanged>(
             next => next.Generation > warned.Generation && next.FenceWarnings is null, all);
 
         Assert.StartsWith(text, Assert.Single(warned.FenceWarnings ?? []).Text, StringComparison.Ordinal);
-        Assert.Equal(0, up);
         Assert.Equal(["a monitor", "a status"], _sandbox.Calls.Distinct());
     }
 

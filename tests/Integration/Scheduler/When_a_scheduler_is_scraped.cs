@@ -32,6 +32,27 @@ public sealed class When_a_scheduler_is_scraped() : A_scheduler(null)
     }
 
     [Fact]
+    public async Task A_fence_device_that_fails_from_two_replicas_is_one_warning()
+    {
+        await StartAsync();
+        Assert.Equal(0, (await ScrapeAsync()).ValueOf("quorate_fence_warnings"));
+        FenceDeviceWarning warning = new() { Node = new("n1"), Device = "pdu", Replica = "quorum1", Text = "monitor failed" };
+
+        await Cluster.First.Bus.TryPublishAsync(new MembershipChanged
+        {
+            Generation = 1,
+            IsQuorate = false,
+            Votes = 0,
+            VotesNeeded = 2,
+            Nodes = [],
+            FenceWarnings = [warning, warning with { Replica = "quorum2" }],
+        });
+
+        await Eventually.HoldsAsync("the warning is counted", async () => (await ScrapeAsync()).ValueOf("quorate_fence_warnings") == 1);
+        Assert.Contains("Fence device pdu of node n1", await Cluster.First.Http.GetStringAsync("/api/cluster"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_oldest_message_that_is_not_sent_says_for_how_long()
     {
         await StartAsync();

@@ -1,12 +1,10 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Fencing;
 using Quorate.Hosting.Settings;
-using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
@@ -20,20 +18,12 @@ namespace Quorate.Quorum.Service.Fencing;
 /// </summary>
 internal sealed class FenceMonitor(
     IDatabase database, ConfigurationInForce configuration, FenceAgents agents, ReplicaView view, QuorateOptions options,
-    TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService, IGaugeSource
+    TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
 {
     private const int ParallelDevicesMax = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<(NodeName Node, string Device), Finding> _findings = new();
-
-    public ImmutableArray<MetricDefinition> Gauges => [MetricCatalogue.FenceDeviceUp];
-
-    public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<GaugeValue>>(
-    [
-        .. _findings.Where(pair => pair.Value.IsUp is not null).Select(pair =>
-            new GaugeValue(MetricCatalogue.FenceDeviceUp, pair.Value.IsUp == true ? 1 : 0, pair.Key.Node.Value, pair.Key.Device)),
-    ]);
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {

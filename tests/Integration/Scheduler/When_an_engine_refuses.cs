@@ -50,7 +50,18 @@ public sealed class When_an_engine_refuses(RealEngines servers) : A_scheduler(se
 
         await Eventually.HoldsAsync("the sound one is answered", () => Cluster.Answers.Any(answer => answer.RequestId == "plain"));
         await Eventually.HoldsAsync("the others are put aside", async () =>
-            await channel.MessageCountAsync($"{prefix}scheduler.v1_error") == 2);
+        {
+            // The first failed message creates the queue. Counting a missing queue closes the channel.
+            await using IChannel counting = await connection.CreateChannelAsync();
+            try
+            {
+                return await counting.MessageCountAsync($"{prefix}scheduler.v1_error") == 2;
+            }
+            catch (RabbitMQ.Client.Exceptions.OperationInterruptedException missing) when (missing.ShutdownReason?.ReplyCode == 404)
+            {
+                return false;
+            }
+        });
         Assert.Equal(ResultCode.Success, Cluster.Answers.Single(answer => answer.RequestId == "plain").Result);
         await Cluster.UntilRaisedAsync(37);
         await Cluster.UntilRaisedAsync(39);

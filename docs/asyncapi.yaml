@@ -1069,6 +1069,7 @@ components:
               reason: started on n2 (best)
               blocksStarts: true
               movesServices: true
+            freshness: fresh
           services:
           - name: service:web
             state: started
@@ -1080,10 +1081,33 @@ components:
             restarts: 3
             since: 2026-01-31T12:00:00+00:00
             reason: started on n2 (best)
+            freshness: fresh
           warnings:
           - kind: kind in words
             subject: subject in words
             text: <cluster name="alpha" config_version="42">...</cluster>
+          freshness: fresh
+          confirmedAt: 2026-01-31T12:00:00+00:00
+          controlPlane:
+            quorumReplicas:
+            - name: name in words
+              state: state in words
+              detail: detail in words
+            schedulers:
+            - name: name in words
+              state: state in words
+              detail: detail in words
+            database:
+              name: name in words
+              state: state in words
+              detail: detail in words
+            brokers:
+            - name: name in words
+              state: state in words
+              detail: detail in words
+            failsafe: failsafe in words
+            failsafeNodes:
+            - n2
     NotFound:
       name: NotFound
       summary: The answer to a query about something that does not exist, or that cannot be answered now.
@@ -1131,6 +1155,7 @@ components:
           restarts: 3
           since: 2026-01-31T12:00:00+00:00
           reason: started on n2 (best)
+          freshness: fresh
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The final answer to a command, published once for each request id and kept for queries.
@@ -2080,6 +2105,13 @@ components:
                   - reason
                   description: A failed health check of a node. The node reports it in every heartbeat until the check passes again.
                 description: The node's failed health checks.
+              freshness:
+                enum:
+                - unknown
+                - stale
+                - fresh
+                - 
+                description: Whether a quorum replica confirms this state; null from an older scheduler.
             required:
             - name
             - id
@@ -2131,6 +2163,13 @@ components:
                 format: date-time
               reason:
                 type: string
+              freshness:
+                enum:
+                - unknown
+                - stale
+                - fresh
+                - 
+                description: Whether a quorum replica confirms this state; null from an older scheduler.
             required:
             - name
             - state
@@ -2163,6 +2202,89 @@ components:
             - text
             description: A current condition that needs an operator's attention. It disappears when its cause is fixed.
           description: Current conditions that need an operator's attention; omitted if there are none.
+        freshness:
+          enum:
+          - unknown
+          - stale
+          - fresh
+          - 
+          description: Whether a quorum replica confirms this state; null from an older scheduler.
+        confirmedAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: When a quorum replica last confirmed the state, by the database server's clock; null if none has.
+        controlPlane:
+          type:
+          - object
+          - "null"
+          properties:
+            quorumReplicas:
+              type: array
+              items:
+                type: object
+                properties:
+                  name:
+                    type: string
+                    description: The replica's name, the broker's host and port, or the database engine.
+                  state:
+                    type: string
+                    description: up, degraded, unreachable or unknown.
+                  detail:
+                    type:
+                    - string
+                    - "null"
+                    description: An explanation for people; may be null.
+                required:
+                - name
+                - state
+                description: A replica or server of the control plane.
+              description: The quorum replicas that reported in the last hour.
+            schedulers:
+              type: array
+              items:
+                $ref: '#/components/schemas/ClusterView/properties/controlPlane/properties/quorumReplicas/items'
+                description: A replica or server of the control plane.
+              description: The responding scheduler, and those that stored a confirmation in the last hour.
+            database:
+              type: object
+              properties:
+                name:
+                  type: string
+                  description: The replica's name, the broker's host and port, or the database engine.
+                state:
+                  type: string
+                  description: up, degraded, unreachable or unknown.
+                detail:
+                  type:
+                  - string
+                  - "null"
+                  description: An explanation for people; may be null.
+              required:
+              - name
+              - state
+              description: The cluster database.
+            brokers:
+              type: array
+              items:
+                $ref: '#/components/schemas/ClusterView/properties/controlPlane/properties/quorumReplicas/items'
+                description: A replica or server of the control plane.
+              description: The configured brokers.
+            failsafe:
+              type: string
+              description: active, inactive or unknown.
+            failsafeNodes:
+              type: array
+              description: The nodes whose leases a majority of quorum replicas is extending.
+          required:
+          - quorumReplicas
+          - schedulers
+          - database
+          - brokers
+          - failsafe
+          - failsafeNodes
+          description: Replicas, database and brokers; present only in GET /api/status.
       required:
       - name
       - isQuorate
@@ -2317,6 +2439,13 @@ components:
           format: date-time
         reason:
           type: string
+        freshness:
+          enum:
+          - unknown
+          - stale
+          - fresh
+          - 
+          description: Whether a quorum replica confirms this state; null from an older scheduler.
       required:
       - name
       - state

@@ -46,4 +46,9 @@ internal sealed partial class ClusterApi
             _ => throw Unexpected(response, body),
         };
     }
+
+    /// <summary>The cluster with its control plane, or the last known state. An older scheduler returns only the cluster.</summary>
+    /// <exception cref="NoAnswerException">No scheduler returned a cluster.</exception>
+    public async Task<ClusterView> GetStatusAsync(CancellationToken cancellation) =>
+        await FindAsync("api/status", ApiJson.Default.ClusterView, cancellation) ?? await GetClusterAsync(cancellation);
 }

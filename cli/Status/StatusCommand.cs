@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 
 using Quorate.Cli.Api;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Status;
@@ -21,7 +22,7 @@ internal static class StatusCommand
     private static async Task<int> ShowAsync(bool asJson, CancellationToken cancellation)
     {
         using ClusterApi api = ClusterApi.FromEnvironment();
-        ClusterView cluster = await api.GetClusterAsync(cancellation);
+        ClusterView cluster = await api.GetStatusAsync(cancellation);
         if (asJson)
         {
             await Console.Out.WriteLineAsync(JsonSerializer.Serialize(cluster, ApiJson.Default.ClusterView));
@@ -31,6 +32,8 @@ internal static class StatusCommand
             StatusTable.Write(cluster);
         }
 
-        return ExitCode.Done;
+        return cluster.ControlPlane?.Database.State == ComponentState.Unreachable
+            ? throw new NoAnswerException("the database does not answer; the output is the last known state")
+            : ExitCode.Done;
     }
 }

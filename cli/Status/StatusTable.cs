@@ -23,10 +23,20 @@ internal static class StatusTable
         }
 
         AnsiConsole.WriteLine(Headline(cluster));
+        if (cluster.Freshness is not null)
+        {
+            AnsiConsole.WriteLine($"Status: {FreshnessText.Of(cluster)}");
+        }
+
         AnsiConsole.WriteLine();
         AnsiConsole.Write(Nodes(cluster));
         AnsiConsole.WriteLine();
         AnsiConsole.Write(Services(cluster));
+        if (cluster.ControlPlane is { } plane)
+        {
+            Console.WriteLine(string.Join(Environment.NewLine, ControlPlaneText.Lines(plane)));
+        }
+
         foreach (WarningView warning in cluster.Warnings ?? [])
         {
             // Not wrapped: a warning stays one line for grep.
@@ -37,7 +47,7 @@ internal static class StatusTable
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
     public static string Headline(ClusterView cluster) => string.Create(
         CultureInfo.InvariantCulture,
-        $"Cluster {cluster.Name}: {(cluster.IsQuorate ? "quorate" : "NOT quorate")}{(cluster.IsMaintenance ? ", IN MAINTENANCE" : "")}{(cluster.IsLocked ? ", LOCKED" : "")}, generation {cluster.Generation}, votes {cluster.Votes} (needs {cluster.VotesNeeded}), configuration version {cluster.ConfigurationVersion}");
+        $"Cluster {cluster.Name}: {Quorum(cluster)}{(cluster.IsMaintenance ? ", IN MAINTENANCE" : "")}{(cluster.IsLocked ? ", LOCKED" : "")}, generation {cluster.Generation}, votes {cluster.Votes} (needs {cluster.VotesNeeded}), configuration version {cluster.ConfigurationVersion}");
 
     /// <summary>The owner, or the last one in brackets where the service runs nowhere; "-" where it never ran.</summary>
     /// <remarks>Source: clustat(8), column "Owner (Last)".</remarks>
@@ -48,6 +58,10 @@ internal static class StatusTable
         _ => "-",
     };
 
+    private static string Quorum(ClusterView cluster) => cluster.IsUnconfirmed()
+        ? $"{FreshnessText.Word(cluster.Freshness).ToUpperInvariant()}, last known state {(cluster.IsQuorate ? "with" : "without")} quorum"
+        : cluster.IsQuorate ? "quorate" : "NOT quorate";
+
     private static Table Nodes(ClusterView cluster)
     {
         Table table = NewTable("Node", "Id", "State", "Votes", "Since", "Incarnation");
@@ -57,8 +71,9 @@ internal static class StatusTable
                 new Text(node.Name.Value),
                 new Text(node.Id.ToString(CultureInfo.InvariantCulture)),
                 new Text(Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]") + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
-                    + (node.Problems.Count > 0 ? " [unhealthy]" : ""),
-                    node.State != NodeState.Online ? Color.Red : node.Problems.Count > 0 ? Color.Yellow : Color.Green),
+                    + (node.Problems.Count > 0 ? " [unhealthy]" : "") + FreshnessText.Mark(node.Freshness),
+                    node.State != NodeState.Online ? Color.Red
+                    : node.Problems.Count > 0 || cluster.IsUnconfirmed() ? Color.Yellow : Color.Green),
                 new Text(node.Votes.ToString(CultureInfo.InvariantCulture)),
                 new Text(Local(node.Since)),
                 new Text(node.Incarnation is { Value: var incarnation } ? incarnation[..Math.Min(8, incarnation.Length)] : "-"));
@@ -75,7 +90,9 @@ internal static class StatusTable
             string flags = service.Flags.Count > 0 ? $" [{string.Join(' ', service.Flags)}]" : string.Empty;
             table.AddRow(
                 new Text(service.Name.Value),
-                new Text(Word(service.State) + flags, ColorOf(service.State)),
+                new Text(
+                    Word(service.State) + flags + FreshnessText.Mark(service.Freshness),
+                    cluster.IsUnconfirmed() ? (Style)Color.Yellow : ColorOf(service.State)),
                 new Text(OwnerOrLast(service)),
                 new Text(Local(service.Since)),
                 new Text(service.Reason));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -13,6 +14,7 @@ internal static class WhyText
         ServiceView service = why.Service;
         string where = service.Owner is { } owner ? $" on {owner}" : service.LastOwner is { } last ? $", last on {last}" : "";
         string flags = service.Flags.Count == 0 ? "" : $" [{string.Join(", ", service.Flags)}]";
+        flags += FreshnessText.Mark(service.Freshness);
         return string.Join(Environment.NewLine,
         [
             $"{service.Name} is {Word(service.State)}{where}{flags} since {Local(service.Since)}: {service.Reason}",

@@ -1,7 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// How far a quorum replica has seen the arbiter's own count go; published by each replica every ttl, and for a <see cref="RequestMembership"/>. If the database is
+/// How far a quorum replica has seen the arbiter's own count go; published by each replica three times per ttl,
+/// and for a <see cref="RequestMembership"/>. If the database is
 /// behind what any replica saw, it was restored or failed over badly, and quorum dissolves (rule S14). Schedulers keep the newest of each
 /// replica for <c>quorate arbiter status</c>, and decide nothing from a database that quorum has not looked at. Safe to lose, repeat or delay.
 /// </summary>
@@ -24,4 +25,7 @@ public sealed record ArbiterSeen
 
     /// <summary>Of the request that this answers by a look that began after it came; empty when nobody asked.</summary>
     public string Look { get; init; } = "";
+
+    /// <summary>The replica's condition; null in the response to a request, and from an older version.</summary>
+    public ReplicaStatus? Status { get; init; }
 }

@@ -32,4 +32,14 @@ public sealed record ClusterView
     /// <summary>Current conditions that need an operator's attention; omitted if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<WarningView>? Warnings { get; init; }
+
+    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    public Freshness? Freshness { get; init; }
+
+    /// <summary>When a quorum replica last confirmed the state, by the database server's clock; null if none has.</summary>
+    public DateTimeOffset? ConfirmedAt { get; init; }
+
+    /// <summary>Replicas, database and brokers; present only in <c>GET /api/status</c>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ControlPlaneView? ControlPlane { get; init; }
 }

@@ -28,4 +28,7 @@ public sealed record NodeView
 
     /// <summary>The node's failed health checks.</summary>
     public IReadOnlyList<NodeProblem> Problems { get; init => field = value ?? []; } = []; // Older schedulers omit it.
+
+    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    public Freshness? Freshness { get; init; }
 }

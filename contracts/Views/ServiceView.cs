@@ -21,4 +21,7 @@ public sealed record ServiceView
     public required DateTimeOffset Since { get; init; }
 
     public required string Reason { get; init; }
+
+    /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
+    public Freshness? Freshness { get; init; }
 }

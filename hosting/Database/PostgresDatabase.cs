@@ -162,12 +162,7 @@ public sealed class PostgresDatabase : IDatabase
     {
         await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
         PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(PostgresSettings.Query);
-        // Logical replication (connected to a database) and backups are no failover targets.
-        bool hasStandbys = _primary.Hosts.Count > 1 || await connection.ExecuteScalarAsync<bool>("""
-            SELECT EXISTS (
-                SELECT 1 FROM pg_stat_replication AS sender JOIN pg_stat_activity AS activity USING (pid)
-                WHERE activity.datid IS NULL AND sender.application_name NOT IN ('pg_basebackup', 'pg_receivewal'))
-            """);
+        bool hasStandbys = _primary.Hosts.Count > 1 || await Standbys.CountAsync(connection, cancellationToken) > 0;
         return server.DurabilityProblem ?? server.ReplicationProblem(hasStandbys);
     }
 

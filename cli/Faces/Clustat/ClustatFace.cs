@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorate.Cli.Api;
+using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -40,6 +41,11 @@ internal static class ClustatFace
     /// <remarks>In XML what is not there is an empty list and no failure, as it was. Without quorum no state is known, and none is claimed.</remarks>
     public static int ExitCodeOf(ClusterView cluster, ClustatOptions options)
     {
+        if (cluster.IsUnconfirmed())
+        {
+            return options.Member is not null ? 1 : options.Service is not null ? NotFound : 0;
+        }
+
         int notFound = options.IsXml ? 0 : NotFound;
         if (options is { Service: { } name, Member: null })
         {
@@ -86,6 +92,9 @@ internal static class ClustatFace
         NodeName? local = LocalNode.Find(cluster.Nodes.Select(node => node.Name));
         switch (options.Action)
         {
+            case ClustatAction.Quorum when cluster.IsUnconfirmed():
+                await Console.Error.WriteLineAsync($"clustat: status is {FreshnessText.Of(cluster)}");
+                return 1;
             case ClustatAction.Quorum:
                 return cluster.IsQuorate ? 0 : 1;
             case ClustatAction.NodeId:
@@ -101,7 +110,7 @@ internal static class ClustatFace
         }
 
         int exitCode = ExitCodeOf(cluster, options);
-        if (exitCode == NotFound && cluster.IsQuorate)
+        if (exitCode == NotFound && cluster.IsQuorate && !cluster.IsUnconfirmed())
         {
             await Console.Error.WriteLineAsync(options.Service is { } service ? $"Service \"{service}\" not found" : $"Member \"{options.Member}\" not found");
             return exitCode;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -25,7 +26,12 @@ internal static class ClustatText
     public static string Page(ClusterView cluster, ClustatOptions options, NodeName? local, DateTimeOffset now, int columns)
     {
         StringBuilder page = new();
-        if (!cluster.IsQuorate && options.Member is null)
+        bool isUnconfirmed = cluster.IsUnconfirmed();
+        if (isUnconfirmed && options.Member is null)
+        {
+            Line(page, $"Service states unavailable: status is {FreshnessText.Of(cluster)}");
+        }
+        else if (!cluster.IsQuorate && options.Member is null)
         {
             Line(page, $"Service states unavailable: {ResultCodeText.Of(ResultCode.Quorum)}");
         }
@@ -34,7 +40,7 @@ internal static class ClustatText
         if (isWhole)
         {
             Line(page, $"Cluster Status for {cluster.Name} @ {OriginalNumbers.Time(now)}");
-            Line(page, $"Member Status: {(cluster.IsQuorate ? "Quorate" : "Inquorate")}");
+            Line(page, $"Member Status: {(isUnconfirmed ? "Unknown" : cluster.IsQuorate ? "Quorate" : "Inquorate")}");
             Line(page, "");
         }
 
@@ -48,7 +54,7 @@ internal static class ClustatText
             Line(page, "");
         }
 
-        if (options.Member is null && cluster.IsQuorate)
+        if (options.Member is null && cluster.IsQuorate && !isUnconfirmed)
         {
             Services(page, [.. cluster.Services.Where(service => options.Service is null || service.Name == options.Service)], options, columns);
         }
@@ -63,13 +69,14 @@ internal static class ClustatText
         foreach (NodeView node in nodes)
         {
             string id = node.Id.ToString(CultureInfo.InvariantCulture).PadLeft(IdWidth);
-            List<string> words = [node.State == NodeState.Online ? "Online" : "Offline"];
+            bool isUnconfirmed = node.Freshness is Freshness.Stale or Freshness.Unknown;
+            List<string> words = [isUnconfirmed ? "Unknown" : node.State == NodeState.Online ? "Online" : "Offline"];
             if (node.Name == local)
             {
                 words.Add("Local");
             }
 
-            if (node.State == NodeState.Online)
+            if (node.State == NodeState.Online && !isUnconfirmed)
             {
                 words.Add("rgmanager");
             }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Xml.Linq;
+using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -15,6 +16,13 @@ internal static class ClustatXml
     public static string Document(ClusterView cluster, ClustatOptions options, NodeName? local)
     {
         XElement root = new("clustat", new XAttribute("version", FormatVersion));
+        if (cluster.IsUnconfirmed())
+        {
+            // The format has no unknown node state, and state="0" would claim that the node is down.
+            root.Add(Attribute("freshness", FreshnessText.Word(cluster.Freshness)));
+            cluster = cluster with { IsQuorate = false, Nodes = [] };
+        }
+
         if (options.Member is null && options.Service is null)
         {
             root.Add(

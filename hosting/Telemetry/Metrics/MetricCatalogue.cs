@@ -65,10 +65,19 @@ public static class MetricCatalogue
     public static readonly MetricDefinition Quorate = new(
         "quorate.quorate", MetricKind.Gauge, "", "1 while the cluster is quorate, 0 while it is not", []);
 
+    /// <summary>The age of a scheduler's newest confirmation.</summary>
+    public static readonly MetricDefinition StatusAge = new(
+        "quorate.status_age", MetricKind.Gauge, "s", "Time since a quorum replica confirmed the cluster state", []);
+
+    /// <summary>One series each for fresh, stale and unknown.</summary>
+    public static readonly MetricDefinition StatusFreshness = new(
+        "quorate.status_freshness", MetricKind.Gauge, "", "1 for the current freshness of the cluster state, 0 for the others", ["state"]);
+
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
         AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin,
-        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services, Transitions,
+        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services,
+        StatusAge, StatusFreshness, Transitions,
     ];
 }

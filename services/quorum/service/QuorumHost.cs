@@ -102,6 +102,7 @@ public static class QuorumHost
         services.AddHostedService(provider => provider.GetRequiredService<FailsafeKeeper>());
         services.AddHostedService<MembershipTicker>();
         services.AddHostedService<MembershipRepublisher>();
+        services.AddHostedService<ReplicaReporter>();
         services.AddHostedService<RecordCleaning>();
         services.AddHostedService(provider => provider.GetRequiredService<ArbiterKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);

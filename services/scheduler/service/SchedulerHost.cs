@@ -17,6 +17,7 @@ using Quorate.Scheduler.Service.Deliveries;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Sagas;
+using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service;
@@ -73,6 +74,7 @@ public static class SchedulerHost
         services.AddSingleton<EventBell>();
         services.AddHostedService(static provider => provider.GetRequiredService<EventBell>());
         services.AddHostedService<MembershipRequest>();
+        AddStatus(services);
     }
 
     /// <summary>Maps the HTTP API, its description, the metrics and the health endpoints.</summary>
@@ -112,6 +114,18 @@ public static class SchedulerHost
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();
         services.AddSingleton<ArbiterSights>();
         services.AddScoped(typeof(DecideActivity<>));
+    }
+
+    private static void AddStatus(IServiceCollection services)
+    {
+        services.AddSingleton<QuorumReports>();
+        services.AddSingleton<ConfirmationStore>();
+        services.AddSingleton<LastKnownState>();
+        services.AddSingleton<BrokerCheck>();
+        services.AddSingleton<StatusQuery>();
+        services.AddSingleton<ConfirmationRecorder>();
+        services.AddSingleton<IGaugeSource, FreshnessGauges>();
+        services.AddHostedService(static provider => provider.GetRequiredService<ConfirmationRecorder>());
     }
 
     private static void AddQueues(IServiceCollection services)

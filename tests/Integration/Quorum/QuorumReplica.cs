@@ -170,18 +170,22 @@ internal sealed class QuorumReplica : IAsyncDisposable
         for (TimeSpan left = Tick; left > TimeSpan.Zero;)
         {
             // Time that passed while it looked at a slow database would be a gap in what it has seen (S2).
-            while (!(_view.LooksAgainAt > _time.GetUtcNow()))
-            {
-                await Task.Delay(PollInterval, cancellationToken);
-            }
-
+            await UntilTickerWaitsAsync(cancellationToken);
             TimeSpan next = await _time.UntilSomebodyWaitsWithinAsync(Tick, cancellationToken);
             TimeSpan step = next < left ? next : left;
             _time.Advance(step);
             left -= step;
         }
 
-        await _time.UntilSomebodyWaitsWithinAsync(Tick, cancellationToken);
+        await UntilTickerWaitsAsync(cancellationToken);
+    }
+
+    private async Task UntilTickerWaitsAsync(CancellationToken cancellationToken)
+    {
+        while (!(_view.LooksAgainAt > _time.GetUtcNow()))
+        {
+            await Task.Delay(PollInterval, cancellationToken);
+        }
     }
 
     /// <summary>Waits until such a message was heard on the bus.</summary>

@@ -2,11 +2,13 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Bus;
 using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>What each quorum replica last said about the database. Every scheduler hears it, each ttl and when it asks.</summary>
-internal sealed class ArbiterSights(ArbiterLooks looks, SchedulerTiming timing, TimeProvider time) : IMessageHandler<ArbiterSeen>
+internal sealed class ArbiterSights(ArbiterLooks looks, QuorumReports reports, SchedulerTiming timing, TimeProvider time)
+    : IMessageHandler<ArbiterSeen>
 {
     /// <summary>Replicas remembered; the one longest silent makes room.</summary>
     private const int ReplicasMax = 32;
@@ -20,6 +22,7 @@ internal sealed class ArbiterSights(ArbiterLooks looks, SchedulerTiming timing, 
     public Task HandleAsync(ArbiterSeen message, Delivery delivery, CancellationToken cancellationToken)
     {
         looks.Hear(message);
+        reports.Add(message);
         lock (_lock)
         {
             _replicas[message.Replica] = new ArbiterReplicaView

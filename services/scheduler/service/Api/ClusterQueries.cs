@@ -8,19 +8,22 @@ using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>Reads for people and programs: rows only, nothing remembered.</summary>
 internal sealed class ClusterQueries(
-    IDatabase database, UnitOfWorkFactory units, ConfigurationHolder configuration, IEnumerable<IWarningSource> warningSources)
+    IDatabase database, UnitOfWorkFactory units, ConfigurationHolder configuration, IEnumerable<IWarningSource> warningSources,
+    ConfirmationStore confirmations)
 {
     /// <summary>Everything at a glance, from one moment.</summary>
     public Task<ClusterView> ClusterAsync(CancellationToken ct) => units.Create().RunAsync(
         async (work, token) =>
         {
             ClusterConfiguration current = configuration.Current;
+            (Freshness freshness, DateTimeOffset? confirmedAt) = await confirmations.ReadAsync(work.Connection, work.Transaction, token);
             MembershipChanged? membership = await MembershipStore.NewestAsync(work, token);
             List<ServiceView> unreadable = [];
             IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(
@@ -36,6 +39,7 @@ internal sealed class ClusterQueries(
                 IsLocked = membership?.IsLocked ?? false,
                 ConfigurationVersion = current.Version,
                 ConfigurationDigest = current.Digest,
+                ConfirmedAt = confirmedAt,
                 Nodes = Nodes(current, membership),
                 Services = [.. services.Select(View).Concat(unreadable)
                     .Where(service => IsShown(current, service)).OrderBy(service => service.Name)],
@@ -46,9 +50,17 @@ internal sealed class ClusterQueries(
                 warnings.AddRange(await source.ReadAsync(work, cluster, token));
             }
 
-            return cluster with { Warnings = warnings.Count > 0 ? warnings : null };
+            return WithFreshness(cluster, freshness) with { Warnings = warnings.Count > 0 ? warnings : null };
         },
         ct);
+
+    /// <summary>Sets the freshness of the cluster and of each node and service.</summary>
+    public static ClusterView WithFreshness(ClusterView cluster, Freshness freshness) => cluster with
+    {
+        Freshness = freshness,
+        Nodes = [.. cluster.Nodes.Select(node => node with { Freshness = freshness })],
+        Services = [.. cluster.Services.Select(service => service with { Freshness = freshness })],
+    };
 
     /// <summary>What was taken out of the configuration stays in sight until it is proven to run nowhere.</summary>
     private static bool IsShown(ClusterConfiguration configuration, ServiceView service) =>
@@ -58,13 +70,15 @@ internal sealed class ClusterQueries(
     public async Task<ServiceView?> ServiceAsync(ServiceName name, CancellationToken ct)
     {
         await using DbConnection connection = await database.OpenAsync(ct);
+        (Freshness freshness, _) = await confirmations.ReadAsync(connection, null, ct);
         try
         {
-            return await ServiceStore.ReadAsync(connection, name, ct) is { } stored && View(stored) is var view && IsShown(configuration.Current, view) ? view : null;
+            return await ServiceStore.ReadAsync(connection, name, ct) is { } stored && View(stored) is var view
+                && IsShown(configuration.Current, view) ? view with { Freshness = freshness } : null;
         }
         catch (RowUnreadableException broken) when (configuration.Current.FindService(name) is not null)
         {
-            return Unreadable(broken);
+            return Unreadable(broken) with { Freshness = freshness };
         }
     }
 

@@ -20,7 +20,8 @@ internal sealed class Outages(ILogger<Outages> logger) : IEndpointFilter
                 new ProblemDetails
                 {
                     Title = "the database does not answer",
-                    Detail = $"{failure.Message}. Services go on as they are. Try again in a moment; a command sent again with the same requestId is carried out once",
+                    Detail = $"{failure.Message}. See `quorate status`. "
+                        + "Try again in a moment; a command sent again with the same requestId is carried out once",
                     Status = StatusCodes.Status503ServiceUnavailable,
                 },
                 statusCode: StatusCodes.Status503ServiceUnavailable);

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -19,6 +20,8 @@ internal static class SchedulerApi
         RouteGroupBuilder api = app.MapGroup("/api").AddEndpointFilter<RouteGroupBuilder, Outages>().ProducesProblem(StatusCodes.Status503ServiceUnavailable);
         api.MapGet("/cluster", (ClusterQueries queries, CancellationToken ct) => queries.ClusterAsync(ct))
             .WithSummary("The cluster at a glance: quorum, nodes, services.");
+        api.MapGet("/status", (StatusQuery status, CancellationToken ct) => status.ReadAsync(ct))
+            .WithSummary("The cluster with its control plane; the last known state while the database is unavailable.");
         api.MapGet("/nodes", GetNodesAsync).WithSummary("Every configured node; ?state=lost,left for those in one of these states.");
         api.MapGet("/services", GetServicesAsync)
             .WithSummary("Every configured service; ?state=failed,stopped for those in one of these states, ?node=NAME for those that run there, ?domain=NAME for those of a failover domain.");
@@ -111,8 +114,8 @@ internal static class SchedulerApi
         string name, HttpRequest http, ClusterQueries queries, PlacementQueries placement, CancellationToken ct)
     {
         ServiceName service = NameOf(http, name);
-        return await queries.ServiceAsync(service, ct) is not null && await placement.WhyAsync(service, ct) is { } why
-            ? TypedResults.Ok(why)
+        return await queries.ServiceAsync(service, ct) is { } view && await placement.WhyAsync(service, ct) is { } why
+            ? TypedResults.Ok(why with { Service = why.Service with { Freshness = view.Freshness } })
             : UnknownService(service);
     }
 

@@ -145,5 +145,6 @@ internal static class SchedulerSchema
         // Commands are listed by time, page by page.
         "CREATE INDEX scheduler_operation_requested ON scheduler_operation (requested_at, operation)",
         "CREATE TABLE scheduler_placement (service TEXT PRIMARY KEY, document TEXT NOT NULL)",
+        "CREATE TABLE scheduler_confirmation (scheduler TEXT PRIMARY KEY, confirmed_at BIGINT NOT NULL, expires_at BIGINT NOT NULL)",
     ];
 }

@@ -42,6 +42,13 @@ internal static class SqlViews
         (SELECT replace(document, '\u0000', '\ufffd')::jsonb AS document FROM scheduler_membership WHERE id = 1) AS membership
         """;
 
+    /// <summary>The column <c>freshness</c>, by the same rule as <see cref="Status.ConfirmationStore"/>.</summary>
+    private const string Freshness = """
+        , (SELECT CASE bool_or((EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::bigint BETWEEN confirmed_at AND expires_at)
+                      WHEN TRUE THEN 'fresh' WHEN FALSE THEN 'stale' ELSE 'unknown' END
+           FROM scheduler_confirmation) AS freshness
+        """;
+
     /// <summary>In the order they are applied.</summary>
     public static readonly IReadOnlyList<string> Migrations =
     [
@@ -54,36 +61,10 @@ internal static class SqlViews
             END IF;
         END $$
         """,
-        $"""
-        CREATE OR REPLACE VIEW quorate.cluster AS
-        SELECT configuration.outline ->> 'clusterName' AS name,
-               COALESCE((membership.document ->> 'isQuorate')::boolean, FALSE) AS is_quorate,
-               COALESCE((membership.document ->> 'generation')::bigint, 0) AS generation,
-               COALESCE((membership.document ->> 'votes')::integer, 0) AS votes,
-               COALESCE((membership.document ->> 'votesNeeded')::integer, (configuration.outline ->> 'votesNeeded')::integer) AS votes_needed,
-               COALESCE((membership.document ->> 'isMaintenance')::boolean, FALSE) AS is_maintenance,
-               COALESCE((membership.document ->> 'isLocked')::boolean, FALSE) AS is_locked,
-               configuration.version AS configuration_version,
-               configuration.digest AS configuration_digest
-        FROM {InForce} LEFT JOIN {Membership} ON TRUE
-        """,
+        Cluster(more: ""),
         Nodes(more: ""),
         // What was taken out of the configuration is shown until it is proven to run nowhere, as everywhere.
-        $"""
-        CREATE OR REPLACE VIEW quorate.services AS
-        SELECT name,
-               state,
-               owner,
-               last_owner,
-               epoch,
-               string_to_array(concat_ws(',', NULLIF(flags, ''), CASE WHEN parked IS NOT NULL THEN 'parked' END), ',') AS flags,
-               restarts,
-               TIMESTAMPTZ 'epoch' + since * INTERVAL '1 millisecond' AS since,
-               COALESCE(parked, reason) AS reason
-        FROM scheduler_service
-        WHERE owner IS NOT NULL OR held_on IS NOT NULL
-            OR name IN (SELECT jsonb_array_elements_text(configuration.outline -> 'services') FROM {InForce})
-        """,
+        Services(more: ""),
         """
         CREATE OR REPLACE VIEW quorate.transitions AS
         SELECT id,
@@ -122,6 +103,11 @@ internal static class SqlViews
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems"),
+        Cluster(more: Freshness
+            + ", (SELECT TIMESTAMPTZ 'epoch' + MAX(confirmed_at) * INTERVAL '1 millisecond' FROM scheduler_confirmation) AS confirmed_at"),
+        Services(more: Freshness),
+        Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
+            + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness),
     ];
 
     /// <summary>One row for each node.</summary>
@@ -140,5 +126,37 @@ internal static class SqlViews
         FROM {InForce}
         CROSS JOIN LATERAL jsonb_array_elements(configuration.outline -> 'nodes') AS node
         LEFT JOIN ({Membership} CROSS JOIN LATERAL jsonb_array_elements(membership.document -> 'nodes') AS member) ON member ->> 'name' = node ->> 'name'
+        """;
+
+    private static string Cluster(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.cluster AS
+        SELECT configuration.outline ->> 'clusterName' AS name,
+               COALESCE((membership.document ->> 'isQuorate')::boolean, FALSE) AS is_quorate,
+               COALESCE((membership.document ->> 'generation')::bigint, 0) AS generation,
+               COALESCE((membership.document ->> 'votes')::integer, 0) AS votes,
+               COALESCE((membership.document ->> 'votesNeeded')::integer, (configuration.outline ->> 'votesNeeded')::integer) AS votes_needed,
+               COALESCE((membership.document ->> 'isMaintenance')::boolean, FALSE) AS is_maintenance,
+               COALESCE((membership.document ->> 'isLocked')::boolean, FALSE) AS is_locked,
+               configuration.version AS configuration_version,
+               configuration.digest AS configuration_digest{more}
+        FROM {InForce} LEFT JOIN {Membership} ON TRUE
+        """;
+
+    private static string Services(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.services AS
+        SELECT name,
+               state,
+               owner,
+               last_owner,
+               epoch,
+               string_to_array(concat_ws(',', NULLIF(flags, ''), CASE WHEN parked IS NOT NULL THEN 'parked' END), ',') AS flags,
+               restarts,
+               TIMESTAMPTZ 'epoch' + since * INTERVAL '1 millisecond' AS since,
+               COALESCE(parked, reason) AS reason{more}
+        FROM scheduler_service
+        WHERE owner IS NOT NULL OR held_on IS NOT NULL
+            OR name IN (SELECT jsonb_array_elements_text(configuration.outline -> 'services') FROM {InForce})
         """;
 }

@@ -21,7 +21,10 @@ internal static class Schemas
         {
             properties["contractVersion"] = new JsonObject { ["const"] = 1, ["description"] = "The version of the contracts; another one is refused (#38). May be left out." };
         }
-        return schema;
+        // The exporter refers to a repeated type relative to this schema; the document needs the path from its own root.
+        string text = schema.ToJsonString()
+            .Replace("\"$ref\":\"#/", $"\"$ref\":\"#/components/schemas/{type.Name}/", StringComparison.Ordinal);
+        return JsonNode.Parse(text)!; // It is an object.
     }
 
     private static JsonNode Transform(JsonSchemaExporterContext context, JsonNode schema)

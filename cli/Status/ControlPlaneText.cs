@@ -1,0 +1,22 @@
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Status;
+
+/// <summary>The control plane section of <c>quorate status</c>.</summary>
+internal static class ControlPlaneText
+{
+    public static IEnumerable<string> Lines(ControlPlaneView plane) =>
+    [
+        "Control plane",
+        $"  Quorum replicas: {List(plane.QuorumReplicas)}",
+        $"  Schedulers:      {List(plane.Schedulers)}",
+        $"  Database:        {List([plane.Database])}",
+        $"  Brokers:         {List(plane.Brokers)}",
+        $"  Failsafe:        {plane.Failsafe}"
+            + (plane.FailsafeNodes.Count > 0 ? $" (extending the leases of {string.Join(", ", plane.FailsafeNodes)})" : ""),
+    ];
+
+    private static string List(IReadOnlyList<ComponentView> components) => components.Count == 0
+        ? "none reporting"
+        : string.Join(", ", components.Select(part => $"{part.Name} {part.State}{(part.Detail is null ? "" : $" ({part.Detail})")}"));
+}

@@ -1,0 +1,57 @@
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Settings;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Service.Failsafe;
+
+namespace Quorate.Quorum.Service;
+
+/// <summary>Publishes the database position for the other replicas (rule S14), and this replica's condition for status views.</summary>
+internal sealed class ReplicaReporter(
+    QuorumTiming timing, QuorateOptions options, ReplicaView view, FailsafeKeeper failsafe, IBusSender bus, TimeProvider time)
+    : BackgroundService
+{
+    private const int ReportsPerTtl = 3;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await view.FirstLook.WaitAsync(stoppingToken);
+            while (true)
+            {
+                await bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status() }, stoppingToken);
+                await Task.Delay(timing.Ttl / ReportsPerTtl, time, stoppingToken);
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host is stopping.
+        }
+    }
+
+    private ReplicaStatus Status()
+    {
+        TimeSpan? age = view is { BeatFailure: null, Leases: { } seen } ? time.GetElapsedTime(seen.Begun) - seen.LookedAt : null;
+        return new ReplicaStatus
+        {
+            TtlMilliseconds = (long)timing.Ttl.TotalMilliseconds,
+            DatabaseAgeMilliseconds = age <= timing.BeatGap ? (long)age.Value.TotalMilliseconds : null,
+            Extensions = [.. Extensions(failsafe.Ledger, time.GetElapsedTime(failsafe.Begun))],
+        };
+    }
+
+    private static IEnumerable<LeaseExtension> Extensions(FailsafeLedger ledger, TimeSpan now) =>
+        from lease in ledger.Leases
+        where lease.IsOpen && lease.Replicas.Ids.Contains(ledger.Replica) && ledger.ExtendedAt.ContainsKey(lease.Node)
+        let remaining = ledger.ExtendedAt[lease.Node] + lease.Ttl - now
+        where remaining > TimeSpan.Zero
+        select new LeaseExtension
+        {
+            Node = lease.Node,
+            Voter = ledger.Replica,
+            VotesNeeded = (lease.Replicas.Ids.Length / 2) + 1,
+            RemainingMilliseconds = (long)remaining.TotalMilliseconds,
+        };
+}

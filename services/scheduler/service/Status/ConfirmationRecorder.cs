@@ -1,0 +1,86 @@
+using System.Data.Common;
+using Quorate.Contracts;
+using Quorate.Hosting.Database;
+
+namespace Quorate.Scheduler.Service.Status;
+
+/// <summary>Stores confirmations and refreshes the last known state. Uses the database only when one arrived.</summary>
+internal sealed class ConfirmationRecorder(
+    QuorumReports reports, ConfirmationStore store, LastKnownState lastKnown, IDatabase database, SchedulerTiming timing,
+    TimeProvider time, ILogger<ConfirmationRecorder> logger) : BackgroundService
+{
+    private const int WritesPerValidityMax = 4;
+
+    private static readonly TimeSpan CleaningInterval = TimeSpan.FromMinutes(1);
+
+    private volatile Confirmation? _stored;
+    private TimeSpan _cleanAt;
+    private bool _isFailing;
+
+    /// <summary>Time since the newest confirmation that this scheduler stored; null before the first.</summary>
+    public TimeSpan? Age => reports.Now - _stored?.At;
+
+    /// <summary>The freshness of that confirmation.</summary>
+    public Freshness Freshness =>
+        _stored is not { } stored ? Freshness.Unknown : reports.Now <= stored.ExpiresAt ? Freshness.Fresh : Freshness.Stale;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using PeriodicTimer timer = new(timing.Tick, time);
+        bool wasStale = false;
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stoppingToken))
+            {
+                if (reports.Newest is { } newest
+                    && (_stored is not { } last || newest.At - last.At >= last.ValidFor / WritesPerValidityMax))
+                {
+                    await RecordAsync(newest, stoppingToken);
+                }
+                bool isStale = Freshness == Freshness.Stale;
+                if (isStale && !wasStale)
+                {
+                    logger.StatusStale();
+                }
+                else if (wasStale && !isStale)
+                {
+                    logger.StatusFresh();
+                }
+                wasStale = isStale;
+            }
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host is stopping.
+        }
+    }
+
+    private async Task RecordAsync(Confirmation confirmation, CancellationToken ct)
+    {
+        try
+        {
+            await using DbConnection connection = await database.OpenAsync(ct);
+            if (!await store.WriteAsync(connection, confirmation, reports.Now, ct))
+            {
+                return;
+            }
+            _stored = confirmation;
+            if (reports.Now >= _cleanAt)
+            {
+                await store.RemoveOldAsync(connection, ct);
+                _cleanAt = reports.Now + CleaningInterval;
+            }
+            await lastKnown.RefreshAsync(connection, ct);
+            _isFailing = false;
+        }
+        catch (Exception failure) when (failure is not InvariantViolation && !ct.IsCancellationRequested)
+        {
+            // A failure to display the state must not stop the scheduler.
+            if (!_isFailing)
+            {
+                logger.StatusNotRecorded(failure.Message);
+            }
+            _isFailing = true;
+        }
+    }
+}

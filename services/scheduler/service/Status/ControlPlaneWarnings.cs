@@ -1,0 +1,70 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Scheduler.Service.Status;
+
+/// <summary>Warnings about outages and missing redundancy in the control plane.</summary>
+internal static class ControlPlaneWarnings
+{
+    public static IEnumerable<WarningView> Outages(ClusterView cluster, ControlPlaneView plane)
+    {
+        if (plane.Database.State != ComponentState.Up)
+        {
+            yield return new WarningView
+            {
+                Kind = "database",
+                Text = "The database is unavailable to this scheduler. Commands and recovery need it; restore the database.",
+            };
+            NodeName[] uncovered =
+                [.. cluster.Nodes.Where(node => node.State == NodeState.Online).Select(node => node.Name).Except(plane.FailsafeNodes)];
+            if (uncovered.Length > 0 && CountUp(plane.QuorumReplicas) == 0)
+            {
+                yield return new WarningView
+                {
+                    Kind = "failsafe",
+                    Text = $"No lease extension is confirmed for {string.Join(", ", uncovered)}. "
+                        + "Services there may have stopped; check on the nodes.",
+                };
+            }
+        }
+        else if (cluster.Freshness != Freshness.Fresh)
+        {
+            yield return new WarningView
+            {
+                Kind = "unconfirmed",
+                Text = "No quorum replica confirms this state; nodes and services may be down. Check the quorum replicas and the broker.",
+            };
+        }
+    }
+
+    /// <param name="plane">The components and their states.</param>
+    /// <param name="standbys">Connected database standbys; null if unknown.</param>
+    /// <param name="areReplicasKnown">False while running replicas may be missing from the lists.</param>
+    public static IEnumerable<WarningView> SinglePoints(ControlPlaneView plane, int? standbys, bool areReplicasKnown)
+    {
+        if (areReplicasKnown && CountUp(plane.QuorumReplicas) == 1)
+        {
+            yield return SinglePoint("quorum", "The only working quorum replica", "without it all leases expire. Run three replicas");
+        }
+        if (areReplicasKnown && CountUp(plane.Schedulers) == 1)
+        {
+            yield return SinglePoint("scheduler", "The only reporting scheduler", "without it no service is recovered. Run a second one");
+        }
+        if (standbys == 0)
+        {
+            yield return SinglePoint("database", "The database", "without it no service is recovered. Add a synchronous standby");
+        }
+        // Quorum queues need a majority of the brokers.
+        if (CountUp(plane.Brokers) == (plane.Brokers.Count / 2) + 1)
+        {
+            yield return SinglePoint(
+                "broker", plane.Brokers.Count == 1 ? "The only configured broker" : "Each working broker",
+                "without it no service is recovered. Run three brokers");
+        }
+    }
+
+    private static int CountUp(IEnumerable<ComponentView> components) => components.Count(part => part.State == ComponentState.Up);
+
+    private static WarningView SinglePoint(string subject, string component, string advice) =>
+        new() { Kind = "single-point-of-failure", Subject = subject, Text = $"{component} is a single point of failure: {advice}." };
+}

@@ -1,0 +1,103 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Scheduler.Service.Status;
+
+/// <summary>The newest report of each quorum replica. Kept in memory, so it is available during a database outage.</summary>
+internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
+{
+    /// <summary>How long a replica is listed after its last report.</summary>
+    public static readonly TimeSpan Retention = TimeSpan.FromHours(1);
+
+    private const int ReplicasMax = 32;
+
+    /// <summary>A replica that sends no <see cref="ReplicaStatus"/> reports only once per ttl. One report may be lost.</summary>
+    private const double LegacyValidTtls = 2.5;
+
+    private static readonly TimeSpan ValidMin = TimeSpan.FromSeconds(5);
+
+    private readonly long _startedAt = time.GetTimestamp();
+    private readonly Lock _lock = new();
+    private volatile ImmutableDictionary<string, Report> _reports = ImmutableDictionary<string, Report>.Empty;
+
+    /// <summary>Monotonic time since this scheduler started.</summary>
+    public TimeSpan Now => time.GetElapsedTime(_startedAt);
+
+    /// <summary>False until every running replica has had time to report.</summary>
+    public bool IsComplete => Now > timing.Sweep;
+
+    /// <summary>The newest confirmation that has not expired; null if there is none.</summary>
+    public Confirmation? Newest => _reports.Values.Select(report => report.Confirmation).OfType<Confirmation>()
+        .Where(confirmation => confirmation.ExpiresAt > Now).MaxBy(confirmation => confirmation.At);
+
+    public void Add(ArbiterSeen message)
+    {
+        lock (_lock)
+        {
+            Report? previous = _reports.GetValueOrDefault(message.Replica);
+            if (message.Look is { Length: > 0 } && previous?.Message.Status is not null)
+            {
+                // The response to a request has no status, and must not replace a periodic report.
+                return;
+            }
+            _reports = _reports.SetItem(message.Replica, Read(message, previous));
+            if (_reports.Count > ReplicasMax)
+            {
+                _reports = _reports.Remove(_reports.MinBy(pair => pair.Value.At).Key);
+            }
+        }
+    }
+
+    public IReadOnlyList<ComponentView> Replicas() =>
+        [.. _reports.Values.Where(report => Now - report.At < Retention).Select(View).OrderBy(view => view.Name, StringComparer.Ordinal)];
+
+    /// <summary>The nodes for which enough replicas report an extension that has not expired.</summary>
+    public IReadOnlyList<NodeName> ExtendedNodes() =>
+    [
+        .. from report in _reports.Values
+           from vote in report.Message.Status?.Extensions ?? []
+           where (Now - report.At).TotalMilliseconds < vote.RemainingMilliseconds
+           group vote by vote.Node into votes
+           where votes.DistinctBy(vote => vote.Voter).Count() >= votes.Max(vote => vote.VotesNeeded)
+           orderby votes.Key
+           select votes.Key,
+    ];
+
+    private Report Read(ArbiterSeen message, Report? previous)
+    {
+        TimeSpan now = Now;
+        TimeSpan period =
+            message.Status is null ? timing.Sweep * LegacyValidTtls : TimeSpan.FromMilliseconds(message.Status.TtlMilliseconds);
+        TimeSpan validFor = period > ValidMin ? period : ValidMin;
+        long? age = message switch
+        {
+            { Status: { } status } => status.DatabaseAgeMilliseconds,
+            { Look.Length: > 0 } => 0,
+            // An older replica repeats its last position while it has no database. Only a position that moved is evidence.
+            _ => previous is not null && previous.Message.Stored != message.Stored ? 0 : null,
+        };
+        Confirmation? confirmation = message is { IsTrusted: true, Stored.Generation: > 0 } && age is { } milliseconds
+            ? new Confirmation(message.Stored.Generation, now - TimeSpan.FromMilliseconds(milliseconds), validFor)
+            : null;
+        // Two reports in quick succession may have the same position, and a first report has nothing to be compared with.
+        bool isInconclusive = message.Status is null && (previous is null || now - previous.At < timing.Sweep / 2);
+        return new Report(message, now, validFor, age is null && !isInconclusive, confirmation ?? previous?.Confirmation);
+    }
+
+    private ComponentView View(Report report)
+    {
+        TimeSpan age = Now - report.At;
+        (string state, string? detail) = report switch
+        {
+            _ when age > report.ValidFor => (ComponentState.Unknown, $"no report for {(long)age.TotalSeconds} s"),
+            { LacksDatabase: true } => (ComponentState.Degraded, "cannot use the database"),
+            { Message.IsTrusted: false } => (ComponentState.Degraded, "the database lost committed data; run `quorate arbiter status`"),
+            _ => (ComponentState.Up, null),
+        };
+        return new ComponentView { Name = report.Message.Replica, State = state, Detail = detail };
+    }
+
+    private sealed record Report(ArbiterSeen Message, TimeSpan At, TimeSpan ValidFor, bool LacksDatabase, Confirmation? Confirmation);
+}

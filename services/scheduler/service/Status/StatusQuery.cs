@@ -1,0 +1,77 @@
+using System.Data.Common;
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Settings;
+using Quorate.Hosting.Telemetry;
+
+namespace Quorate.Scheduler.Service.Status;
+
+/// <summary>The cluster with its control plane. Without the database it returns the last known state, if there is one.</summary>
+internal sealed class StatusQuery(
+    IDatabase database, LastKnownState lastKnown, ConfirmationStore confirmations, QuorumReports reports, BrokerCheck brokers,
+    IEnumerable<IDegradation> health, QuorateOptions options, TimeProvider time)
+{
+    /// <summary>Below the command line's 10 s timeout, so that a hung database still leaves time for a response.</summary>
+    private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(5);
+
+    public async Task<ClusterView> ReadAsync(CancellationToken ct)
+    {
+        Task<IReadOnlyList<ComponentView>> brokerCheck = brokers.ReadAsync();
+        Stored stored = await ReadOrRecallAsync(ct);
+        IReadOnlyList<ComponentView> replicas = reports.Replicas();
+        IReadOnlyList<NodeName> extended = reports.ExtendedNodes();
+        // A replica whose reports do not arrive may still extend leases over HTTP.
+        bool isFailsafeKnown = stored.Cluster.Freshness == Freshness.Fresh
+            || (replicas.Count > 0 && replicas.All(replica => replica.State != ComponentState.Unknown));
+        ControlPlaneView plane = new()
+        {
+            QuorumReplicas = replicas,
+            Schedulers = [.. stored.Schedulers.Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
+                .DistinctBy(scheduler => scheduler.Name).OrderBy(scheduler => scheduler.Name, StringComparer.Ordinal)],
+            Database = new ComponentView
+            {
+                Name = database.Dialect.Name,
+                State = stored.Failure is null ? ComponentState.Up : ComponentState.Unreachable,
+                Detail = stored.Failure ?? (stored.Standbys == 1 ? "1 standby" : $"{stored.Standbys} standbys"),
+            },
+            Brokers = await brokerCheck,
+            Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
+            FailsafeNodes = extended,
+        };
+        List<WarningView> warnings =
+        [
+            .. ControlPlaneWarnings.Outages(stored.Cluster, plane),
+            .. stored.Cluster.Warnings ?? [],
+            .. health.SelectMany(part => part.Degradations).Select(reason =>
+                new WarningView { Kind = "health", Subject = options.Replica, Text = $"Scheduler {options.Replica}: {reason}" }),
+            .. ControlPlaneWarnings.SinglePoints(plane, stored.Standbys, reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh),
+        ];
+        return stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
+    }
+
+    private async Task<Stored> ReadOrRecallAsync(CancellationToken ct)
+    {
+        try
+        {
+            // A read that times out here ends later, at the database client's own timeout.
+            return await ReadDatabaseAsync(ct).WaitAsync(DatabaseTimeout, time, ct);
+        }
+        catch (Exception failure)
+            when (failure is DbException or TimeoutException or DatabaseForgetsException && lastKnown.View is { } last)
+        {
+            return new Stored(last, [], Standbys: null, failure.Message.ReplaceLineEndings(" "));
+        }
+    }
+
+    private async Task<Stored> ReadDatabaseAsync(CancellationToken ct)
+    {
+        ClusterView cluster = await lastKnown.ReadAsync(ct);
+        await using DbConnection connection = await database.OpenAsync(ct);
+        int standbys = database.Dialect.IsPostgreSql ? await Standbys.CountAsync(connection, ct) : 0;
+        return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null);
+    }
+
+    private sealed record Stored(ClusterView Cluster, IReadOnlyList<ComponentView> Schedulers, int? Standbys, string? Failure);
+}

@@ -1,0 +1,77 @@
+using Quorate.Contracts.Views;
+using Quorate.Scheduler.Service;
+using Quorate.Scheduler.Service.Status;
+using Quorate.Tests.Integration.Support;
+
+namespace Quorate.Tests.Integration.Scheduler;
+
+/// <summary>Source: docs/status.md.</summary>
+public sealed class When_quorum_replicas_report
+{
+    private static readonly TimeSpan Ttl = TimeSpan.FromSeconds(10);
+
+    private readonly ManualTimeProvider _time = new();
+    private readonly QuorumReports _reports;
+
+    public When_quorum_replicas_report() => _reports = new QuorumReports(new SchedulerTiming(Ttl, Ttl, Ttl), _time);
+
+    [Theory]
+    [InlineData(1, true, "up")]
+    [InlineData(0, false, "degraded")]
+    public void An_older_replica_confirms_only_while_its_position_moves(int step, bool isConfirmed, string state)
+    {
+        _reports.Add(ReplicaReports.Legacy("q1", 0) with { Look = "startup" });
+        Assert.NotNull(_reports.Newest);
+
+        for (int report = 1; report <= 4; report++)
+        {
+            _reports.Add(ReplicaReports.Legacy("q1", report * step));
+            _time.Advance(Ttl * 1.1);
+        }
+
+        Assert.Equal((isConfirmed, state), (_reports.Newest is not null, Assert.Single(_reports.Replicas()).State));
+    }
+
+    [Fact]
+    public void A_replica_without_a_trusted_database_confirms_nothing()
+    {
+        _reports.Add(ReplicaReports.Current("q1") with { IsTrusted = false });
+        _reports.Add(ReplicaReports.Extending("q2"));
+
+        Assert.Null(_reports.Newest);
+        Assert.Equal(["degraded", "degraded"], _reports.Replicas().Select(replica => replica.State));
+    }
+
+    [Fact]
+    public void Failsafe_needs_unexpired_votes_of_different_replicas()
+    {
+        _reports.Add(ReplicaReports.Extending("q1"));
+        _reports.Add(ReplicaReports.Extending("q1") with { Replica = "q1-restarted" });
+        Assert.Empty(_reports.ExtendedNodes());
+
+        _time.Advance(Ttl / 2);
+        _reports.Add(ReplicaReports.Extending("q2"));
+        Assert.Equal("n1", Assert.Single(_reports.ExtendedNodes()).Value);
+
+        _time.Advance(Ttl / 2);
+        Assert.Empty(_reports.ExtendedNodes());
+    }
+
+    [Theory]
+    [InlineData(3, "")]
+    [InlineData(2, "broker")]
+    [InlineData(1, "quorum scheduler database")]
+    public void Lost_machines_leave_single_points_of_failure(int machinesUp, string subjects)
+    {
+        ComponentView[] parts = [.. Enumerable.Range(0, 3)
+            .Select(index => new ComponentView { Name = $"m{index}", State = index < machinesUp ? "up" : "unknown" })];
+        ControlPlaneView plane = new()
+        {
+            QuorumReplicas = parts, Schedulers = parts, Brokers = parts, Database = parts[0], Failsafe = "inactive", FailsafeNodes = [],
+        };
+
+        IEnumerable<WarningView> warnings = ControlPlaneWarnings.SinglePoints(plane, standbys: machinesUp - 1, areReplicasKnown: true);
+
+        Assert.Equal(subjects, string.Join(' ', warnings.Select(warning => warning.Subject)));
+    }
+}

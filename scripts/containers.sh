@@ -24,6 +24,7 @@ pull_images() {
 remove_containers() { # PROJECT
   remove_project "$1"
   remove_project "$1-brokers"
+  remove_project "$1-patroni"
 }
 
 remove_project() { # PROJECT

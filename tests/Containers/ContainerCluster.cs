@@ -37,7 +37,7 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     private readonly Dictionary<string, string?> _environment;
     private readonly string[] _ports = [Port(), Port()];
     private HttpClient _client = new();
-    private readonly string[] _files;
+    private readonly List<string> _files;
     private readonly string[] _compose = (Environment.GetEnvironmentVariable("QUORATE_TEST_COMPOSE") ?? "docker-compose").Split(' ');
     private string _witness = "";
 
@@ -51,7 +51,7 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     /// <param name="files">More compose files.</param>
     internal ContainerCluster(string suffix, params string[] files)
     {
-        _files = files;
+        _files = [.. files];
         // ./test removes what an interrupted run leaves, by this name.
         Project = $"quorate-test-{Environment.GetEnvironmentVariable("QUORATE_TEST_RUN") ?? Guid.NewGuid().ToString("N")}"[..21] + suffix;
         Version = Project;
@@ -116,6 +116,9 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
 
     /// <inheritdoc/>
     async ValueTask IAsyncDisposable.DisposeAsync() => await DisposeAsync();
+
+    /// <summary>Adds compose files to all later commands.</summary>
+    public void AddFiles(params string[] files) => _files.AddRange(files);
 
     /// <summary>Builds the images as a version, each once: services of a kind share theirs.</summary>
     public Task BuildAsync(string version) => ComposeAsync(version, ["build", .. Built]);

@@ -2,7 +2,7 @@
 #
 #   docker compose exec scheduler1 quorate status
 #
-# Passwords and tokens are made at the first start, into volumes of which each container sees its own. docs/operating.md says what can be set,
+# Passwords and tokens are made at the first start, into volumes of which each container sees its own. docs/containers.md says what can be set,
 # and what a node in a container can and cannot do. compose.ha.yaml adds brokers, compose.tls.yaml encrypts.
 
 # Each image is built for one service; its twins name it and come after that one. Two builds of one name at a time fail with a current Docker.

@@ -13,8 +13,11 @@ WORKDIR /source
 # The projects alone first: as long as they do not change, packages are not restored again.
 COPY Directory.*.props global.json ./
 COPY cli/*.csproj cli/
+COPY cli/client/*.csproj cli/client/
 COPY contracts/*.csproj contracts/
 COPY hosting/*.csproj hosting/
+COPY hosting/messaging/*.csproj hosting/messaging/
+COPY hosting/platform/*.csproj hosting/platform/
 COPY model/*.csproj model/
 COPY services/quorum/core/*.csproj services/quorum/core/
 COPY services/quorum/service/*.csproj services/quorum/service/

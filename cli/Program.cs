@@ -1,3 +1,20 @@
 using Quorate.Cli;
+using Quorate.Cli.Broker;
+using Quorate.Cli.Demo;
+using Quorate.Cli.Faces.Clurmtabd;
 
-return await CommandLine.RunAsync(args);
+if (CommandLine.IsClientCommand(args))
+{
+    // As in the native client, so that every test of a command also finds JSON that depends on reflection.
+    AppContext.SetSwitch("System.Text.Json.JsonSerializer.IsReflectionEnabledByDefault", false);
+    return await CommandLine.RunAsync(args);
+}
+
+return await CommandLine.RunAsync(args, Admin());
+
+static AdminCommands Admin() => new(
+    [
+        ("broker", BrokerCommand.Create),
+        ("demo", DemoCommand.Create),
+    ],
+    [new("clurmtabd", "Keep the NFS clients of a mount point for its next owner.", ClurmtabdFace.RunAsync, HeededSignals.Restore)]);

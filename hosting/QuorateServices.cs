@@ -1,17 +1,12 @@
-using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Console;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Parked;
-using Quorate.Hosting.Queries;
-using Quorate.Hosting.Refusals;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
@@ -34,7 +29,7 @@ public static class QuorateServices
     public static IServiceCollection AddQuorateDatabase(
         this IServiceCollection services, QuorateOptions options, string prefix, IReadOnlyList<string> migrations, IDatabase? shared = null)
     {
-        AddCommon(services, options);
+        BusServices.AddCommon(services, options);
         TablePrefix tables = new(prefix);
         services.AddSingleton(tables);
         if (shared is not null)
@@ -70,47 +65,6 @@ public static class QuorateServices
         this IServiceCollection services, string owner, IReadOnlyList<string> migrations) =>
         services.AddSingleton(new MigrationSet(owner, migrations) { IsPostgreSqlOnly = true });
 
-    /// <summary>Adds the bus, senders, run-time endpoints, the probe, what is measured, and OTLP export where configured.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="options">The settings.</param>
-    /// <param name="component">The service's name in telemetry: <c>quorum scheduler executor cli</c>.</param>
-    /// <param name="shared">A bus that several hosts of one process use; its maker disposes it.</param>
-    public static IServiceCollection AddQuorateBus(
-        this IServiceCollection services, QuorateOptions options, string component, BusConnection? shared = null)
-    {
-        AddCommon(services, options);
-        if (shared is not null)
-        {
-            services.AddSingleton(shared);
-        }
-        else
-        {
-            services.AddSingleton(provider => BusConnection.Create(options, provider.GetRequiredService<ILoggerFactory>()));
-        }
-        services.AddMetrics();
-        services.AddSingleton(provider => new Instruments(provider.GetRequiredService<IMeterFactory>(), component));
-        services.AddSingleton<Gauges>();
-        services.AddSingleton<Exposition>();
-        services.AddSingleton<IBusSender, BusSender>();
-        services.AddSingleton<IBusEndpoints, BusEndpoints>();
-        services.AddSingleton(static provider => new MessageRaiser(
-            provider.GetRequiredService<IBusSender>(), provider.GetRequiredService<Instruments>(), provider.GetRequiredService<TimeProvider>()));
-        services.AddSingleton(provider => new RefusalFilter(
-            provider.GetRequiredService<BusConnection>(), provider.GetRequiredService<MessageRaiser>(), component,
-            provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<RefusalFilter>>()));
-        services.AddSingleton<QueryAnswering>();
-        services.AddHostedService(provider => new BusHostedService(
-            provider.GetRequiredService<BusConnection>(), provider.GetServices<EndpointRegistration>(), provider.GetRequiredService<MessageRaiser>(), component,
-            provider, provider.GetRequiredService<ICrashPoint>(), provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<BusHostedService>>()));
-        services.AddSingleton(static provider => new BusProbe(
-            provider.GetRequiredService<BusConnection>(), provider, provider.GetRequiredService<TimeProvider>(),
-            provider.GetRequiredService<ILogger<BusProbe>>()));
-        services.AddHostedService(static provider => provider.GetRequiredService<BusProbe>());
-        services.AddHostedService<OtlpExport>();
-        return services;
-    }
-
     /// <summary>Adds what looks after parked messages, and the watch over them. Needs database and bus.</summary>
     /// <param name="services">The container.</param>
     /// <param name="component">Who raises it when messages are parked.</param>
@@ -129,49 +83,19 @@ public static class QuorateServices
         return services;
     }
 
-    /// <summary>Adds a queue that this host consumes from the start; its handlers, machines and stores are registered with it.</summary>
-    /// <param name="services">The container.</param>
-    /// <param name="queue">Name without prefix, with version: <c>scheduler.v1</c>.</param>
-    /// <param name="configure">What it consumes.</param>
-    public static IServiceCollection AddQuorateEndpoint(this IServiceCollection services, string queue, Action<EndpointBuilder> configure)
-    {
-        EndpointBuilder builder = new(queue);
-        configure(builder);
-        foreach (Type type in builder.Services)
-        {
-            bool isMachine = typeof(MassTransit.StateMachine).IsAssignableFrom(type);
-            services.TryAdd(new ServiceDescriptor(type, type, isMachine ? ServiceLifetime.Singleton : ServiceLifetime.Scoped));
-        }
-        services.AddSingleton(new EndpointRegistration(builder));
-        return services;
-    }
+    /// <inheritdoc cref="BusServices.AddQuorateBus"/>
+    public static IServiceCollection AddQuorateBus(
+        IServiceCollection services, QuorateOptions options, string component, BusConnection? shared = null) =>
+        services.AddQuorateBus(options, component, shared);
 
-    /// <summary>Adds a queue of this process alone, so that every replica gets each event; it ends with the process.</summary>
-    public static IServiceCollection AddQuorateFanOut(this IServiceCollection services, string name, Action<EndpointBuilder> configure) =>
-        services.AddQuorateEndpoint($"{name}.{Guid.NewGuid():N}", builder => configure(builder.Temporary()));
+    /// <inheritdoc cref="BusServices.AddQuorateEndpoint"/>
+    public static IServiceCollection AddQuorateEndpoint(IServiceCollection services, string queue, Action<EndpointBuilder> configure) =>
+        services.AddQuorateEndpoint(queue, configure);
 
-    /// <summary>One line for each log event, UTC, with the event's number: made to be searched.</summary>
-    public static ILoggingBuilder AddQuorateConsole(this ILoggingBuilder logging)
-    {
-        // A line for each request (a heartbeat is one) would bury what an operator looks for.
-        logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
-        logging.AddSimpleConsole(static console =>
-        {
-            console.SingleLine = true;
-            console.UseUtcTimestamp = true;
-            console.IncludeScopes = false;
-            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
-            console.ColorBehavior = LoggerColorBehavior.Disabled;
-        });
-        return logging;
-    }
+    /// <inheritdoc cref="BusServices.AddQuorateFanOut"/>
+    public static IServiceCollection AddQuorateFanOut(IServiceCollection services, string name, Action<EndpointBuilder> configure) =>
+        services.AddQuorateFanOut(name, configure);
 
-    private static void AddCommon(IServiceCollection services, QuorateOptions options)
-    {
-        QuorateSettings.Check(options);
-        services.TryAddSingleton(options);
-        services.TryAddSingleton(TimeProvider.System);
-        services.TryAddSingleton<ICrashPoint>(
-            _ => options.CrashDirectory.Length == 0 ? new NoCrashPoint() : new KillingCrashPoint(options.CrashDirectory));
-    }
+    /// <inheritdoc cref="BusServices.AddQuorateConsole"/>
+    public static ILoggingBuilder AddQuorateConsole(ILoggingBuilder logging) => logging.AddQuorateConsole();
 }

@@ -56,7 +56,7 @@ public sealed class PostgresDatabase : IDatabase
         try
         {
             NpgsqlTransaction transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken);
-            return new DatabaseTransaction(connection, transaction, static () => { });
+            return new DatabaseTransaction(connection, transaction, static () => { }) { ConfirmCommit = CommitConfirmation.Require };
         }
         catch
         {

@@ -58,9 +58,6 @@ internal static partial class Log
         Message = "services run by configuration {Digest}, which is not stored here: they stay as they are until they are started anew")]
     public static partial void OldConfigurationUnknown(this ILogger logger, string digest);
 
-    [LoggerMessage(EventId = 1211, Level = LogLevel.Critical, Message = "TEST ONLY: {Service} is started a second time, on {Node}")]
-    public static partial void SecondOwnerForced(this ILogger logger, ServiceName service, NodeName node);
-
     [LoggerMessage(EventId = 1212, Level = LogLevel.Warning, Message = "the evaluation did not end and is tried again: {Error}")]
     public static partial void EvaluationFailed(this ILogger logger, string error);
 

@@ -96,7 +96,6 @@ public static class SchedulerHost
         services.AddSingleton<ConfigurationDifferences>();
         services.AddSingleton<EvaluationSignals>();
         services.AddSingleton<ArbiterLooks>();
-        services.AddSingleton<UnsafeSecondOwner>();
         services.AddSingleton<DecisionWriter>();
         services.AddSingleton<RowFailures>();
         services.AddSingleton<Parking>();

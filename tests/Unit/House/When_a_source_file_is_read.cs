@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
 
 namespace Quorate.Tests.Unit.House;
 
@@ -81,7 +82,9 @@ public sealed partial class When_a_source_file_is_read
             folder = Path.GetDirectoryName(folder) ?? throw new InvalidOperationException($"{path} belongs to no project");
         }
 
-        return Path.GetFileNameWithoutExtension(Directory.GetFiles(folder, "*.csproj")[0]) + below;
+        string file = Directory.GetFiles(folder, "*.csproj")[0];
+        string? root = XDocument.Load(file).Descendants("RootNamespace").SingleOrDefault()?.Value;
+        return (root ?? Path.GetFileNameWithoutExtension(file)) + below;
     }
 
     private sealed record SourceFile(string Path, string Text);

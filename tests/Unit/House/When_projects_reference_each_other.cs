@@ -101,12 +101,18 @@ public sealed class When_projects_reference_each_other
     {
         "Quorate.Contracts" => ([], []),
         "Quorate.Model" => (["Quorate.Contracts"], []),
-        "Quorate.Hosting" => (["Quorate.Contracts"], EnginePackages),
+        "Quorate.Hosting.Platform" => (["Quorate.Contracts"], []),
+        "Quorate.Hosting.Messaging" => (["Quorate.Hosting.Platform"], EnginePackages),
+        "Quorate.Hosting" => (["Quorate.Hosting.Messaging"], EnginePackages),
+        "Quorate.Cli.Client" => (
+            [.. PureProjects, "Quorate.Hosting.Platform", .. ServiceNames.Select(service => $"Quorate.{service}.Core")],
+            ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))], ["System.CommandLine", "Spectre.Console"]),
-        "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core"], []),
+        "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
         _ when name.EndsWith(".Core", StringComparison.Ordinal) => (PureProjects, []),
         _ when name.EndsWith(".Service", StringComparison.Ordinal) && ServiceOf(name) is { } service =>
-            ([.. PureProjects, $"Quorate.{service}.Core", "Quorate.Hosting"], []),
+            ([.. PureProjects, $"Quorate.{service}.Core",
+                service is "Executor" or "Rmtab" ? "Quorate.Hosting.Messaging" : "Quorate.Hosting"], []),
         _ => throw new Xunit.Sdk.XunitException($"{name} has no rule: say in this table what it may reference"),
     };
 

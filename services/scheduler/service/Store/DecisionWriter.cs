@@ -18,7 +18,8 @@ namespace Quorate.Scheduler.Service.Store;
 /// or not at all (rule S12); the outbox sends it in the order of the service.
 /// </summary>
 internal sealed class DecisionWriter(
-    TimeProvider time, EvaluationSignals signals, MessageRaiser raiser, Instruments instruments, UnsafeSecondOwner unsafeSecondOwner, ILogger<DecisionWriter> logger)
+    TimeProvider time, EvaluationSignals signals, MessageRaiser raiser, Instruments instruments, ILogger<DecisionWriter> logger,
+    IOperationInterceptor? interceptor = null)
 {
     private readonly Counter<long> _transitions = instruments.Counter(MetricCatalogue.Transitions);
 
@@ -105,7 +106,7 @@ internal sealed class DecisionWriter(
     {
         switch (effect)
         {
-            case Effect.Operate { Command: var command } when await unsafeSecondOwner.ReplacesAsync(uow, command, ct):
+            case Effect.Operate { Command: var command } when interceptor is not null && await interceptor.ReplacesAsync(uow, command, ct):
                 break;
             case Effect.Operate { Command: var command }:
                 await uow.Outbox.SendAsync(command, QueueNames.ToExecutor(command.Node, command.Incarnation), record.Name.Value);

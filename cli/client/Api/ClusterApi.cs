@@ -22,7 +22,7 @@ internal sealed partial class ClusterApi : IDisposable
 {
     private const int ExcerptCharactersMax = 300;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A stream of events that has nothing to tell says so every 15 s.</summary>
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(45);
@@ -84,7 +84,7 @@ internal sealed partial class ClusterApi : IDisposable
     public Task<PlacementView?> GetWhyAsync(ServiceName service, CancellationToken cancellation) =>
         FindAsync($"api/services/{Uri.EscapeDataString(service.Value)}/why", ApiJson.Default.PlacementView, cancellation);
 
-    private async Task<T?> FindAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) where T : class
+    internal async Task<T?> FindAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) where T : class
     {
         using HttpResponseMessage response = await SendAsync(HttpMethod.Get, path, null, AnswerTimeout, cancellation);
         return await FoundAsync(response, shape, cancellation);
@@ -294,7 +294,7 @@ internal sealed partial class ClusterApi : IDisposable
         string path, ResultCode unknown, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
         PostAsync(path, unknown, JsonSerializer.SerializeToUtf8Bytes(request, ApiJson.Default.CommandRequest), wait, cancellation);
 
-    private async Task<CommandReply> PostAsync(string path, ResultCode unknown, byte[] body, TimeSpan? wait, CancellationToken cancellation)
+    internal async Task<CommandReply> PostAsync(string path, ResultCode unknown, byte[] body, TimeSpan? wait, CancellationToken cancellation)
     {
         string query = wait is { } seconds ? string.Create(CultureInfo.InvariantCulture, $"?wait={seconds.TotalSeconds:0.###}") : string.Empty;
         using HttpResponseMessage response =
@@ -329,7 +329,7 @@ internal sealed partial class ClusterApi : IDisposable
         return new CommandReply { Result = otherwise, Code = (int)otherwise, Reasons = said.Length > 0 ? [Excerpt(said)] : [] };
     }
 
-    private async Task<HttpResponseMessage> SendAsync(
+    internal async Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, byte[]? body, TimeSpan timeout, CancellationToken cancellation,
         HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead, Action<HttpRequestHeaders>? prepare = null)
     {
@@ -365,7 +365,7 @@ internal sealed partial class ClusterApi : IDisposable
         throw new NoAnswerException($"no answer from {string.Join(", ", tried)}; is a scheduler running there? {ApiAddress.Variable} says where to ask");
     }
 
-    private static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
+    internal static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
     {
         try
         {
@@ -377,7 +377,7 @@ internal sealed partial class ClusterApi : IDisposable
         }
     }
 
-    private static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
+    internal static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
         new($"{response.RequestMessage?.RequestUri} answered {(int)response.StatusCode} {response.ReasonPhrase}: {Excerpt(Said(body))}");
 
     /// <summary>The sentence of problem details; anything else as it came.</summary>

@@ -4,10 +4,8 @@ using System.Runtime.InteropServices;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Arbiter;
-using Quorate.Cli.Broker;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Config;
-using Quorate.Cli.Demo;
 using Quorate.Cli.Events;
 using Quorate.Cli.Faces;
 using Quorate.Cli.Fence;
@@ -69,7 +67,6 @@ internal static class CommandLine
         ("maintenance", MaintenanceCommand.Create),
         ("arbiter", ArbiterCommand.Create),
         ("health", HealthCommand.Create),
-        ("broker", BrokerCommand.Create),
         ("token", TokenCommand.Create),
         ("validate", ValidateCommand.Create),
         ("config", ConfigCommand.Create),
@@ -78,14 +75,18 @@ internal static class CommandLine
         ("simulate", SimulateCommand.Create),
         ("timing", TimingCommand.Create),
         ("rg_test", RgTestCommand.Create),
-        ("demo", DemoCommand.Create),
     ];
+
+    /// <summary>True if the first word names a command of the client. All else, the full help too, needs the companion.</summary>
+    public static bool IsClientCommand(string[] args) =>
+        args is [var word, ..] && (Array.Exists(Subcommands, command => command.Word == word) || Face.Find(word) is not null);
 
     /// <summary>Runs one command line.</summary>
     /// <returns>One of <see cref="ExitCode"/>, or the subcommand's own code.</returns>
-    public static async Task<int> RunAsync(string[] args)
+    public static async Task<int> RunAsync(string[] args, AdminCommands? admin = null)
     {
-        if (args.Length > 0 && Face.Find(args[0]) is { } face)
+        admin ??= new AdminCommands([], []);
+        if (args.Length > 0 && Face.All.Concat(admin.Faces).FirstOrDefault(tool => tool.Word == args[0]) is { } face)
         {
             return await RunFaceAsync(face, args[1..]);
         }
@@ -96,7 +97,7 @@ internal static class CommandLine
             HelpName = "FILE",
             Recursive = true,
         };
-        RootCommand root = Build(args, tokenFile);
+        RootCommand root = Build(args, tokenFile, admin);
         // A service may be called "@web": arguments are taken as they are, never as the name of a file of arguments.
         ParseResult parsed = root.Parse(args.Length == 0 ? ["--help"] : args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (FindUnknownOption(parsed, args) is { } unknown)
@@ -147,18 +148,19 @@ internal static class CommandLine
         }
     }
 
-    private static RootCommand Build(string[] args, Option<string?> tokenFile)
+    private static RootCommand Build(string[] args, Option<string?> tokenFile, AdminCommands admin)
     {
         RootCommand root = new(About) { tokenFile };
-        var typed = Array.Find(Subcommands, candidate => args.Length > 0 && candidate.Word == args[0]);
-        foreach (var (_, create) in typed.Create is null ? Subcommands : [typed])
+        (string Word, Func<Command> Create)[] all = [.. Subcommands, .. admin.Subcommands];
+        var typed = Array.Find(all, candidate => args.Length > 0 && candidate.Word == args[0]);
+        foreach (var (_, create) in typed.Create is null ? all : [typed])
         {
             root.Subcommands.Add(create());
         }
 
         if (typed.Create is null)
         {
-            foreach (Face face in Face.All)
+            foreach (Face face in Face.All.Concat(admin.Faces))
             {
                 root.Subcommands.Add(new Command(face.Word, face.Description)); // for the help alone: see RunFaceAsync
             }

@@ -9,7 +9,7 @@ namespace Quorate.Hosting.Parked;
 /// <summary>The parked rows of all outboxes of a database. Which there are, its migrations say: the outbox tables are hosting's own.</summary>
 internal sealed class ParkedRows(IDatabase database)
 {
-    /// <summary>The ending of the owner of a service's outbox, as <see cref="QuorateServices.AddQuorateDatabase"/> names it.</summary>
+    /// <summary>The ending of the owner of a service's outbox, as <c>AddQuorateDatabase</c> names it.</summary>
     private const string OwnerEnding = " bus";
 
     private const string Kind = "outbox";

@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Quorate.Hosting.Crashing;
 
-namespace Quorate.Hosting.Crashing;
+namespace Quorate.Tests.Host;
 
 /// <summary>
 /// Kills this process (SIGKILL: nothing is flushed, no finally runs) when it reaches a point that a test has laid out for it: an empty file called

@@ -1,5 +1,4 @@
-using Microsoft.Data.Sqlite;
-using Npgsql;
+using System.Data.Common;
 
 namespace Quorate.Hosting.Database;
 
@@ -17,18 +16,19 @@ internal static class DatabaseOutage
     /// </summary>
     private static readonly string[] States =
     [
-        "08", "28", "3D", PostgresErrorCodes.ObjectNotInPrerequisiteState, "53", "57P", "58", PostgresErrorCodes.ReadOnlySqlTransaction,
+        "08", "28", "3D", "55000", "53", "57P", "58", "25006",
     ];
 
     /// <summary>True when the statement failed for a reason that is not its own.</summary>
     public static bool Is(Exception failure) => failure switch
     {
-        PostgresException postgres => Array.Exists(States, state => postgres.SqlState.StartsWith(state, StringComparison.Ordinal)),
+        DbException { SqlState: { } reported } => Array.Exists(States, state => reported.StartsWith(state, StringComparison.Ordinal)),
+        DbException sqlite when SqliteError.CodeOf(sqlite) is { } code =>
+            code is SqliteReadOnly or SqliteInputOutput or SqliteFull or SqliteCannotOpen,
         // Without an answer of the server: no connection, a broken one, or none free in the pool.
-        NpgsqlException => true,
+        DbException => true,
         // Reached, but nothing may be stored in it until somebody has put its settings right (rule S14).
         DatabaseForgetsException => true,
-        SqliteException sqlite => sqlite.SqliteErrorCode is SqliteReadOnly or SqliteInputOutput or SqliteFull or SqliteCannotOpen,
         _ => failure.InnerException is { } inner && Is(inner),
     };
 }

@@ -21,11 +21,14 @@ public sealed class DatabaseTransaction : IAsyncDisposable
     /// <summary>The open transaction.</summary>
     public DbTransaction Transaction { get; }
 
+    /// <summary>Runs after the commit, and throws if a failover could still lose it.</summary>
+    internal Action<DbConnection>? ConfirmCommit { get; init; }
+
     /// <summary>Makes everything durable. After an exception the outcome is unknown: all of it may have committed, or none.</summary>
     public async Task CommitAsync(CancellationToken cancellationToken = default)
     {
         await Transaction.CommitAsync(cancellationToken);
-        CommitConfirmation.Require(Connection);
+        ConfirmCommit?.Invoke(Connection);
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,4 @@
 using System.Reflection;
-using Quorate.Cli.Faces.Clurmtabd;
 using Quorate.Cli.Faces.Clustat;
 using Quorate.Cli.Faces.Clusvcadm;
 
@@ -16,14 +15,13 @@ namespace Quorate.Cli.Faces;
 /// <param name="Prepare">Runs first, before the interrupt has a meaning.</param>
 internal sealed record Face(string Word, string Description, Func<IReadOnlyList<string>, CancellationToken, Task<int>> RunAsync, Action? Prepare = null)
 {
-    /// <summary>All of them.</summary>
+    /// <summary>All that the client runs itself.</summary>
     public static IReadOnlyList<Face> All { get; } =
     [
         new("clustat", "The cluster's state as clustat(8) shows it.", ClustatFace.RunAsync),
         new("clusvcadm", "Commands to services as clusvcadm(8) takes them.", ClusvcadmFace.RunAsync),
         new("clufindhostname", "The host name of an address, or a name's full name.", ClufindhostnameFace.RunAsync),
         new("clulog", "Write a line to the system's log.", ClulogFace.RunAsync),
-        new("clurmtabd", "Keep the NFS clients of a mount point for its next owner.", ClurmtabdFace.RunAsync, HeededSignals.Restore),
     ];
 
     /// <summary>The version that <c>-v</c> prints.</summary>

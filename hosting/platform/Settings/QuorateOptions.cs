@@ -1,6 +1,6 @@
 namespace Quorate.Hosting.Settings;
 
-/// <summary>The section <c>Quorate</c> of the settings (<c>Quorate__Bus</c> and so on in the environment). Read by <see cref="QuorateSettings"/>.</summary>
+/// <summary>The section <c>Quorate</c> of the settings (<c>Quorate__Bus</c> and so on in the environment). Read by <c>QuorateSettings</c>.</summary>
 public sealed class QuorateOptions
 {
     /// <summary>The section's name.</summary>
@@ -75,7 +75,7 @@ public sealed class QuorateOptions
     /// <summary>Where OpenTelemetry data goes (OTLP); empty sends none.</summary>
     public string OtlpEndpoint { get; set; } = "";
 
-    /// <summary>Tests only: where files lie that kill this process at a point, <c>received|decided|committed|sent|acknowledged:MessageType</c>.</summary>
+    /// <summary>Ignored by the shipped programs. The test host in <c>tests/Host</c> reads its crash points there.</summary>
     public string CrashDirectory { get; set; } = "";
 
     /// <summary>The list in <see cref="QuorumUrls"/>.</summary>

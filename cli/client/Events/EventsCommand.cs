@@ -17,7 +17,7 @@ internal static class EventsCommand
     /// <summary>Between two attempts to find somebody who tells on.</summary>
     private static readonly TimeSpan ConnectAgainAfter = TimeSpan.FromSeconds(1);
 
-    private static readonly JsonSerializerOptions OneLine = new(ApiJson.Default.Options) { WriteIndented = false };
+    private static readonly ApiJson OneLine = new(new JsonSerializerOptions(ApiJson.Default.Options) { WriteIndented = false });
 
     /// <summary><c>quorate events [--follow] [--service SERVICE] [--last N] [--json]</c>.</summary>
     public static Command Create()
@@ -37,7 +37,7 @@ internal static class EventsCommand
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName? about = parsed.GetValue(service) is { Length: > 0 } name ? ServiceName.Parse(name) : null;
-            Func<EventView, string> line = parsed.GetValue(json) ? static told => JsonSerializer.Serialize(told, OneLine) : Line;
+            Func<EventView, string> line = parsed.GetValue(json) ? static told => JsonSerializer.Serialize(told, OneLine.EventView) : Line;
             using ClusterApi api = ClusterApi.FromEnvironment();
             return parsed.GetValue(follow)
                 ? await FollowAsync(api, about, parsed.GetValue(last), line, cancellation)

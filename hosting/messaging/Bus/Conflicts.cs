@@ -1,5 +1,5 @@
-using Microsoft.Data.Sqlite;
-using Npgsql;
+using System.Data.Common;
+using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Sagas;
 
@@ -9,14 +9,15 @@ namespace Quorate.Hosting.Bus;
 internal static class Conflicts
 {
     private const int SqliteBusy = 5;
+    private const string UniqueViolation = "23505";
+    private const string QueryCanceled = "57014";
 
     public static bool IsConflict(Exception failure) => failure switch
     {
         SagaConflictException or StaleLockTokenException => true,
         // A statement that waited too long for a row is cancelled by the server.
-        PostgresException postgres => postgres.IsTransient
-            || postgres.SqlState is PostgresErrorCodes.UniqueViolation or PostgresErrorCodes.QueryCanceled,
-        SqliteException sqlite => sqlite.SqliteErrorCode == SqliteBusy,
+        DbException { SqlState: { } state } postgres => postgres.IsTransient || state is UniqueViolation or QueryCanceled,
+        DbException sqlite when SqliteError.CodeOf(sqlite) is { } code => code == SqliteBusy,
         TimeoutException => true,
         _ => failure.InnerException is { } inner && IsConflict(inner),
     };

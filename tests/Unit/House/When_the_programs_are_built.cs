@@ -48,6 +48,7 @@ public sealed class When_the_programs_are_built
     public void No_shipped_assembly_can_inject_a_fault()
     {
         Type[] shipped = [.. Libraries("quorate").Where(library => library.StartsWith("quorate", StringComparison.OrdinalIgnoreCase))
+            .Where(library => !library.EndsWith(".Reference", StringComparison.Ordinal)) // the SDK lists some projects twice
             .SelectMany(library => Assembly.Load(library).GetTypes())];
         Type[] seams = [typeof(ICrashPoint), shipped.Single(type => type.Name == "IOperationInterceptor")];
 

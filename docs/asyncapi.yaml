@@ -1018,6 +1018,7 @@ components:
       examples:
       - payload:
           service: service:web
+          view: view in words
     CommandAnswered:
       name: CommandAnswered
       summary: The final answer to a command, published once for each request id and kept for queries.
@@ -1309,6 +1310,23 @@ components:
             component: scheduler
             service: service:web
             node: n2
+            run:
+              id: id in words
+              service: service:web
+              resource: ip:10.0.0.1
+              action: action in words
+              node: n2
+              epoch: 7
+              at: 2026-01-31T12:00:00+00:00
+              durationMilliseconds: 7
+              failures: 3
+              exitCode: 3
+              summary: summary in words
+              stdout:
+              - 'n1: it runs there already'
+              stderr:
+              - 'n1: it runs there already'
+              isTruncated: true
     QuorumDissolvedEvent:
       name: QuorumDissolved
       summary: Votes fell below quorum (#1). Every executor stops all it runs (#69); the distributed state stays as it is. Permission is withdrawn by not renewing leases, so losing this message is safe (rule S1).
@@ -1951,6 +1969,11 @@ components:
           type: string
           minLength: 1
           description: A name without ':' means service:NAME.
+        view:
+          type:
+          - string
+          - "null"
+          description: 'Selects another response: why, resources or logs, as the HTTP routes of these names.'
       required:
       - service
       description: Asks for one service. Answered by ServiceView, or by NotFound for a name that is not configured.
@@ -2678,6 +2701,72 @@ components:
           - string
           - "null"
           minLength: 1
+        run:
+          type:
+          - object
+          - "null"
+          properties:
+            id:
+              type: string
+              description: Identifies the run, so that a duplicate report is stored once.
+            service:
+              type: string
+              minLength: 1
+            resource:
+              type: string
+              description: As type:name.
+            action:
+              type: string
+              description: start, stop, status (also for OCF's monitor), or another action of the agent.
+            node:
+              type: string
+              minLength: 1
+            epoch:
+              type: integer
+              description: The epoch of the node's latest operation on the service.
+            at:
+              type: string
+              format: date-time
+              description: When the action ended, by the node's clock.
+            durationMilliseconds:
+              type: integer
+            failures:
+              type: integer
+              description: 0 for a success and 1 for a failure; more if the report covers repetitions of a failed check.
+            exitCode:
+              type:
+              - integer
+              - "null"
+              description: Null if the agent did not exit by itself, or if the failure is a stop that could not be verified.
+            summary:
+              type: string
+              description: The result in one line, such as start of script:app returned 1 (generic error).
+            stdout:
+              type: array
+              items:
+                type: string
+              description: The last lines of standard output.
+            stderr:
+              type: array
+              items:
+                type: string
+              description: The last lines of standard error.
+            isTruncated:
+              type: boolean
+              description: True if earlier lines were omitted.
+          required:
+          - id
+          - service
+          - resource
+          - action
+          - node
+          - epoch
+          - at
+          - failures
+          - summary
+          - stdout
+          - stderr
+          description: The failed action with its output, in message 1352.
       required:
       - number
       - text

@@ -45,6 +45,8 @@ internal static class CommandLine
     [
         ("status", StatusCommand.Create),
         ("why", WhyCommand.Why),
+        ("logs", LogsCommand.Create),
+        ("doctor", DoctorCommand.Create),
         ("history", WhyCommand.History),
         ("events", EventsCommand.Create),
         ("operations", OperationsCommand.Create),

@@ -424,6 +424,9 @@ public enum CatalogueMessage
     /// <summary>#1203: A service was set aside after an error of Quorate's own.</summary>
     ServiceParked = 1203,
 
+    /// <summary>An action of a resource agent failed or timed out.</summary>
+    ResourceActionFailed = 1352,
+
     /// <summary>#1380: An NFS export stopped without a last look at its clients.</summary>
     ExportNotHandedOver = 1380,
 

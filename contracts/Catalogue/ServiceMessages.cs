@@ -132,6 +132,10 @@ internal static class ServiceMessages
             + "recorded.",
             Advice.Database + " The answer is then taken again. If PostgreSQL is well, the row is not: see #54."),
 
+        new(CatalogueMessage.ResourceActionFailed, Warning, Executor,
+            "<name> on <node>: <text>", ["Service", "Node", "Failure"],
+            "An action of a resource agent failed or timed out, or a stop could not be verified. The service's recovery policy applies.",
+            "Run `quorate why SERVICE` for the cause and the next step, and `quorate logs SERVICE` for the agent's output."),
         new(CatalogueMessage.RanWithoutOrder, Warning, Executor,
             "<name> ran on <node> although nobody had ordered it; stopping it there", ["Service", "Node"],
             "As a node came up, the agents of this service said that it ran there already. Something else had started it: the machine at boot, or a person. Another "

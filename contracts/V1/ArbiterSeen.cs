@@ -28,4 +28,7 @@ public sealed record ArbiterSeen
 
     /// <summary>The replica's condition; null in the response to a request, and from an older version.</summary>
     public ReplicaStatus? Status { get; init; }
+
+    /// <summary>Set in an additional report after a requested check of the fence devices.</summary>
+    public FenceCheckReport? FenceCheck { get; init; }
 }

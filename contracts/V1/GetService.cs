@@ -7,4 +7,7 @@ public sealed record GetService : IQuery
 {
     /// <summary>A name without ':' means <c>service:NAME</c>.</summary>
     public required ServiceName Service { get; init; }
+
+    /// <summary>Selects another response: <c>why</c>, <c>resources</c> or <c>logs</c>, as the HTTP routes of these names.</summary>
+    public string? View { get; init; }
 }

@@ -16,4 +16,7 @@ public sealed record MessageRaised : IEvent
     public ServiceName? Service { get; init; }
 
     public NodeName? Node { get; init; }
+
+    /// <summary>The failed action with its output, in message 1352.</summary>
+    public AgentRun? Run { get; init; }
 }

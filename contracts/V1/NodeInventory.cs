@@ -11,4 +11,13 @@ public sealed record NodeInventory
     public required long Sequence { get; init; }
 
     public required IReadOnlyList<InventoryEntry> Services { get; init; }
+
+    /// <summary>True if the executor consumes <see cref="InspectNode"/>. An older one would dead-letter it.</summary>
+    public bool AcceptsInspection { get; init; }
+
+    /// <summary>Set in an additional inventory that responds to <see cref="InspectNode"/>.</summary>
+    public NodeInspection? Inspection { get; init; }
+
+    /// <summary>Successful actions with output since the previous inventory.</summary>
+    public IReadOnlyList<AgentRun>? Runs { get; init; }
 }

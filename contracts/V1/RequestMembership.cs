@@ -14,4 +14,7 @@ public sealed record RequestMembership
     /// answers with an <see cref="ArbiterSeen"/> that carries the same text.
     /// </summary>
     public string Look { get; init; } = "";
+
+    /// <summary>An id that requests a check of all fence devices. The result is <see cref="ArbiterSeen.FenceCheck"/>.</summary>
+    public string? FenceCheck { get; init; }
 }

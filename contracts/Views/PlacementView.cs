@@ -19,4 +19,7 @@ public sealed record PlacementView
 
     /// <summary>The last time it was decided where it should run; null for a service that was never placed.</summary>
     public LastPlacementView? Last { get; init; }
+
+    /// <summary>The root cause and the next step; null from an older scheduler.</summary>
+    public DiagnosisView? Diagnosis { get; init; }
 }

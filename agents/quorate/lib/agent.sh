@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Shared by Quorate's own OCF agents. An agent defines agent_start, agent_stop and agent_monitor, and ends with: dispatch "$@"
+# It may define agent_check_installed, with which `quorate doctor` checks for the programs that a start needs.
 #
 # A monitor returns OCF_NOT_RUNNING only after it has seen that the resource is stopped. If it cannot check, it fails:
 # "not running" permits a start on another node.

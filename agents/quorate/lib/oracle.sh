@@ -137,3 +137,5 @@ stop_instance() {
   [[ ! -e ${OCF_RESKEY_lockfile:-} ]] || as_owner rm -f -- "$OCF_RESKEY_lockfile"
   return 0
 }
+
+agent_check_installed() { has_tool lsnrctl || require_tool sqlplus; }

@@ -53,3 +53,5 @@ END
   track nmbd "$launched"
   await nmbd '' has_pid_file nmbd
 }
+
+agent_check_installed() { require_program smbd samba; }

@@ -27,3 +27,5 @@ agent_start() { run_wrapped start; }
 agent_monitor() { run_verified monitor "$OCF_NOT_RUNNING"; }
 
 agent_stop() { run_verified stop "$OCF_SUCCESS"; }
+
+agent_check_installed() { require_program "${OCF_ROOT:?}/resource.d/heartbeat/${wrapped:?}" resource-agents; }

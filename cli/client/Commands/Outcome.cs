@@ -1,6 +1,7 @@
 using System.Globalization;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 
 namespace Quorate.Cli.Commands;
@@ -38,7 +39,7 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
     public int Print()
     {
         TextWriter writer = ExitCode == Cli.ExitCode.Done ? Console.Out : Console.Error;
-        foreach (string line in Lines)
+        foreach (string line in Terminal.Fit(Lines, Terminal.Width))
         {
             writer.WriteLine(line);
         }

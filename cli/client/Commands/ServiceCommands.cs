@@ -1,6 +1,7 @@
 using System.CommandLine;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 
 namespace Quorate.Cli.Commands;
@@ -72,7 +73,7 @@ internal static class ServiceCommands
             };
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await api.OrderAsync(name, asked, request, wait, cancellation);
+            CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
             return Outcome.Of($"{(asked == "stop-hold" ? "stop --hold" : asked)} {name}", reply, wait).Print();
         });
         return command;

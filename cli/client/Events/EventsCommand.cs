@@ -5,6 +5,7 @@ using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Cli.Events;
 
@@ -48,7 +49,7 @@ internal static class EventsCommand
 
     /// <summary>One event for a person: when, what kind, what.</summary>
     public static string Line(EventView told) => string.Create(
-        CultureInfo.InvariantCulture, $"{told.At.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {told.Kind,-10}  {told.Text}");
+        CultureInfo.InvariantCulture, $"{told.At.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {told.Kind,-10}  {PlainText.Line(told.Text)}");
 
     private static async Task<int> ListAsync(ClusterApi api, ServiceName? service, int last, Func<EventView, string> line, CancellationToken cancellation)
     {

@@ -2,6 +2,7 @@ using System.CommandLine;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 
@@ -46,7 +47,8 @@ internal static class FenceCommand
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed), Incarnation = parsed.GetValue(incarnation) };
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            return Outcome.Of($"{words} {name}", await order(api, name, request, wait, cancellation), wait).Print();
+            CommandReply reply = await ProgressLine.WhileAsync(order(api, name, request, wait, cancellation), $"fencing {name}");
+            return Outcome.Of($"{words} {name}", reply, wait).Print();
         });
     }
 

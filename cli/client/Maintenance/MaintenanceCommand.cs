@@ -3,6 +3,7 @@ using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Cli.Display;
 
 namespace Quorate.Cli.Maintenance;
 
@@ -28,7 +29,8 @@ internal static class MaintenanceCommand
             TimeSpan? wait = waiting.Wait(parsed);
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed) };
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await api.SetMaintenanceAsync(word == "on", request, wait, cancellation);
+            CommandReply reply = await ProgressLine.WhileAsync(
+                api.SetMaintenanceAsync(word == "on", request, wait, cancellation), "waiting for all nodes to confirm");
             Outcome outcome = Outcome.Of($"maintenance {word}", reply, wait);
             if (!parsed.GetValue(json))
             {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Operations;
@@ -62,7 +63,7 @@ internal static class OperationsCommand
         }
         else
         {
-            foreach (string line in OperationsText.Lines(operations, areMore, isOnOneLine: Console.IsOutputRedirected))
+            foreach (string line in Terminal.Fit(OperationsText.Lines(operations, areMore, Console.IsOutputRedirected), Terminal.Width))
             {
                 await Console.Out.WriteLineAsync(line);
             }

@@ -3,8 +3,10 @@ using System.Diagnostics;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Cli.Restraints;
 
@@ -50,16 +52,12 @@ internal static class DrainCommands
         ClusterApi api, NodeName node, Outcome accepted, long began, TimeSpan patience, CancellationToken cancellation)
     {
         accepted.Print();
-        ClusterView cluster;
-        while (On(cluster = await api.GetClusterAsync(cancellation), node) is { Count: > 0 } left)
+        IReadOnlyList<ServiceView> left = [];
+        ClusterView cluster = await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
+        if (left.Count > 0)
         {
-            if (Stopwatch.GetElapsedTime(began) > patience)
-            {
-                await Console.Error.WriteLineAsync($"still on {node}: {Named(left)}");
-                return ExitCode.NoAnswer;
-            }
-
-            await Task.Delay(LookAgainAfter, cancellation);
+            await Console.Error.WriteLineAsync($"still on {node}: {Named(left)}");
+            return ExitCode.NoAnswer;
         }
 
         if (HeldOn(cluster, node) is { Count: > 0 } held)
@@ -71,8 +69,21 @@ internal static class DrainCommands
 
         await Console.Out.WriteLineAsync($"{node} runs nothing any more");
         return ExitCode.Done;
+
+        async Task<ClusterView> PollAsync()
+        {
+            ClusterView view;
+            while ((left = On(view = await api.GetClusterAsync(cancellation), node)).Count > 0
+                && Stopwatch.GetElapsedTime(began) <= patience)
+            {
+                await Task.Delay(LookAgainAfter, cancellation);
+            }
+
+            return view;
+        }
     }
 
     private static string Named(IEnumerable<ServiceView> services) =>
-        string.Join("; ", services.Select(service => $"{service.Name} ({service.State.ToString().ToLowerInvariant()}: {service.Reason})"));
+        string.Join("; ", services.Select(service =>
+            PlainText.Line($"{service.Name} ({service.State.ToString().ToLowerInvariant()}: {service.Reason})")));
 }

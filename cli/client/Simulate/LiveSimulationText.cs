@@ -1,5 +1,6 @@
 using System.Globalization;
 
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -30,8 +31,7 @@ internal static class LiveSimulationText
                 service.Name.Value, Now(service), service.Action, service.Node?.Value ?? "-", service.Score ?? "-", OnOneLine(service.Reason),
             ]),
         ];
-        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        return rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+        return TextTable.Lines(rows, Terminal.Width);
     }
 
     private static string Now(SimulatedServiceView service) =>

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Quorate.Cli.Display;
 using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Cli.Simulate;
@@ -40,8 +41,7 @@ internal static class SimulateOutput
             .. plan.Services.Select(service => (string[])
                 [service.Service.Value, Word(service.Action), service.Node?.Value ?? "-", Scores(service), service.Reason]),
         ];
-        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        IEnumerable<string> lines = rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd());
+        IEnumerable<string> lines = TextTable.Lines(rows, Terminal.Width);
         return $"{(plan.IsQuorate ? "quorate" : "not quorate")}{Environment.NewLine}{string.Join(Environment.NewLine, lines)}";
     }
 

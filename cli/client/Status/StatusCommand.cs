@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -13,27 +14,51 @@ internal static class StatusCommand
     /// <summary>The subcommand with its options.</summary>
     public static Command Create()
     {
-        Option<bool> json = new("--json") { Description = "Print the cluster as JSON and nothing else." };
-        Command command = new("status", "Show the cluster: quorum, nodes, services and why each is where it is.") { json };
-        command.SetAction((parsed, cancellation) => ShowAsync(parsed.GetValue(json), cancellation));
+        Argument<string?> service = new("SERVICE") { Description = "Show this service's resources.", Arity = ArgumentArity.ZeroOrOne };
+        Option<bool> json = new("--json") { Description = "Print JSON; with --watch, one line per update." };
+        Option<bool> watch = new("--watch", "-w") { Description = "Refresh every 2 seconds until interrupted." };
+        Command command = new("status", "Show quorum, nodes and services, or the resources of one service.") { service, watch, json };
+        command.SetAction((parsed, cancellation) => ShowAsync(
+            parsed.GetValue(service) is { } name ? ServiceName.Parse(name) : default(ServiceName?),
+            parsed.GetValue(json), parsed.GetValue(watch), cancellation));
         return command;
     }
 
-    private static async Task<int> ShowAsync(bool asJson, CancellationToken cancellation)
+    private static async Task<int> ShowAsync(ServiceName? service, bool asJson, bool watches, CancellationToken cancellation)
     {
         using ClusterApi api = ClusterApi.FromEnvironment();
-        ClusterView cluster = await api.GetStatusAsync(cancellation);
-        if (asJson)
+        bool lacksDatabase = false;
+        if (watches && await StatusWatch.RunAsync(ReadAsync, asJson, cancellation))
         {
-            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(cluster, ApiJson.Default.ClusterView));
-        }
-        else
-        {
-            StatusTable.Write(cluster);
+            return ExitCode.Done;
         }
 
-        return cluster.ControlPlane?.Database.State == ComponentState.Unreachable
+        if (await ReadAsync() is not { } page)
+        {
+            return await api.ReportUnknownAsync(service.GetValueOrDefault(), cancellation);
+        }
+
+        Terminal.Write(page);
+        return lacksDatabase
             ? throw new NoAnswerException("the database does not answer; the output is the last known state")
             : ExitCode.Done;
+
+        async Task<string[]?> ReadAsync()
+        {
+            if (service is { } name)
+            {
+                return await api.GetResourcesAsync(name, cancellation) is not { } view ? null
+                    : asJson ? Json(JsonSerializer.Serialize(view, DiagnosticsJson.Default.ServiceResourcesView))
+                    : [.. ResourceTable.Lines(view, DateTimeOffset.Now, Terminal.Width)];
+            }
+
+            ClusterView cluster = await api.GetStatusAsync(cancellation);
+            lacksDatabase = cluster.ControlPlane?.Database.State == ComponentState.Unreachable;
+            return asJson
+                ? Json(JsonSerializer.Serialize(cluster, ApiJson.Default.ClusterView))
+                : [.. StatusTable.Lines(cluster, Terminal.Width, Terminal.HasColor)];
+        }
+
+        string[] Json(string text) => [watches ? string.Concat(text.Split('\n', StringSplitOptions.TrimEntries)) : text];
     }
 }

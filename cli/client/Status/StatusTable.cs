@@ -1,5 +1,6 @@
 using System.Globalization;
 
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -10,39 +11,24 @@ namespace Quorate.Cli.Status;
 /// <summary>The cluster as a page for a person.</summary>
 internal static class StatusTable
 {
-    /// <summary>Columns when the output is a file or a pipe: wide enough that a line stays one line for <c>grep</c>.</summary>
-    private const int RedirectedColumns = 240;
+    /// <summary>Below this width, a time is shown as the time of day if it is today, and otherwise as a date.</summary>
+    private const int FullTimeWidth = 120;
 
-    /// <summary>Writes the page to standard output.</summary>
-    public static void Write(ClusterView cluster)
-    {
-        if (Console.IsOutputRedirected)
-        {
-            AnsiConsole.Profile.Width = RedirectedColumns;
-            AnsiConsole.Profile.Capabilities.Ansi = false;
-        }
+    private const string Indent = "  ";
 
-        AnsiConsole.WriteLine(Headline(cluster));
-        if (cluster.Freshness is not null)
-        {
-            AnsiConsole.WriteLine($"Status: {FreshnessText.Of(cluster)}");
-        }
-
-        AnsiConsole.WriteLine();
-        AnsiConsole.Write(Nodes(cluster));
-        AnsiConsole.WriteLine();
-        AnsiConsole.Write(Services(cluster));
-        if (cluster.ControlPlane is { } plane)
-        {
-            Console.WriteLine(string.Join(Environment.NewLine, ControlPlaneText.Lines(plane)));
-        }
-
-        foreach (WarningView warning in cluster.Warnings ?? [])
-        {
-            // Not wrapped: a warning stays one line for grep.
-            Console.WriteLine($"Warning: {warning.Text}");
-        }
-    }
+    /// <summary>The page, ready to print.</summary>
+    public static IEnumerable<string> Lines(ClusterView cluster, int width, bool hasColor) =>
+    [
+        .. Terminal.Fit([Headline(cluster)], width),
+        .. Terminal.Fit(cluster.Freshness is null ? [] : [$"Status: {FreshnessText.Of(cluster)}"], width),
+        "",
+        .. Table(["Node", "Id", "State", "Votes", "Since", "Incarnation"], [.. Nodes(cluster, width)], width, hasColor),
+        "",
+        .. Table(["Service", "State", "Owner (last)", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
+        "",
+        .. Terminal.Fit(cluster.ControlPlane is { } plane ? ControlPlaneText.Lines(plane) : [], width),
+        .. Terminal.Fit((cluster.Warnings ?? []).Select(warning => $"Warning: {warning.Text}"), width),
+    ];
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
     public static string Headline(ClusterView cluster) => string.Create(
@@ -62,57 +48,40 @@ internal static class StatusTable
         ? $"{FreshnessText.Word(cluster.Freshness).ToUpperInvariant()}, last known state {(cluster.IsQuorate ? "with" : "without")} quorum"
         : cluster.IsQuorate ? "quorate" : "NOT quorate";
 
-    private static Table Nodes(ClusterView cluster)
+    private static IEnumerable<Row> Nodes(ClusterView cluster, int width) => cluster.Nodes.Select(node => new Row(
+        [
+            node.Name.Value,
+            $"{node.Id}",
+            Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]")
+                + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
+                + (node.Problems.Count > 0 ? " [unhealthy]" : "") + FreshnessText.Mark(node.Freshness),
+            $"{node.Votes}",
+            Since(node.Since, width),
+            node.Incarnation is { Value: var incarnation } ? incarnation[..Math.Min(8, incarnation.Length)] : "-",
+        ],
+        Word(node.State),
+        node.State != NodeState.Online ? Color.Red : node.Problems.Count > 0 || cluster.IsUnconfirmed() ? Color.Yellow : Color.Green));
+
+    private static IEnumerable<Row> Services(ClusterView cluster, int width) => cluster.Services.Select(service => new Row(
+        [
+            service.Name.Value,
+            Word(service.State) + (service.Flags.Count > 0 ? $" [{string.Join(' ', service.Flags)}]" : "")
+                + FreshnessText.Mark(service.Freshness),
+            OwnerOrLast(service),
+            Since(service.Since, width),
+            service.Reason,
+        ],
+        Word(service.State),
+        cluster.IsUnconfirmed() ? Color.Yellow : ColorOf(service.State).Foreground));
+
+    private static IEnumerable<string> Table(string[] header, Row[] rows, int width, bool hasColor) =>
+        TextTable.Rows([header, .. rows.Select(row => row.Cells)], width - Indent.Length).SelectMany((lines, index) =>
+            lines.Select((line, part) => Indent + (hasColor && index > 0 && part == 0 ? Paint(line, rows[index - 1]) : line)));
+
+    private static string Paint(string line, Row row)
     {
-        Table table = NewTable("Node", "Id", "State", "Votes", "Since", "Incarnation");
-        foreach (NodeView node in cluster.Nodes)
-        {
-            table.AddRow(
-                new Text(node.Name.Value),
-                new Text(node.Id.ToString(CultureInfo.InvariantCulture)),
-                new Text(Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]") + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
-                    + (node.Problems.Count > 0 ? " [unhealthy]" : "") + FreshnessText.Mark(node.Freshness),
-                    node.State != NodeState.Online ? Color.Red
-                    : node.Problems.Count > 0 || cluster.IsUnconfirmed() ? Color.Yellow : Color.Green),
-                new Text(node.Votes.ToString(CultureInfo.InvariantCulture)),
-                new Text(Local(node.Since)),
-                new Text(node.Incarnation is { Value: var incarnation } ? incarnation[..Math.Min(8, incarnation.Length)] : "-"));
-        }
-
-        return table;
-    }
-
-    private static Table Services(ClusterView cluster)
-    {
-        Table table = NewTable("Service", "State", "Owner (last)", "Since", "Reason");
-        foreach (ServiceView service in cluster.Services)
-        {
-            string flags = service.Flags.Count > 0 ? $" [{string.Join(' ', service.Flags)}]" : string.Empty;
-            table.AddRow(
-                new Text(service.Name.Value),
-                new Text(
-                    Word(service.State) + flags + FreshnessText.Mark(service.Freshness),
-                    cluster.IsUnconfirmed() ? (Style)Color.Yellow : ColorOf(service.State)),
-                new Text(OwnerOrLast(service)),
-                new Text(Local(service.Since)),
-                new Text(service.Reason));
-        }
-
-        return table;
-    }
-
-    private static Table NewTable(params string[] columns)
-    {
-        Table table = new() { Border = TableBorder.Simple };
-        for (int index = 0; index < columns.Length; index++)
-        {
-            TableColumn column = new(new Text(columns[index]));
-            // Only the last column, the words, may be folded on a narrow terminal; names are copied by hand.
-            column.NoWrap = index < columns.Length - 1;
-            table.AddColumn(column);
-        }
-
-        return table;
+        int code = row.Color == Color.Red ? 31 : row.Color == Color.Green ? 32 : row.Color == Color.Yellow ? 33 : 90;
+        return string.Join($"  \e[{code}m{row.State}\e[0m", line.Split($"  {row.State}", 2));
     }
 
     /// <summary>How a state is painted.</summary>
@@ -127,6 +96,8 @@ internal static class StatusTable
     private static string Word<T>(T value)
         where T : struct, Enum => value.ToString().ToLowerInvariant();
 
-    private static string Local(DateTimeOffset instant) =>
-        instant.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+    private static string Since(DateTimeOffset at, int width) =>
+        width >= FullTimeWidth ? Terminal.Time(at) : Terminal.Time(at, at.LocalDateTime.Date == DateTime.Today ? "HH:mm:ss" : "yyyy-MM-dd");
+
+    private sealed record Row(string[] Cells, string State, Color Color);
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -17,14 +18,16 @@ internal static class WhyCommand
     {
         Argument<string> service = Named();
         Option<bool> json = new("--json") { Description = "Print all of it as JSON and nothing else." };
-        Command command = new("why", "Say why a service is where it is, or runs nowhere, and what every node speaks for or against.") { service, json };
+        Command command = new("why", "Show the cause of a service's state, the next step, and each node's score.") { service, json };
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
             using ClusterApi api = ClusterApi.FromEnvironment();
             return await api.GetWhyAsync(name, cancellation) is { } why
-                ? await PrintAsync(parsed.GetValue(json) ? JsonSerializer.Serialize(why, ApiJson.Default.PlacementView) : WhyText.Of(why))
-                : await UnknownAsync(name);
+                ? Print(parsed.GetValue(json)
+                    ? [JsonSerializer.Serialize(why, ApiJson.Default.PlacementView)]
+                    : CauseText.Lines(why, DateTimeOffset.Now, Terminal.Width))
+                : await api.ReportUnknownAsync(name, cancellation);
         });
         return command;
     }
@@ -49,23 +52,19 @@ internal static class WhyCommand
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
             using ClusterApi api = ClusterApi.FromEnvironment();
             return await api.GetHistoryAsync(name, parsed.GetValue(last), parsed.GetValue(before), cancellation) is { } history
-                ? await PrintAsync(parsed.GetValue(json) ? JsonSerializer.Serialize(history, ApiJson.Default.IReadOnlyListTransitionView) : WhyText.Of(name, history, parsed.GetValue(last)))
-                : await UnknownAsync(name);
+                ? Print(parsed.GetValue(json)
+                    ? [JsonSerializer.Serialize(history, ApiJson.Default.IReadOnlyListTransitionView)]
+                    : Terminal.Fit(WhyText.Of(name, history, parsed.GetValue(last)).Split('\n'), Terminal.Width))
+                : await api.ReportUnknownAsync(name, cancellation);
         });
         return command;
     }
 
     private static Argument<string> Named() => new("SERVICE") { Description = "Name of the service; without a type, 'service:' is meant." };
 
-    private static async Task<int> PrintAsync(string text)
+    private static int Print(IEnumerable<string> lines)
     {
-        await Console.Out.WriteLineAsync(text);
+        Terminal.Write(lines);
         return ExitCode.Done;
-    }
-
-    private static async Task<int> UnknownAsync(ServiceName name)
-    {
-        await Console.Error.WriteLineAsync($"quorate: there is no service {name}; quorate status lists them");
-        return ExitCode.Refused;
     }
 }

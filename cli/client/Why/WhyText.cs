@@ -11,17 +11,22 @@ internal static class WhyText
     /// <summary>What it is, why; then what the planner would do with it now, and how it last decided, each with a line for every node.</summary>
     public static string Of(PlacementView why)
     {
-        ServiceView service = why.Service;
-        string where = service.Owner is { } owner ? $" on {owner}" : service.LastOwner is { } last ? $", last on {last}" : "";
-        string flags = service.Flags.Count == 0 ? "" : $" [{string.Join(", ", service.Flags)}]";
-        flags += FreshnessText.Mark(service.Freshness);
         return string.Join(Environment.NewLine,
         [
-            $"{service.Name} is {Word(service.State)}{where}{flags} since {Local(service.Since)}: {service.Reason}",
+            $"{State(why.Service)}: {why.Service.Reason}",
             $"The planner, asked now: {why.Reason}",
             .. Lines(why.Nodes, why.Node, "it is the one", "it could take it"),
             .. why.Last is { } placed ? [$"Last decided {Local(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node, "it was chosen", "it could have taken it")] : Array.Empty<string>(),
         ]);
+    }
+
+    /// <summary>The name, state, node and flags of a service.</summary>
+    public static string State(ServiceView service)
+    {
+        string where = service.Owner is { } owner ? $" on {owner}" : service.LastOwner is { } last ? $", last on {last}" : "";
+        string flags = service.Flags.Count == 0 ? "" : $" [{string.Join(", ", service.Flags)}]";
+        flags += FreshnessText.Mark(service.Freshness);
+        return $"{service.Name} is {Word(service.State)}{where}{flags} since {Local(service.Since)}";
     }
 
     private static IEnumerable<string> Lines(IReadOnlyList<NodeScoreView> nodes, NodeName? chosen, string isChosen, string isFree)

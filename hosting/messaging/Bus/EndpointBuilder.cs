@@ -62,6 +62,13 @@ public sealed class EndpointBuilder
         return this;
     }
 
+    /// <summary>Consumes a type that is only sent to this queue. No exchange is bound, so it needs no broker permission.</summary>
+    public EndpointBuilder OnSent<T>(Func<T, Delivery, CancellationToken, Task> handle) where T : class
+    {
+        _consumers.Add(static (endpoint, _) => endpoint.ConfigureMessageTopology<T>(enabled: false));
+        return On(handle);
+    }
+
     /// <summary>Consumes the events of a state machine; each runs in one transaction with its inbox mark and its outbox.</summary>
     public EndpointBuilder Saga<TMachine, TSaga, TStore>()
         where TMachine : class, SagaStateMachine<TSaga>

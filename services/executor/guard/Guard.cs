@@ -357,6 +357,7 @@ internal sealed partial class Guard
             LeaseDeadlineMilliseconds = _lease.DeadlineMilliseconds,
             Containment = _containment.Name,
             StateDirectory = _state.Location,
+            ChecksInstallation = true,
             IsFirst = _incarnations == 1,
             Entries = entries.Length,
         });

@@ -15,7 +15,10 @@ internal sealed class MessageRaiser(NodeName node, IExecutorBus bus, Instruments
     /// <param name="message">Which.</param>
     /// <param name="service">The service it concerns, if any.</param>
     /// <param name="values">One for each hole of its template.</param>
-    public void Raise(CatalogueMessage message, ServiceName? service, params object?[] values)
+    public void Raise(CatalogueMessage message, ServiceName? service, params object?[] values) => RaiseWith(null, message, service, values);
+
+    /// <summary>Raises a message that carries an agent's output.</summary>
+    public void RaiseWith(AgentRun? run, CatalogueMessage message, ServiceName? service, object?[] values)
     {
         MessageDefinition definition = MessageCatalogue.Of(message);
         string text = MessageText.Format(definition, values);
@@ -29,6 +32,7 @@ internal sealed class MessageRaiser(NodeName node, IExecutorBus bus, Instruments
             Component = Component,
             Service = service,
             Node = node,
+            Run = run,
         });
     }
 }

@@ -50,6 +50,9 @@ internal static partial class NumberedLog
             case CatalogueMessage.RanWithoutOrder:
                 logger.RanWithoutOrder(values[0], values[1]);
                 break;
+            case CatalogueMessage.ResourceActionFailed:
+                logger.ResourceActionFailed(values[0], values[1], values[2]);
+                break;
             default:
                 throw new ArgumentOutOfRangeException(nameof(message), message, "give this message a method here");
         }
@@ -102,4 +105,8 @@ internal static partial class NumberedLog
     [LoggerMessage(EventId = (int)CatalogueMessage.RanWithoutOrder, EventName = nameof(CatalogueMessage.RanWithoutOrder),
         Level = LogLevel.Warning, Message = "#1381: {Service} ran on {Node} although nobody had ordered it; stopping it there")]
     private static partial void RanWithoutOrder(this ILogger logger, object? service, object? node);
+
+    [LoggerMessage(EventId = (int)CatalogueMessage.ResourceActionFailed, EventName = nameof(CatalogueMessage.ResourceActionFailed),
+        Level = LogLevel.Warning, Message = "#1352: {Service} on {Node}: {Failure}")]
+    private static partial void ResourceActionFailed(this ILogger logger, object? service, object? node, object? failure);
 }

@@ -102,7 +102,7 @@ public static class QuorumHost
         services.AddHostedService(provider => provider.GetRequiredService<FailsafeKeeper>());
         services.AddHostedService<MembershipTicker>();
         services.AddHostedService<MembershipRepublisher>();
-        services.AddHostedService<ReplicaReporter>();
+        services.AddSingleton<ReplicaReporter>().AddHostedService(provider => provider.GetRequiredService<ReplicaReporter>());
         services.AddHostedService<RecordCleaning>();
         services.AddHostedService(provider => provider.GetRequiredService<ArbiterKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);
@@ -114,6 +114,7 @@ public static class QuorumHost
         services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
         services.AddSingleton<FenceAgents>();
         services.AddSingleton<FencingWorker>();
+        services.AddSingleton<FenceCheckRequests>();
         services.AddHostedService<FenceMonitor>();
     }
 

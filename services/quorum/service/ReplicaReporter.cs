@@ -14,6 +14,9 @@ internal sealed class ReplicaReporter(
 {
     private const int ReportsPerTtl = 3;
 
+    public Task PublishAsync(FenceCheckReport? fenceCheck, CancellationToken cancellation) =>
+        bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status(), FenceCheck = fenceCheck }, cancellation);
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         try
@@ -21,7 +24,7 @@ internal sealed class ReplicaReporter(
             await view.FirstLook.WaitAsync(stoppingToken);
             while (true)
             {
-                await bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status() }, stoppingToken);
+                await PublishAsync(null, stoppingToken);
                 await Task.Delay(timing.Ttl / ReportsPerTtl, time, stoppingToken);
             }
         }

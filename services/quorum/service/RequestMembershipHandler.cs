@@ -2,16 +2,23 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Service.Fencing;
 
 namespace Quorate.Quorum.Service;
 
 /// <summary>Publishes the membership for a scheduler that starts, and looks at the database for one that asks for that (rule S14).</summary>
 internal sealed class RequestMembershipHandler(
-    ReplicaView view, QuorumTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, ILogger<RequestMembershipHandler> logger)
-    : IMessageHandler<RequestMembership>
+    ReplicaView view, QuorumTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, FenceCheckRequests fenceChecks,
+    ILogger<RequestMembershipHandler> logger) : IMessageHandler<RequestMembership>
 {
     public async Task HandleAsync(RequestMembership message, Delivery delivery, CancellationToken cancellationToken)
     {
+        if (message.FenceCheck is { } id)
+        {
+            fenceChecks.Add(id);
+            return;
+        }
+
         logger.MembershipRequested(message.RequestedBy);
         if (message.Look is { Length: > 0 } look && await LookAsync(cancellationToken))
         {

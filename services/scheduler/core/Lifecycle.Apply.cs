@@ -208,7 +208,9 @@ public static partial class Lifecycle
             bool waits = plan.Result == ResultCode.Depend && service.Journey is { StartsFailed: 0 };
             int failures = service.StartFailures + (waits ? 0 : 1);
             draft.Next = service with { StartFailures = failures, RetryAt = waits ? null : draft.Situation.Now + draft.Situation.Timeouts.BackOff(failures) };
-            draft.Become(ServiceState.Stopped, plan.Reason);
+            draft.Become(
+                ServiceState.Stopped,
+                service.Journey is { StartsFailed: > 0, Reasons: [.., var cause] } ? $"{cause}; no node can take it" : plan.Reason);
         }
 
         draft.EndJourney(plan.Result, plan.Reason);

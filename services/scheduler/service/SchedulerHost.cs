@@ -14,6 +14,7 @@ using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Consumers;
 using Quorate.Scheduler.Service.Deadlines;
 using Quorate.Scheduler.Service.Deliveries;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Sagas;
@@ -61,6 +62,7 @@ public static class SchedulerHost
         services.AddHostedService<SqlInterface>();
         services.AddHostedService<ConfigurationStartup>();
         AddDecisions(services);
+        DiagnosticsApi.AddServices(services);
         AddQueues(services);
         services.AddQuorateBus(options, "scheduler", bus);
         services.AddQuorateParkedMessages(

@@ -26,6 +26,12 @@ public sealed record AgentResult
     /// <summary>The first 64 KiB of standard error.</summary>
     public string Errors { get; init; } = "";
 
+    /// <summary>The last 4 KiB of what did not fit into <see cref="Output"/>; null from an older guard.</summary>
+    public string? OutputTail { get; init; }
+
+    /// <summary>The same for <see cref="Errors"/>.</summary>
+    public string? ErrorsTail { get; init; }
+
     /// <summary>How many bytes of output and errors were dropped beyond those.</summary>
     public long DroppedBytes { get; init; }
 

@@ -59,6 +59,9 @@ public abstract record GuardReport
         /// <summary>True for the first incarnation since this guard began: the machine, or a person, may have started what nobody ordered.</summary>
         public bool IsFirst { get; init; }
 
+        /// <summary>True if the guard knows the action <c>check-installed</c>. An older one might pass it to a script.</summary>
+        public bool ChecksInstallation { get; init; }
+
         /// <summary>The guard's state directory, whose disk the executor monitors; null from an older guard.</summary>
         public string? StateDirectory { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Agents;
 
 namespace Quorate.Executor.Core.Guarding;
 
@@ -10,7 +11,8 @@ namespace Quorate.Executor.Core.Guarding;
 public static class JournalRules
 {
     /// <summary>Actions that leave a resource stopped, or only look: they need neither lease nor journal.</summary>
-    public static readonly ImmutableArray<string> HarmlessActions = ["stop", "monitor", "status", "meta-data", "validate-all"];
+    public static readonly ImmutableArray<string> HarmlessActions =
+        ["stop", "monitor", "status", "meta-data", "validate-all", InstallationRules.Action];
 
     /// <summary>Why an operation may not begin; null where it may.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>

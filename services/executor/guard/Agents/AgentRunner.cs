@@ -223,6 +223,8 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
             Reason = reason,
             Output = run.Output.Text,
             Errors = errors,
+            OutputTail = run.Output.Tail,
+            ErrorsTail = run.Errors.Tail,
             DroppedBytes = run.Output.Dropped + run.Errors.Dropped,
             DurationMilliseconds = (long)duration.TotalMilliseconds,
         };

@@ -23,6 +23,11 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
+        if (run.Action == InstallationRules.Action)
+        {
+            return await InstallationCheck.RunAsync(runner, service, run, cancellation);
+        }
+
         bool wasStarted = journal is { StartEpoch: > 0, IsStopProven: false };
         bool cannotRun = journal is null || ServiceJournal.WasNeverStarted(journal, run);
         bool isProbe = run.Action is "monitor" or "status"

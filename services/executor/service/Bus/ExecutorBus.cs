@@ -9,7 +9,7 @@ using Quorate.Hosting.Telemetry.Tracing;
 namespace Quorate.Executor.Service.Bus;
 
 /// <summary>
-/// The executor's side of the bus. Two bounded lanes, so that a broker which is away never holds up a heartbeat: what is said again
+/// The executor's side of the bus. Bounded lanes, so that a broker which is away never holds up a heartbeat: what is said again
 /// anyway is dropped when it cannot be sent at once; answers wait in order until the broker is back.
 /// </summary>
 internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, BusProbe probe, ILogger<ExecutorBus> logger) : BackgroundService, IExecutorBus
@@ -34,13 +34,18 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     private readonly Channel<Func<CancellationToken, Task<bool>>> _rhythm = Lane(RhythmMax);
     private readonly Channel<Func<CancellationToken, Task<bool>>> _answers = Lane(AnswersMax);
 
+    /// <summary>Responses to diagnostic queries, which must not displace heartbeats.</summary>
+    private readonly Channel<Func<CancellationToken, Task<bool>>> _inspections = Lane(RhythmMax);
+
     /// <inheritdoc/>
     public bool IsAlive => probe.IsAlive;
 
     /// <inheritdoc/>
     public void Publish<T>(T message) where T : class
     {
-        Channel<Func<CancellationToken, Task<bool>>> lane = message is NodeHeartbeat or NodeInventory ? _rhythm : _answers;
+        Channel<Func<CancellationToken, Task<bool>>> lane =
+            message is NodeInventory { Inspection: not null } ? _inspections
+            : message is NodeHeartbeat or NodeInventory ? _rhythm : _answers;
         string? trace = Traces.Here;
         lane.Writer.TryWrite(cancellation => PublishAsync(message, trace, cancellation));
     }
@@ -65,6 +70,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
                         .On<HeartbeatAnswer>((answer, _, stop) => inbox.TakeAsync(answer, stop))
                         .On<ConfigurationPublished>((configuration, _, stop) => inbox.TakeAsync(configuration, stop))
                         .On<QuorumDissolved>((dissolved, _, stop) => inbox.TakeAsync(dissolved, stop))
+                        .OnSent<InspectNode>((query, _, stop) => inbox.TakeAsync(query, stop))
                         .On<RmtabSynced>((synced, _, stop) => inbox.TakeAsync(synced, stop)),
                     cancellation);
             }
@@ -82,6 +88,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     public override async Task StopAsync(CancellationToken cancellationToken)
     {
         _rhythm.Writer.TryComplete();
+        _inspections.Writer.TryComplete();
         _answers.Writer.TryComplete();
         if (ExecuteTask is { } delivering)
         {
@@ -93,7 +100,9 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(DeliverAsync(_rhythm.Reader, triesMax: 1, stoppingToken), DeliverAsync(_answers.Reader, AnswerTriesMax, stoppingToken));
+        Task.WhenAll(
+            DeliverAsync(_inspections.Reader, triesMax: 1, stoppingToken),
+            DeliverAsync(_rhythm.Reader, triesMax: 1, stoppingToken), DeliverAsync(_answers.Reader, AnswerTriesMax, stoppingToken));
 
     /// <summary>On a lane's own task, where the trace that the message belongs to has to be taken up again.</summary>
     private async Task<bool> PublishAsync<T>(T message, string? trace, CancellationToken cancellation) where T : class

@@ -17,4 +17,6 @@ internal interface IIncarnationInbox
     Task TakeAsync(QuorumDissolved dissolved, CancellationToken cancellation);
 
     Task TakeAsync(RmtabSynced synced, CancellationToken cancellation);
+
+    Task TakeAsync(InspectNode query, CancellationToken cancellation);
 }

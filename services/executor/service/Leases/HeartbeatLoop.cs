@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Service.Clocks;
+using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Outbox;
 
@@ -16,7 +17,7 @@ namespace Quorate.Executor.Service.Leases;
 /// </summary>
 internal sealed class HeartbeatLoop(
     SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, Func<ImmutableArray<InventoryEntry>> inventory, Action admitted,
-    Action<string> rejected) : IDisposable
+    Action<string> rejected, AgentReports reports) : IDisposable
 {
     /// <summary>HTTP heartbeats under way at a time; while so many hang, the bus carries them alone.</summary>
     private const int InFlightMax = 8;
@@ -257,16 +258,33 @@ internal sealed class HeartbeatLoop(
         }
     }
 
+    /// <summary>Sends a response in an additional inventory, which is complete because an older scheduler may act on it.</summary>
+    public void Respond(NodeInspection inspection, IReadOnlyList<AgentRun>? runs)
+    {
+        if (lease.Current.IsAdmitted)
+        {
+            PublishInventory(BootClock.Milliseconds, inspection, runs);
+        }
+    }
+
     private void TellInventory()
     {
         long now = BootClock.Milliseconds;
         Volatile.Write(ref _lastInventory, now);
+        PublishInventory(now, null, reports.Take());
+    }
+
+    private void PublishInventory(long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs)
+    {
         parts.Bus.Publish(new NodeInventory
         {
             Node = greeting.Node,
             Incarnation = greeting.Incarnation,
             Sequence = now,
             Services = inventory(),
+            AcceptsInspection = true,
+            Inspection = inspection,
+            Runs = runs,
         });
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Guard;
 using Quorate.Hosting.Telemetry;
@@ -14,24 +15,30 @@ namespace Quorate.Executor.Service.Operations;
 /// Runs agents through the guard; each run is measured and, where it is part of a recorded operation, a span. Around an NFS export its
 /// clients are brought up to date.
 /// </summary>
-internal sealed class AgentRuns(GuardClient guard, Instruments instruments, ExportHandshake exports)
+internal sealed class AgentRuns(GuardClient guard, Instruments instruments, ExportHandshake exports, AgentReports reports)
 {
     private readonly Histogram<double> _durations = instruments.Histogram(MetricCatalogue.AgentDuration);
 
     /// <inheritdoc cref="GuardClient.RunAsync"/>
-    public async Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation)
+    public Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
+        RunAsync(service, run, isPeriodic: false, cancellation);
+
+    /// <summary>As above. In a periodic check, "not running" is reported as a failure.</summary>
+    public async Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)
     {
         await exports.BeforeAsync(service, run, cancellation);
-        AgentResult result = await MeasuredAsync(service, run, cancellation);
+        AgentResult result = await MeasuredAsync(service, run, isPeriodic, cancellation);
         await exports.AfterAsync(service, run, result, cancellation);
         return result;
     }
 
-    private async Task<AgentResult> MeasuredAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation)
+    private async Task<AgentResult> MeasuredAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)
     {
         using Activity? span = Traces.Within($"agent {run.Action} {run.Resource}");
         span?.SetTag("quorate.service", service.Value);
-        AgentResult result = await guard.RunAsync(service, run, cancellation);
+        ResourceTracker tracker = reports.Of(service);
+        tracker.Begin(run);
+        AgentResult result = tracker.End(run, await guard.RunAsync(service, run, cancellation), isPeriodic);
         string outcome = AgentMeaning.Outcome(run, result);
         _durations.Record(
             result.DurationMilliseconds / 1000.0,

@@ -44,6 +44,13 @@ internal sealed partial class ExecutorSession
         return Task.CompletedTask;
     }
 
+    /// <inheritdoc/>
+    public Task TakeAsync(InspectNode query, CancellationToken cancellation)
+    {
+        _inspector.Take(query, _work.Token);
+        return Task.CompletedTask;
+    }
+
     /// <summary>Takes orders until cancelled. A queue that brings nothing is connected anew: the arbiter would give up a node that stays deaf, and all that it runs.</summary>
     private async Task ConsumeAsync(CancellationToken cancellation)
     {

@@ -9,6 +9,7 @@ using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Clocks;
+using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Fencing;
 using Quorate.Executor.Service.Guard;
@@ -37,6 +38,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private readonly OperationStore _store;
     private readonly ActorContext _context;
     private readonly HeartbeatLoop _heartbeats;
+    private readonly AgentReports _reports;
+    private readonly NodeInspector _inspector;
     private readonly FirstLease _firstLease = new();
     private readonly CancellationTokenSource _work = new();
     private readonly ConcurrentDictionary<ServiceName, ServiceActor> _actors = new();
@@ -54,7 +57,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _store = OperationStore.Open(parts.Settings.StateDirectory, _greeting.Incarnation, _logger.OperationUnreadable);
         _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
         ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger);
-        AgentRuns agents = new(parts.Guard, parts.Instruments, exports);
+        _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0);
+        AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports);
         _context = new ActorContext
         {
             Node = _greeting.Node,
@@ -76,7 +80,9 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             IsRecorded = _store.IsWritten,
             IsUsedByOthers = IsUsedByOthers,
         };
-        _heartbeats = new HeartbeatLoop(parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false));
+        _heartbeats = new HeartbeatLoop(
+            parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
+        _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond);
         Restore(hello.Journal);
     }
 
@@ -247,6 +253,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
 
     private void End(OperationEnded result)
     {
+        _reports.Of(result.Service).End(result);
         if (result.RequestsFencing && _greeting.IsSelfFencing && _lease.OnLoss.Applied == OnLeaseLoss.Stop)
         {
             // The guard stops all services and resets the node unless that succeeds. The end of the incarnation replaces the response.
@@ -296,6 +303,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     {
         using Activity? span = Traces.Begin($"status failed {resource}", Traces.Here);
         span?.SetTag("quorate.service", service.Value).SetTag("quorate.reason", detail);
+        _reports.Of(service).StatusFailed(resource, exitCode, detail);
         _parts.Bus.Publish(new ServiceStatusFailed
         {
             Service = service,

@@ -18,7 +18,7 @@ namespace Quorate.Quorum.Service.Fencing;
 /// </summary>
 internal sealed class FenceMonitor(
     IDatabase database, ConfigurationInForce configuration, FenceAgents agents, ReplicaView view, QuorateOptions options,
-    TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
+    FenceCheckRequests requests, TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
 {
     private const int ParallelDevicesMax = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
@@ -38,9 +38,11 @@ internal sealed class FenceMonitor(
                 ClusterConfiguration current = configuration.Current;
                 ClusterNode[] nodes = interval == TimeSpan.Zero ? [] : [.. current.Nodes.Where(node => node.HasFenceDevice)];
                 string subject = $"{current.Digest} {string.Join(' ', nodes.Select(node => OnlineIncarnation(node.Name)))}";
-                if (last is not { } before || before.Subject != subject || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
+                List<string> requested = requests.Take();
+                if (requested.Count > 0 || last is not { } before || before.Subject != subject
+                    || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
                 {
-                    await CheckAllAsync(nodes, stoppingToken);
+                    await requests.RespondAsync(requested, await CheckAllAsync(nodes, stoppingToken), stoppingToken);
                     await StoreAsync(stoppingToken);
                     last = (subject, time.GetTimestamp());
                 }
@@ -56,8 +58,9 @@ internal sealed class FenceMonitor(
         ? membership.Nodes.FirstOrDefault(member => member.Name == node && member.State == NodeState.Online)?.Incarnation
         : null;
 
-    private async Task CheckAllAsync(ClusterNode[] nodes, CancellationToken cancellation)
+    private async Task<ConcurrentQueue<FenceDeviceStatus>> CheckAllAsync(ClusterNode[] nodes, CancellationToken cancellation)
     {
+        ConcurrentQueue<FenceDeviceStatus> results = new();
         List<Use> uses = [];
         foreach (ClusterNode node in nodes)
         {
@@ -85,12 +88,18 @@ internal sealed class FenceMonitor(
                     finding = MayCheck() ? await CheckAsync(ports, token) : null;
                 }
 
+                if (finding is not null)
+                {
+                    results.Enqueue(new() { Node = ports.Key, Device = device.Key, IsUp = finding.IsUp, Reason = finding.Warning });
+                }
+
                 if (finding is not null && MayCheck() && Record(ports.Key, device.Key, finding))
                 {
                     await StoreAsync(token);
                 }
             }
         });
+        return results;
     }
 
     private async Task<Finding> CheckAsync(IEnumerable<Use> ports, CancellationToken cancellation)

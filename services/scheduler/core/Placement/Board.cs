@@ -199,7 +199,7 @@ internal sealed class Board
         NodeName node = Nodes[index].Name;
         return record switch
         {
-            { Journey: { } journey } when journey.HasTried(node) => "failed on it already",
+            { Journey: { } journey } when journey.HasTried(node) => "already tried",
             { Journey: { Intent: Intent.Relocate or Intent.Failback, Origin: { } origin } } when origin == node => "it is leaving this node",
             { Hold: { } hold } when !IsVoid(record, hold) && hold.Node != node => $"it may still run on {hold.Node}",
             _ => Conflict(index, definition, record) ?? (isBondCounted ? BrokenBond(record.Name, node) : null),

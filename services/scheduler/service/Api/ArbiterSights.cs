@@ -1,13 +1,15 @@
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Bus;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>What each quorum replica last said about the database. Every scheduler hears it, each ttl and when it asks.</summary>
-internal sealed class ArbiterSights(ArbiterLooks looks, QuorumReports reports, SchedulerTiming timing, TimeProvider time)
+internal sealed class ArbiterSights(
+    ArbiterLooks looks, QuorumReports reports, SchedulerTiming timing, TimeProvider time, FenceChecks fencing)
     : IMessageHandler<ArbiterSeen>
 {
     /// <summary>Replicas remembered; the one longest silent makes room.</summary>
@@ -23,6 +25,7 @@ internal sealed class ArbiterSights(ArbiterLooks looks, QuorumReports reports, S
     {
         looks.Hear(message);
         reports.Add(message);
+        fencing.Receive(message);
         lock (_lock)
         {
             _replicas[message.Replica] = new ArbiterReplicaView

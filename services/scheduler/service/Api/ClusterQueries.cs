@@ -89,6 +89,13 @@ internal sealed class ClusterQueries(
     /// <summary>One configured node; null when there is none such.</summary>
     public ClusterNode? FindNode(NodeName name) => configuration.Current.FindNode(name);
 
+    /// <summary>A hint to append to the error about an unknown service.</summary>
+    public string Suggest(ServiceName typed) =>
+        NameSuggestion.Hint(typed.Value, configuration.Current.Services.Select(service => service.Name.Value));
+
+    /// <summary>A hint to append to the error about an unknown node.</summary>
+    public string Suggest(NodeName typed) => NameSuggestion.Hint(typed.Value, configuration.Current.Nodes.Select(node => node.Name.Value));
+
     /// <summary>The failover domains of the configuration in force.</summary>
     public IReadOnlyList<string> Domains => [.. configuration.Current.FailoverDomains.Keys];
 

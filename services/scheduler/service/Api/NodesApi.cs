@@ -115,7 +115,7 @@ internal static class NodesApi
             return TypedResults.NotFound(new ProblemDetails
             {
                 Title = ResultCodeText.Of(ResultCode.NoNode),
-                Detail = $"no node {node} is configured or a member; GET /api/nodes lists them",
+                Detail = $"no node {node} is configured or a member; GET /api/nodes lists them{queries.Suggest(node)}",
                 Status = StatusCodes.Status404NotFound,
             });
         }

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
@@ -29,8 +30,7 @@ internal static class SchedulerApi
         api.MapGet("/services/{name}", GetServiceAsync).WithSummary("One service. A name without ':' means service:NAME.");
         api.MapGet("/services/{name}/history", GetHistoryAsync)
             .WithSummary("The transitions of one service, newest last; ?last=N of the newest, ?before=ID of those before that one. A Link header names the page of older ones.");
-        api.MapGet("/services/{name}/why", GetWhyAsync)
-            .WithSummary("Why one service is where it is, or runs nowhere: what the planner would do with it now, and every node's score and objection.");
+        DiagnosticsApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
             .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, confirm-stopped or unpark; ?wait=SECONDS waits for the answer.")
             .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
@@ -81,7 +81,9 @@ internal static class SchedulerApi
 
     private static async Task<Results<Ok<ServiceView>, NotFound<ProblemDetails>>> GetServiceAsync(
         string name, HttpRequest http, ClusterQueries queries, CancellationToken ct) =>
-        await queries.ServiceAsync(NameOf(http, name), ct) is { } service ? TypedResults.Ok(service) : UnknownService(NameOf(http, name));
+        await queries.ServiceAsync(NameOf(http, name), ct) is { } service
+            ? TypedResults.Ok(service)
+            : UnknownService(http, NameOf(http, name));
 
     private static async Task<Results<Ok<IReadOnlyList<TransitionView>>, NotFound<ProblemDetails>, BadRequest<ProblemDetails>>> GetHistoryAsync(
         string name, HttpRequest http, ClusterQueries queries, CancellationToken ct, string? last = null, string? before = null)
@@ -97,7 +99,7 @@ internal static class SchedulerApi
         }
         if (await queries.ServiceAsync(service, ct) is null)
         {
-            return UnknownService(service);
+            return UnknownService(http, service);
         }
         int wanted = (int)Math.Clamp(rows, 1, HistoryRowsMax);
         // One more than is shown tells whether there is another page.
@@ -110,19 +112,11 @@ internal static class SchedulerApi
         return TypedResults.Ok(shown);
     }
 
-    private static async Task<Results<Ok<PlacementView>, NotFound<ProblemDetails>>> GetWhyAsync(
-        string name, HttpRequest http, ClusterQueries queries, PlacementQueries placement, CancellationToken ct)
-    {
-        ServiceName service = NameOf(http, name);
-        return await queries.ServiceAsync(service, ct) is { } view && await placement.WhyAsync(service, ct) is { } why
-            ? TypedResults.Ok(why with { Service = why.Service with { Freshness = view.Freshness } })
-            : UnknownService(service);
-    }
-
-    private static NotFound<ProblemDetails> UnknownService(ServiceName service) => TypedResults.NotFound(new ProblemDetails
+    public static NotFound<ProblemDetails> UnknownService(HttpRequest http, ServiceName service) => TypedResults.NotFound(new ProblemDetails
     {
         Title = ResultCodeText.Of(ResultCode.NoService),
-        Detail = $"no service {service} is configured; GET /api/services lists them",
+        Detail = $"no service {service} is configured; GET /api/services lists them"
+            + http.HttpContext.RequestServices.GetRequiredService<ClusterQueries>().Suggest(service),
         Status = StatusCodes.Status404NotFound,
     });
 
@@ -138,7 +132,7 @@ internal static class SchedulerApi
         ServiceName service = NameOf(http, name);
         if (await queries.ServiceAsync(service, ct) is null)
         {
-            return UnknownService(service);
+            return UnknownService(http, service);
         }
         if (!ServiceCommands.IsKnown(command))
         {
@@ -160,7 +154,8 @@ internal static class SchedulerApi
         if (body.Node is { Length: > 0 } node && queries.FindNode(new NodeName(node)) is null)
         {
             return TypedResults.Conflict(CommandResponse.Refused(
-                ResultCode.NoNode, [$"{node}: no such node is configured; GET /api/nodes lists them"]));
+                ResultCode.NoNode,
+                [$"{node}: no such node is configured; GET /api/nodes lists them{queries.Suggest(new NodeName(node))}"]));
         }
         return await RunAsync(intake, service, command, body, seconds, ct);
     }

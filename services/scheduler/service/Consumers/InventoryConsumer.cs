@@ -4,6 +4,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Store;
 
@@ -15,10 +16,17 @@ namespace Quorate.Scheduler.Service.Consumers;
 /// ones out, so that no inbox row is written for a message that comes every ttl from every node.
 /// </summary>
 internal sealed class InventoryConsumer(
+    NodeInspections inspections,
     UnitOfWork unit, ServiceDecisions decisions, TimeProvider time, ILogger<InventoryConsumer> logger) : IMessageHandler<NodeInventory>
 {
     public async Task HandleAsync(NodeInventory message, Delivery delivery, CancellationToken cancellationToken)
     {
+        await inspections.ReceiveAsync(message, cancellationToken);
+        if (message.Inspection is not null)
+        {
+            return;
+        }
+
         unit.MessageType = nameof(NodeInventory);
         try
         {

@@ -1,6 +1,7 @@
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Events;
 using Quorate.Scheduler.Service.Store;
 
@@ -11,6 +12,12 @@ internal sealed class MessageRaisedConsumer : InboxConsumer<MessageRaised>
 {
     public override async Task HandleAsync(MessageRaised message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
     {
+        if (message.Run is { } run)
+        {
+            await AgentRunStore.AddAsync(work, run, cancellationToken);
+            message = message with { Run = null };
+        }
+
         await MessageStore.AddAsync(work, message, cancellationToken);
         await EventStore.AppendAsync(work, message.At, "message", message.Service, message.Node, message.Text ?? "", message, cancellationToken);
     }

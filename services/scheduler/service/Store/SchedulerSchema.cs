@@ -146,5 +146,17 @@ internal static class SchedulerSchema
         "CREATE INDEX scheduler_operation_requested ON scheduler_operation (requested_at, operation)",
         "CREATE TABLE scheduler_placement (service TEXT PRIMARY KEY, document TEXT NOT NULL)",
         "CREATE TABLE scheduler_confirmation (scheduler TEXT PRIMARY KEY, confirmed_at BIGINT NOT NULL, expires_at BIGINT NOT NULL)",
+        """
+        CREATE TABLE scheduler_agent_run (
+            id TEXT PRIMARY KEY, service TEXT NOT NULL, epoch BIGINT NOT NULL, at BIGINT NOT NULL, failures INTEGER NOT NULL,
+            document TEXT NOT NULL)
+        """,
+        "CREATE INDEX scheduler_agent_run_service ON scheduler_agent_run (service, epoch, at)",
+        """
+        CREATE TABLE scheduler_failure_count (
+            service TEXT, resource TEXT, action TEXT, failures BIGINT NOT NULL, PRIMARY KEY (service, resource, action))
+        """,
+        "CREATE TABLE scheduler_inspectable (node TEXT, incarnation TEXT, at BIGINT NOT NULL, PRIMARY KEY (node, incarnation))",
+        "CREATE TABLE scheduler_inspection (id TEXT, node TEXT, at BIGINT NOT NULL, document TEXT NOT NULL, PRIMARY KEY (id, node))",
     ];
 }

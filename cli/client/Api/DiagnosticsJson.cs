@@ -1,0 +1,12 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Api;
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(ServiceResourcesView))]
+[JsonSerializable(typeof(ServiceLogsView))]
+[JsonSerializable(typeof(DoctorView))]
+internal sealed partial class DiagnosticsJson : JsonSerializerContext;

@@ -1,0 +1,14 @@
+namespace Quorate.Contracts.V1;
+
+/// <summary>A read-only query from a scheduler to an executor, which responds in <see cref="NodeInventory.Inspection"/>.</summary>
+public sealed record InspectNode
+{
+    /// <summary>Repeated in the response. The scheduler resends the query until its timeout of at most 30 s.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>Requests the state of this service's resources.</summary>
+    public ServiceName? Service { get; init; }
+
+    /// <summary>Requests a check that the agents, programs and scripts of this configuration are installed.</summary>
+    public string? ConfigurationDigest { get; init; }
+}

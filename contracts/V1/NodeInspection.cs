@@ -1,0 +1,19 @@
+namespace Quorate.Contracts.V1;
+
+/// <summary>The response to <see cref="InspectNode"/>. Parts that were not requested are null.</summary>
+public sealed record NodeInspection
+{
+    public required string Id { get; init; }
+
+    /// <summary>True if the guard resets the node when it cannot stop the services in time.</summary>
+    public bool IsSelfFencing { get; init; }
+
+    public bool HasWatchdog { get; init; }
+
+    public IReadOnlyList<ResourceStatus>? Resources { get; init; }
+
+    public IReadOnlyList<InstallationProblem>? Problems { get; init; }
+
+    /// <summary>Why some resources were not checked; null if all were.</summary>
+    public string? Incomplete { get; init; }
+}

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Service.Guard;
+using Quorate.Executor.Service.Sessions;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+
+namespace Quorate.Executor.Service.Diagnostics;
+
+/// <summary>Responds to <see cref="InspectNode"/> outside the consumer, which also receives operations and heartbeat responses.</summary>
+internal sealed class NodeInspector(
+    SessionParts parts, GuardReport.Hello greeting, AgentReports reports, Action<NodeInspection, IReadOnlyList<AgentRun>?> respond)
+{
+    private const int QueriesMax = 8;
+    private const int ParallelChecksMax = 2;
+    private const int CheckTimeoutMilliseconds = 10_000;
+
+    /// <summary>Below the scheduler's timeout, so that a partial result arrives.</summary>
+    private static readonly TimeSpan ChecksTimeout = TimeSpan.FromSeconds(25);
+
+    /// <summary>Checks run outside the services' control groups, which a concurrent stop kills and expects to be empty.</summary>
+    private static readonly ServiceName CheckGroup = new("quorate:doctor");
+
+    private readonly Lock _gate = new();
+    private readonly List<(string Id, Task Work)> _queries = [];
+
+    /// <summary>Starts a query unless it is in progress or too many are. The scheduler resends it.</summary>
+    public void Take(InspectNode query, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            _queries.RemoveAll(known => known.Work.IsCompleted);
+            if (_queries.Count < QueriesMax && !_queries.Exists(known => known.Id == query.Id))
+            {
+                _queries.Add((query.Id, Task.Run(() => RespondAsync(query, cancellation), cancellation)));
+            }
+        }
+    }
+
+    private async Task RespondAsync(InspectNode query, CancellationToken cancellation)
+    {
+        try
+        {
+            respond(await InspectAsync(query, cancellation), reports.Take(query.Service));
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            // A diagnostic query must never end the executor.
+            parts.Logger.InspectionFailed(failure.Message);
+            respond(new NodeInspection { Id = query.Id, IsSelfFencing = greeting.IsSelfFencing, Incomplete = failure.Message }, null);
+        }
+    }
+
+    private async Task<NodeInspection> InspectAsync(InspectNode query, CancellationToken cancellation)
+    {
+        NodeInspection response = new()
+        {
+            Id = query.Id,
+            IsSelfFencing = greeting.IsSelfFencing,
+            HasWatchdog = greeting.WatchdogMilliseconds > 0,
+            Resources = query.Service is { } service ? reports.Of(service).States() : null,
+        };
+        return query.ConfigurationDigest is { } digest ? await CheckAsync(response, digest, cancellation) : response;
+    }
+
+    private async Task<NodeInspection> CheckAsync(NodeInspection response, string digest, CancellationToken cancellation)
+    {
+        if (!greeting.ChecksInstallation)
+        {
+            return response with { Incomplete = "the guard is of an older release and quorate-node needs a restart" };
+        }
+
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(ChecksTimeout);
+        RequestConfiguration request = new() { Digest = digest, Node = greeting.Node, Incarnation = greeting.Incarnation };
+        if (await parts.Configurations.GetAsync(digest, () => parts.Bus.Publish(request), cancellation) is not { Configuration: { } read })
+        {
+            return response with { Incomplete = "the node cannot load the configuration" };
+        }
+
+        (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];
+        ConcurrentQueue<InstallationProblem?> results = new();
+        try
+        {
+            ParallelOptions parallel = new() { MaxDegreeOfParallelism = ParallelChecksMax, CancellationToken = timeout.Token };
+            await Parallel.ForEachAsync(checks, parallel, async (check, token) =>
+            {
+                AgentResult result = await parts.Guard.RunAsync(CheckGroup, check.Run, token);
+                token.ThrowIfCancellationRequested();
+                results.Enqueue(InstallationRules.Judge(check.Service, check.Run, result));
+            });
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or GuardRefusedException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            response = response with { Incomplete = $"only {results.Count} of {checks.Length} resources were checked in time" };
+        }
+
+        return response with { Problems = [.. results.OfType<InstallationProblem>()] };
+    }
+
+    /// <summary>One resource of each agent comes first, so that a check that runs out of time has covered every agent.</summary>
+    private IEnumerable<(ServiceDefinition, AgentInvocation)> ChecksOf(ClusterConfiguration configuration) =>
+        from service in InstallationRules.EligibleOn(configuration, greeting.Node)
+        from run in ResourceOrder.Start(service.Tree).Select(node => InvocationOf.Action(node, InstallationRules.Action))
+            .OfType<AgentInvocation>()
+        let bounded = OnNode.Named(run with { TimeoutMilliseconds = CheckTimeoutMilliseconds }, greeting.Node)
+        group (service, bounded) by (run.Provider, run.Type, run.File) into agent
+        from check in agent.Index()
+        orderby check.Index
+        select check.Item;
+}

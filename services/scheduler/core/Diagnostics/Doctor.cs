@@ -1,0 +1,219 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Diagnostics;
+
+/// <summary>Decides whether a failover would work. A check that could not be made is a warning, never a pass.</summary>
+public static class Doctor
+{
+    private const string Critical = "critical";
+    private const string Warning = "warning";
+    private const string Note = "note";
+    private const string Ok = "ok";
+    private const int NamesMax = 3;
+
+    private static readonly string[] Severities = [Critical, Warning, Note, Ok];
+
+    /// <summary>All findings, the most severe first.</summary>
+    /// <param name="configuration">The active configuration.</param>
+    /// <param name="cluster">The status, with its warnings.</param>
+    /// <param name="nodes">The online nodes.</param>
+    /// <param name="devices">The result of checking the fence devices; null if there is none.</param>
+    public static DoctorView Examine(
+        ClusterConfiguration configuration, ClusterView cluster, IReadOnlyList<NodeEvidence> nodes,
+        IReadOnlyList<FenceDeviceStatus>? devices)
+    {
+        FindingView[] findings =
+        [
+            .. Label("cluster", OfCluster(cluster, devices ?? [])),
+            .. Label("service", cluster.Services.Select(OfService).OfType<Finding>()),
+            .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
+        ];
+        findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];
+        return new DoctorView { Status = findings is [{ Severity: not Note } worst, ..] ? worst.Severity : Ok, Findings = findings };
+    }
+
+    private static IEnumerable<FindingView> OfNode(
+        ClusterConfiguration configuration, ClusterView cluster, IReadOnlyList<NodeEvidence> nodes, NodeEvidence node,
+        IReadOnlyList<FenceDeviceStatus>? devices)
+    {
+        NodeName name = node.Node.Name;
+        Finding[] fencing = configuration.FindNode(name) is { HasFenceDevice: true } configured
+            ? [.. OfDevices(configured, devices)]
+            : [OfSelfFencing(node)];
+        return
+        [
+            .. Label("installation", OfInstallation(cluster, node), name),
+            .. Label("fencing", fencing, name),
+            .. Label("node-loss", cluster.IsQuorate ? OfLoss(node, nodes, fencing.Any(found => found.Severity == Critical)) : [], name),
+        ];
+    }
+
+    private static IEnumerable<Finding> OfCluster(ClusterView cluster, IReadOnlyList<FenceDeviceStatus> devices)
+    {
+        if (!cluster.IsQuorate)
+        {
+            yield return new(Critical, $"The cluster has no quorum ({cluster.Votes} of {cluster.VotesNeeded} votes).", "Start more nodes.");
+        }
+
+        if (cluster.IsMaintenance)
+        {
+            yield return new(Critical, "Maintenance mode suspends failover.", "Run: quorate maintenance off");
+        }
+
+        if (cluster.IsLocked)
+        {
+            yield return new(Critical, "The cluster is locked, so no service starts.", "Run: quorate unlock");
+        }
+
+        foreach (NodeView node in cluster.Nodes.Where(node => node.State != NodeState.Online || node.IsDrained))
+        {
+            Finding finding = node.State switch
+            {
+                NodeState.Online => new(Warning, $"{node.Name} is drained.", $"Run: quorate undrain {ShellWord.Of(node.Name)}"),
+                NodeState.Lost => new(Critical, $"{node.Name} is lost and not yet fenced.", "Run: quorate fence log"),
+                _ => new(Warning, $"{node.Name} is offline and was not checked.", "Start quorate-node there."),
+            };
+            yield return finding with { Node = node.Name };
+        }
+
+        // A warning about a device that passed just now may come from a replica with another network path.
+        foreach (WarningView warning in (cluster.Warnings ?? []).Where(warning =>
+            warning.Kind != "fence-device" || !devices.Any(device => device.Device == warning.Subject && device.IsUp == false)))
+        {
+            yield return new(
+                warning.Kind switch { "database" or "unconfirmed" => Critical, "single-point-of-failure" => Note, _ => Warning },
+                warning.Text);
+        }
+    }
+
+    private static Finding? OfService(ServiceView service)
+    {
+        string remedy = $"Run: quorate why {ShellWord.Of(service.Name)}";
+        return service switch
+        {
+            { State: ServiceState.Failed } => new(Critical, $"{service.Name} has failed and does not fail over.", remedy, service.Name),
+            { Flags.Count: > 0 } => new(Warning, $"{service.Name} is {string.Join(" and ", service.Flags)}.", remedy, service.Name),
+            { State: ServiceState.Stopped or ServiceState.Recoverable or ServiceState.Recovering } =>
+                new(Warning, $"{service.Name} is enabled but not running.", remedy, service.Name),
+            _ => null,
+        };
+    }
+
+    private static IEnumerable<Finding> OfInstallation(ClusterView cluster, NodeEvidence node)
+    {
+        NodeName name = node.Node.Name;
+        if (node.Inspection is not { Incomplete: null })
+        {
+            string reason = node.Inspection?.Incomplete ?? "the node did not respond or runs an older release";
+            yield return new(Warning, $"Cannot check the software on {name}: {reason}.", "Check the node's log, then repeat.");
+        }
+        else if (node.Inspection.Problems is null or [])
+        {
+            yield return new(Ok, $"{name} has the agents, programs and scripts of its services.");
+        }
+
+        foreach (IGrouping<string, InstallationProblem> same in (node.Inspection?.Problems ?? [])
+            .OrderBy(problem => problem.Service).ThenBy(problem => problem.Resource, StringComparer.Ordinal).GroupBy(one => one.Reason))
+        {
+            HashSet<ServiceName> services = [.. same.Select(problem => problem.Service)];
+            bool isCertain = same.First().IsCertain;
+            bool isEnabled = cluster.Services.Any(service => services.Contains(service.Name) && service.State != ServiceState.Disabled);
+            yield return new(
+                isCertain && isEnabled ? Critical : Warning,
+                $"{Names(services)} {(isCertain ? "cannot" : "may not")} start on {name}: "
+                + $"{same.First().Resource}: {same.Key.TrimEnd('.')}.",
+                isCertain ? $"Fix that on {name}, or exclude the node with a restricted failover domain." : "Check its attributes.",
+                services.Count == 1 ? services.First() : null);
+        }
+    }
+
+    private static Finding OfSelfFencing(NodeEvidence node) => node.Inspection switch
+    {
+        null => new(Warning, $"{node.Node.Name} has no fence device, and its self-fencing is unknown.", "Add a fence device."),
+        { IsSelfFencing: false } => new(
+            Critical, $"{node.Node.Name} has no fence device and does not fence itself, so a takeover waits for an operator.",
+            "Add a fence device or a watchdog."),
+        { HasWatchdog: false } => new(
+            Note, $"{node.Node.Name} fences itself in software, which fails if the node hangs.", "Add a fence device or a watchdog."),
+        _ => new(Ok, $"{node.Node.Name} fences itself with a watchdog."),
+    };
+
+    private static IEnumerable<Finding> OfDevices(ClusterNode node, IReadOnlyList<FenceDeviceStatus>? devices)
+    {
+        FenceDeviceStatus? StatusOf(string device) => devices?.FirstOrDefault(known => known.Node == node.Name && known.Device == device);
+
+        bool hasMethod = node.FenceMethods.Any(method => method.Devices.All(device => StatusOf(device.Name)?.IsUp != false));
+        foreach (string device in node.FenceMethods.SelectMany(method => method.Devices).Select(device => device.Name).Distinct())
+        {
+            string subject = $"Fence device {device} of {node.Name}";
+            yield return StatusOf(device) switch
+            {
+                { IsUp: true } => new(Ok, $"{subject} responds."),
+                { IsUp: false } down => new(hasMethod ? Warning : Critical, $"{subject}: {down.Reason}."),
+                { IsUp: null } => new(Note, $"{subject} has no status action.", "Test it by fencing the drained node."),
+                null when devices is null =>
+                    new(Warning, $"{subject} was not checked in time.", "Check the device and the logs of the quorum replicas."),
+                null => new(Warning, $"{subject} was not checked.", "Checks need quorum, an idle device and FenceMonitorIntervalSeconds."),
+            };
+        }
+    }
+
+    private static IEnumerable<Finding> OfLoss(NodeEvidence node, IReadOnlyList<NodeEvidence> nodes, bool lacksFencing)
+    {
+        string prefix = $"If {node.Node.Name} fails,";
+        string simulate = $"Run: quorate simulate --down {ShellWord.Of(node.Node.Name)}";
+        if (node.Loss is not { IsQuorate: true } loss)
+        {
+            return node.Loss is null
+                ? [new(Warning, $"The loss of {node.Node.Name} could not be simulated.", simulate)]
+                : [new(Critical, $"{prefix} quorum is lost and all services stop.", "Bring more nodes online, or add a tie-breaker.")];
+        }
+
+        HashSet<(NodeName, ServiceName)> missing =
+        [
+            .. from other in nodes
+               from problem in other.Inspection?.Problems ?? []
+               where problem.IsCertain
+               select (other.Node.Name, problem.Service),
+        ];
+        SimulatedServiceView[] affected =
+            [.. loss.Services.Where(service => service.Owner is { } owner && (owner == node.Node.Name || service.Node != owner))];
+        Finding[] stranded =
+        [
+            .. from service in affected
+               let reason = service.Node is null || service.Node == node.Node.Name ? service.Reason
+                   : missing.Contains((service.Node.GetValueOrDefault(), service.Name)) && service.Nodes.All(
+                       score => score.Score == "illegal" || score.Objection is not null || missing.Contains((score.Node, service.Name)))
+                       ? "no other eligible node has the software"
+                       : null
+               where reason is not null
+               group service.Name by reason into same
+               select new Finding(
+                   Critical, $"{prefix} {Names([.. same])} cannot run: {same.Key}.", simulate, same.Count() == 1 ? same.First() : null),
+        ];
+        string targets = string.Join(", ", affected.Select(service => service.Node).Distinct().Order());
+        return stranded.Length > 0 ? stranded
+            : affected.Length == 0 ? [new(Ok, $"{prefix} quorum holds and no service moves.")]
+            : lacksFencing ? [new(Critical, $"{prefix} its services wait for fencing.", "Repair the node's fencing.")]
+            : [new Finding(Ok, $"{prefix} {Names([.. affected.Select(service => service.Name)])} would move to {targets}.")];
+    }
+
+    private static string Names(HashSet<ServiceName> services) =>
+        string.Join(", ", services.Order().Take(NamesMax)) + (services.Count > NamesMax ? $" and {services.Count - NamesMax} more" : "");
+
+    private static IEnumerable<FindingView> Label(string check, IEnumerable<Finding> findings, NodeName? node = null) =>
+        findings.Select(finding => new FindingView
+        {
+            Severity = finding.Severity,
+            Check = check,
+            Node = node ?? finding.Node,
+            Service = finding.Service,
+            Text = finding.Text,
+            Remedy = finding.Remedy,
+        });
+
+    private sealed record Finding(string Severity, string Text, string? Remedy = null, ServiceName? Service = null, NodeName? Node = null);
+}

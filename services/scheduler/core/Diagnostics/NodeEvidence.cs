@@ -1,0 +1,10 @@
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Scheduler.Core.Diagnostics;
+
+/// <summary>The facts that <see cref="Doctor"/> has about one online node.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Inspection">Its response; null if there was none.</param>
+/// <param name="Loss">The simulated outcome of losing it; null if the simulation failed.</param>
+public sealed record NodeEvidence(NodeView Node, NodeInspection? Inspection, SimulationView? Loss);

@@ -1,0 +1,56 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Diagnostics;
+using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Status;
+
+namespace Quorate.Scheduler.Service.Diagnostics;
+
+/// <summary>Collects the facts for <see cref="Doctor"/>. Concurrent callers share a run, which bounds the load on the devices.</summary>
+internal sealed class DoctorQuery(
+    StatusQuery status, ConfigurationHolder configuration, NodeInspections nodes, FenceChecks fencing, Simulation simulation,
+    IHostApplicationLifetime lifetime)
+{
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly Lock _gate = new();
+    private Task<DoctorView>? _run;
+
+    public Task<DoctorView> RunAsync(CancellationToken ct)
+    {
+        lock (_gate)
+        {
+            _run = _run is { IsCompleted: false } ? _run : ExamineAsync(lifetime.ApplicationStopping);
+            return _run.WaitAsync(ct);
+        }
+    }
+
+    private async Task<DoctorView> ExamineAsync(CancellationToken ct)
+    {
+        ClusterConfiguration current = configuration.Current;
+        ClusterView cluster = await status.ReadAsync(ct);
+        if (cluster.ControlPlane?.Database.State == ComponentState.Unreachable)
+        {
+            return Doctor.Examine(current, cluster, [], null);
+        }
+
+        NodeView[] online = [.. cluster.Nodes.Where(node => node.State == NodeState.Online)];
+        InspectNode query = new() { Id = NodeInspections.NewId(), ConfigurationDigest = current.Digest };
+        Task<NodeInspection?[]> inspections = Task.WhenAll(online.Select(node => nodes.AskAsync(node, query, CheckTimeout, ct)));
+        Task<IReadOnlyList<FenceDeviceStatus>?> devices = current.Nodes.Any(node => node.HasFenceDevice)
+            ? fencing.RunAsync(CheckTimeout, ct)
+            : Task.FromResult<IReadOnlyList<FenceDeviceStatus>?>([]);
+        List<SimulationView?> losses = [];
+        foreach (NodeView node in online)
+        {
+            losses.Add((await simulation.RunAsync(new SimulationRequest([node.Name.Value], null, null, null, null), ct)).View);
+        }
+
+        NodeInspection?[] responses = await inspections;
+        NodeEvidence[] evidence = [.. online.Select((node, index) => new NodeEvidence(node, responses[index], losses[index]))];
+        return Doctor.Examine(current, cluster, evidence, await devices);
+    }
+}

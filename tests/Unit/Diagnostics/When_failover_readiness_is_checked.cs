@@ -1,0 +1,89 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Executor.Core.Agents;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Diagnostics;
+using static Quorate.Tests.Unit.Diagnostics.Samples;
+
+namespace Quorate.Tests.Unit.Diagnostics;
+
+public sealed class When_failover_readiness_is_checked
+{
+    private static readonly ClusterConfiguration Configuration = ClusterConfigurationReader.Read(
+        """
+        <cluster name="alpha" config_version="1">
+          <clusternodes>
+            <clusternode name="n1" nodeid="1">
+              <fence><method name="1"><device name="a"/></method><method name="2"><device name="b"/></method></fence>
+            </clusternode>
+            <clusternode name="n2" nodeid="2"/><clusternode name="n3" nodeid="3"/>
+          </clusternodes>
+          <fencedevices><fencedevice name="a" agent="fence_a"/><fencedevice name="b" agent="fence_b"/></fencedevices>
+          <rm>
+            <failoverdomains><failoverdomain name="d" restricted="1"><failoverdomainnode name="n1"/></failoverdomain></failoverdomains>
+            <service name="web" domain="d"><fs name="data" device="/dev/sdb" mountpoint="/srv"/></service>
+          </rm>
+        </cluster>
+        """,
+        ResourceTypeCatalog.BuiltIn).Configuration!;
+
+    private static readonly SimulationView Harmless = new()
+    {
+        IsQuorate = true,
+        Votes = 2,
+        VotesNeeded = 2,
+        ConfigurationVersion = 1,
+        Warnings = [],
+        Changes = [],
+        Answers = [],
+        Services = [],
+    };
+
+    private static readonly NodeEvidence Healthy = new(Node, new NodeInspection { Id = "", Problems = [] }, Harmless);
+
+    [Theory]
+    [InlineData(true, true, "ok")]
+    [InlineData(false, true, "warning")]
+    [InlineData(false, false, "critical")]
+    public void One_working_fence_method_is_required(bool first, bool second, string status) =>
+        Assert.Equal(status, Examine(Healthy, first, second));
+
+    [Fact]
+    public void A_missing_result_is_no_pass()
+    {
+        Assert.Equal("warning", Examine(Healthy with { Inspection = null }));
+        Assert.Equal("warning", Examine(Healthy with { Loss = null }));
+        Assert.Equal("warning", Doctor.Examine(Configuration, Status, [Healthy], null).Status);
+    }
+
+    [Fact]
+    public void Losing_quorum_or_a_service_or_having_no_fencing_is_critical()
+    {
+        SimulatedServiceView stranded =
+            new() { Name = Web.Name, State = ServiceState.Started, Owner = Node.Name, Action = "stop", Reason = "", Nodes = [] };
+
+        Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { IsQuorate = false } }));
+        Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { Services = [stranded] } }));
+        Assert.Equal("critical", Examine(Healthy with { Node = Node with { Name = new("n2") } }));
+    }
+
+    [Theory]
+    [InlineData("/srv/app does not exist", false)]
+    [InlineData("/srv2/app does not exist", true)]
+    public void Files_on_the_storage_of_the_service_may_be_missing(string reason, bool isProblem)
+    {
+        ServiceDefinition service = Assert.Single(InstallationRules.EligibleOn(Configuration, Node.Name));
+        AgentResult result = new() { End = AgentEnd.Missing, ExitCode = 5, Reason = reason };
+
+        Assert.Equal(isProblem, InstallationRules.Judge(service, InvocationOf.Monitor(service.Tree.Children[0])!, result) is not null);
+    }
+
+    [Fact]
+    public void A_node_outside_a_restricted_domain_is_not_checked() => Assert.Empty(InstallationRules.EligibleOn(Configuration, new("n2")));
+
+    private static string Examine(NodeEvidence node, bool first = true, bool second = true) => Doctor.Examine(
+        Configuration, Status, [node],
+        [new() { Node = Node.Name, Device = "a", IsUp = first }, new() { Node = Node.Name, Device = "b", IsUp = second }]).Status;
+}

@@ -200,6 +200,8 @@ internal sealed class HeartbeatIntake : BackgroundService
         ArbiterState arbiter = (await store.ReadStateAsync()).ToState();
         Dictionary<NodeName, LeaseRow> rows =
             (await store.ReadCurrentAsync([.. copies.Select(copy => copy.Heartbeat.Node).Distinct()])).ToDictionary(row => row.Node);
+        // These rows may come from a commit that the standby did not confirm. A failover would lose the grant (rule S14).
+        await _database.AwaitReplicationAsync();
         foreach (PendingHeartbeat copy in copies)
         {
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation

@@ -1,12 +1,14 @@
 using System.Data.Common;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
+using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Hosting;
+using Quorate.Tests.Integration.Quorum;
 using Quorate.Tests.Integration.Scheduler;
 
 namespace Quorate.Tests.Integration.Postgres;
@@ -101,6 +103,27 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         Assert.Empty(lamps.Reports);
         await Second.StartAsync();
         await Eventually.HoldsAsync("the message is sent", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_copy_of_a_heartbeat_is_not_granted_from_a_commit_without_the_standby()
+    {
+        await using QuorumReplica replica = await QuorumReplica.StartAsync(database: Options.Database);
+        await replica.FormAsync();
+        await replica.PassAsync(200);
+        await First.SetAsync("synchronous_standby_names", "*");
+        await Second.StopAsync();
+
+        // The clock stands still, so all heartbeats have the same sequence.
+        await Assert.ThrowsAsync<HttpRequestException>(() => replica.BeatAsync("n1", "a"));
+        await Eventually.HoldsAsync("the unconfirmed grant is visible", () => First.QueryAsync<bool>(
+            $"SELECT true FROM quorum_lease WHERE node = 'n1' AND granted_sequence = {replica.Heartbeat("n1", "a").Sequence}"));
+        Exception? copy = await Record.ExceptionAsync(() => replica.BeatAsync("n1", "a"));
+        await Second.StartAsync();
+        await First.QueryAsync<int>("CREATE TABLE replicated ()");
+
+        Assert.IsType<HttpRequestException>(copy);
+        Assert.Equal(HeartbeatVerdict.Granted, (await replica.BeatAsync("n1", "a")).Verdict);
     }
 
     [Fact]

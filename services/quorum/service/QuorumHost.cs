@@ -137,7 +137,7 @@ public static class QuorumHost
 
         // Not options.Replica, whose default changes with every process.
         string name = builder.Configuration[$"{QuorateOptions.Section}:{nameof(QuorateOptions.Replica)}"] ?? QuorumTables.Prefix;
-        services.AddSingleton(new FailsafeFiles(options.StateDirectory, name));
+        services.AddSingleton(_ => new FailsafeFiles(options.StateDirectory, name));
         services.AddSingleton<FailsafeKeeper>();
         services.AddSingleton<FailsafeReporter>();
         services.AddSingleton<FailsafeResponder>();

@@ -1,6 +1,8 @@
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Leases;
+using Quorate.Quorum.Service.Failsafe;
 
 namespace Quorate.Tests.Integration.Quorum;
 
@@ -131,6 +133,29 @@ public sealed class When_a_replica_extends_leases : IDisposable
         HeartbeatAnswer? answer = await ReplicaWithoutDatabase.AskAsync(_state, heartbeat);
 
         Assert.Equal((HeartbeatVerdict.Extended, heartbeat.FailsafeReplicas[0]), (answer?.Verdict, answer?.FailsafeReplica));
+    }
+
+    [Fact]
+    public async Task A_second_replica_on_the_same_state_directory_gets_no_id()
+    {
+        await using QuorumReplica first = await QuorumReplica.StartAsync(state: _state);
+
+        await using QuorumReplica second = await QuorumReplica.StartAsync(state: _state);
+
+        Assert.NotNull((await first.BeatAsync("n1", "a")).FailsafeReplica);
+        Assert.Null((await second.BeatAsync("n1", "a")).FailsafeReplica);
+        Assert.Contains(StateUnusable, second.Logged);
+    }
+
+    [Fact]
+    public async Task A_long_lease_is_extended_before_a_restarted_executor_abandons_its_request()
+    {
+        await using QuorumReplica replica = await QuorumReplica.StartAsync();
+        NodeHeartbeat restarted = replica.Heartbeat("n1", "a");
+        TimeSpan ttl = TimeSpan.FromSeconds(60);
+
+        Assert.True(FailsafeResponder.CommitWait(restarted, ttl) < LeaseState.None.Ttl / 2);
+        Assert.Equal(TimeSpan.FromSeconds(12), FailsafeResponder.CommitWait(restarted with { NewestBusAnswer = 1 }, ttl));
     }
 
     private static bool IsFenced(MembershipChanged membership) => membership.Nodes[2].State == NodeState.Fenced;

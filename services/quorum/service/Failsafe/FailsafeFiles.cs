@@ -11,7 +11,7 @@ namespace Quorate.Quorum.Service.Failsafe;
 /// <summary>A replica's ID and known leases in its state directory.</summary>
 /// <param name="directory">Of this replica alone; empty when it has none.</param>
 /// <param name="name">The configured replica name. It is part of the ID, so that a cloned machine with a new name has a new ID.</param>
-internal sealed class FailsafeFiles(string directory, string name)
+internal sealed class FailsafeFiles(string directory, string name) : IDisposable
 {
     private const int NameLengthMax = 100;
     private const int TokenLength = 12;
@@ -22,6 +22,8 @@ internal sealed class FailsafeFiles(string directory, string name)
         RespectRequiredConstructorParameters = true,
     };
 
+    private FileStream? _lockedId;
+
     private string IdPath => Path.Combine(directory, "failsafe.id");
 
     private string LeasesPath => Path.Combine(directory, "failsafe-leases.json");
@@ -30,6 +32,9 @@ internal sealed class FailsafeFiles(string directory, string name)
     public static bool IsFailure(Exception failure) => failure is IOException or UnauthorizedAccessException or JsonException;
 
     /// <summary>Reads the ID, or creates one. Null without a state directory.</summary>
+    /// <remarks>
+    /// The file stays locked. A second process on this directory could otherwise report a lease as closed while the first extends it.
+    /// </remarks>
     public string? ReadId()
     {
         if (directory.Length == 0)
@@ -44,6 +49,7 @@ internal sealed class FailsafeFiles(string directory, string name)
             DurableFile.Write(IdPath, Encoding.ASCII.GetBytes(token));
         }
 
+        _lockedId = new FileStream(IdPath, FileMode.Open, FileAccess.Read, FileShare.None);
         return $"{string.Concat(name.Take(NameLengthMax).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}.{token}";
     }
 
@@ -63,6 +69,8 @@ internal sealed class FailsafeFiles(string directory, string name)
         using FileStream file = new(LeasesPath, FileMode.Create, FileAccess.Write);
         file.Flush(flushToDisk: true);
     }
+
+    public void Dispose() => _lockedId?.Dispose();
 
     private sealed record Entry(
         NodeName Node, Incarnation Incarnation, long GrantedIn, TimeSpan Ttl, TimeSpan StopTime, string Replicas, bool IsOpen);

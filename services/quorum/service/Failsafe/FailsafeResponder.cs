@@ -11,6 +11,8 @@ internal sealed class FailsafeResponder(
     HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, QuorateOptions options, TimeProvider time,
     ILogger<FailsafeResponder> logger) : IGaugeSource
 {
+    private static readonly TimeSpan RestartedExecutorWaitMax = TimeSpan.FromSeconds(2);
+
     private readonly string? _id = options.Failsafe ? keeper.Id : null;
     private bool _isActive;
 
@@ -42,13 +44,24 @@ internal sealed class FailsafeResponder(
         Task<HeartbeatAnswer?> storing = StoreAsync(heartbeat, CancellationToken.None);
         try
         {
-            return await storing.WaitAsync(QuorumTiming.For(lease.Ttl).HeartbeatInterval, time, cancellationToken)
+            return await storing.WaitAsync(CommitWait(heartbeat, lease.Ttl), time, cancellationToken)
                 ?? Extend(heartbeat, "a lease renewal failed");
         }
         catch (TimeoutException)
         {
-            return Extend(heartbeat, "a lease renewal was not committed within a heartbeat interval") ?? await storing;
+            return Extend(heartbeat, "a lease renewal was not committed in time") ?? await storing;
         }
+    }
+
+    /// <summary>How long a renewal may take before the lease is extended.</summary>
+    /// <remarks>
+    /// An executor that restarted during the outage has had no response over the bus. Until its first extension it assumes the default
+    /// ttl and abandons a request after 5 s, which is less than the heartbeat interval of a long lease.
+    /// </remarks>
+    internal static TimeSpan CommitWait(NodeHeartbeat heartbeat, TimeSpan ttl)
+    {
+        TimeSpan interval = QuorumTiming.For(ttl).HeartbeatInterval;
+        return heartbeat.NewestBusAnswer == 0 && interval > RestartedExecutorWaitMax ? RestartedExecutorWaitMax : interval;
     }
 
     private async Task<HeartbeatAnswer?> StoreAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)

@@ -137,10 +137,14 @@ internal sealed class BrokerQueues(QuorateOptions options)
         {
             return $"{delivery.View(bodyMax: 0).Id} stays parked: whoever sent it may not say that; see who it was, and drop it";
         }
+        // The client has no timeout for a confirm, and the caller's lock blocks the other replicas meanwhile.
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(AnswerWait);
         try
         {
             await channel.BasicPublishAsync(
-                "", options.BusPrefix + delivery.Place.Queue, mandatory: true, delivery.PropertiesBefore(), delivery.Got.Body, cancellationToken);
+                "", options.BusPrefix + delivery.Place.Queue, mandatory: true, delivery.PropertiesBefore(), delivery.Got.Body,
+                timeout.Token);
             return null;
         }
         catch (PublishException refused)

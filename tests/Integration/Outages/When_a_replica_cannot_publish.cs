@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Parked;
 using Quorate.Hosting.Settings;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Hosting;
@@ -36,6 +38,27 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         wire.DropsConfirms = false;
         await Eventually.HoldsAsync("the waiting message is handled", async () => await lamps.CountAsync("hall") == 1);
         await Eventually.HoldsAsync("its result is published", async () => await lamps.OutboxRowsAsync() == 0);
+    }
+
+    [Fact]
+    public async Task Its_replay_of_a_parked_message_times_out_and_releases_the_lock()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        await using LampHost lamps = await StartAsync(broker.AbsoluteUri);
+        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync();
+        await using IChannel channel = await connection.CreateChannelAsync(new CreateChannelOptions(true, true));
+        await channel.BasicPublishAsync(
+            "", $"{_prefix}{LampHost.Queue}_dead", mandatory: true, new BasicProperties(), """{"name":"hall"}"""u8.ToArray());
+        ParkedMessages parked = new(
+            lamps.Database, new QuorateOptions { Bus = wire.Through(broker), BusPrefix = _prefix }, NullLogger<ParkedMessages>.Instance);
+        await Eventually.HoldsAsync("it is parked", async () => await channel.MessageCountAsync($"{_prefix}{LampHost.Queue}_dead") == 1);
+
+        wire.DropsConfirms = true;
+        await Assert.ThrowsAsync<BusUnavailableException>(
+            () => parked.ActAsync([LampHost.Queue], _ => true, isReplay: true, default).WaitAsync(TimeSpan.FromSeconds(30)));
+
+        await Eventually.HoldsAsync("it stays parked", async () => (await parked.ListAsync([LampHost.Queue], default)).Parked.Count > 0);
     }
 
     [Fact]

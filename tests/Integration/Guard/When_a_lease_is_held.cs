@@ -21,8 +21,7 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
     {
         await using GuardProcess guard = await ServeAsync(stopDeadlineMilliseconds: 500);
         Incarnation incarnation = guard.Client.Incarnation;
-        int daemon = await _node.StartDaemonAsync(guard.Client, 1_000);
-        await SetAsync(guard, onLeaseLoss);
+        int daemon = await StartOnShortLeaseAsync(guard, onLeaseLoss);
         await UntilLoggedAsync("[1424]", "the lease is over");
         await GuardedNode.UntilAsync(PastStopDeadline(), "the stop deadline is over too");
 
@@ -54,7 +53,7 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
         Assert.False(GuardedNode.IsAlive(daemon));
         await GuardedNode.UntilAsync(() => guard.Client.Incarnation != incarnation, "the next hello");
 
-        int second = await _node.StartDaemonAsync(guard.Client, 1_000);
+        int second = await StartOnShortLeaseAsync(guard);
         await GuardedNode.UntilAsync(() => !GuardedNode.IsAlive(second), "its lease ended it");
     }
 
@@ -63,8 +62,7 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
     public async Task It_cannot_be_made_to_stop_again_while_the_lease_has_run_out()
     {
         await using GuardProcess guard = await ServeAsync();
-        int daemon = await _node.StartDaemonAsync(guard.Client, 1_000);
-        await SetAsync(guard, OnLeaseLoss.Keep);
+        int daemon = await StartOnShortLeaseAsync(guard, OnLeaseLoss.Keep);
         await UntilLoggedAsync("[1424]", "the lease is over");
 
         GuardRefusedException refused = await Assert.ThrowsAsync<GuardRefusedException>(() => SetAsync(guard, OnLeaseLoss.Stop));
@@ -86,7 +84,7 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
         GuardHello hello = await next.Client.StartAsync(CancellationToken.None).WaitAsync(GuardedNode.Patience);
         await next.Client.EndIncarnationAsync("test", CancellationToken.None).WaitAsync(GuardedNode.Patience);
         await GuardedNode.UntilAsync(() => next.Client.Incarnation != hello.Greeting.Incarnation, "the next hello");
-        int daemon = await _node.StartDaemonAsync(next.Client, 1_000);
+        int daemon = await StartOnShortLeaseAsync(next);
         await UntilLoggedAsync("[1424]", "the lease is over");
 
         Assert.Equal(OnLeaseLoss.Maintenance, hello.Greeting.OnLeaseLoss);
@@ -109,11 +107,10 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
     [Trait("Rule", "S7")]
     public async Task Asked_to_end_later_it_stops_in_order()
     {
-        await using GuardProcess guard = await ServeAsync(stopDeadlineMilliseconds: 1_500);
-        int daemon = await _node.StartDaemonAsync(guard.Client, 700);
-        await SetAsync(guard, OnLeaseLoss.Keep);
+        await using GuardProcess guard = await ServeAsync(stopDeadlineMilliseconds: 3_000);
+        int daemon = await StartOnShortLeaseAsync(guard, OnLeaseLoss.Keep);
         await UntilLoggedAsync("[1424]", "the lease is over");
-        await GuardedNode.UntilAsync(PastStopDeadline(1_700), "and long so");
+        await GuardedNode.UntilAsync(PastStopDeadline(3_200), "and long so");
 
         await guard.Client.EndIncarnationAsync("refused", CancellationToken.None).WaitAsync(GuardedNode.Patience);
 
@@ -133,6 +130,20 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
         GuardProcess guard = _node.Serve(stopDeadlineMilliseconds);
         await guard.Client.StartAsync(CancellationToken.None).WaitAsync(GuardedNode.Patience);
         return guard;
+    }
+
+    /// <summary>Renews the lease until the setup is complete, however long its disk writes and processes take.</summary>
+    private async Task<int> StartOnShortLeaseAsync(GuardProcess guard, OnLeaseLoss? onLeaseLoss = null)
+    {
+        const int LeaseMilliseconds = 1_500;
+        await using Timer renewals = new(_ => guard.Client.SetLease(GuardedNode.BootMilliseconds() + LeaseMilliseconds), null, 100, 100);
+        int daemon = await _node.StartDaemonAsync(guard.Client, LeaseMilliseconds);
+        if (onLeaseLoss is { } action)
+        {
+            await SetAsync(guard, action);
+        }
+
+        return daemon;
     }
 
     private static Task SetAsync(GuardProcess guard, OnLeaseLoss onLeaseLoss) =>

@@ -1,7 +1,11 @@
 using System.Net;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Outages;
 
@@ -26,13 +30,17 @@ public sealed class When_an_answer_is_not_announced
             """,
             new { at = cluster.Time.GetUtcNow().ToUnixTimeMilliseconds() });
 
-        Task<Reply> waiting = cluster.PostAsync("off", "enable", requestId: "quiet", wait: 60);
-        DateTimeOffset began = cluster.Time.GetUtcNow();
+        // On a clock of its own, the only timer is that of this wait.
+        ManualTimeProvider clock = new();
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(30));
+        Task<CommandAnswered?> waiting = ActivatorUtilities.CreateInstance<CommandIntake>(cluster.First.Services, clock)
+            .AnswerAsync("quiet", TimeSpan.FromSeconds(60), timeout.Token);
+        TimeSpan reread = await clock.UntilSomebodyWaitsWithinAsync(SoonerThan, timeout.Token);
         await cluster.ExecuteAsync(
             "UPDATE scheduler_operation SET state = 'answered', result = 'Success', reasons = '[]', answered_at = 1 WHERE request_id = 'quiet'");
-        await cluster.PassUntilAsync("the caller has the answer", () => waiting.IsCompleted);
+        clock.Advance(reread);
 
-        Assert.Equal(HttpStatusCode.OK, (await waiting).Status);
-        Assert.True(cluster.Time.GetUtcNow() - began < SoonerThan, $"it took {cluster.Time.GetUtcNow() - began}");
+        Assert.Equal(ResultCode.Success, (await waiting)?.Result);
+        Assert.Equal(HttpStatusCode.OK, (await cluster.PostAsync("off", "enable", requestId: "quiet", wait: 60)).Status);
     }
 }

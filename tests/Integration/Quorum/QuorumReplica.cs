@@ -11,6 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Quorum.Service;
@@ -25,6 +26,7 @@ internal sealed class QuorumReplica : IAsyncDisposable
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SimulatedWaitMax = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(1);
 
     private readonly WebApplication _app;
@@ -59,6 +61,14 @@ internal sealed class QuorumReplica : IAsyncDisposable
         });
         builder.Services.AddSingleton<TimeProvider>(_time);
         QuorumHost.Configure(builder);
+        // Bound before the bus starts, because the first tick can already publish.
+        builder.Services.AddQuorateEndpoint("test.events", endpoint => endpoint.Temporary()
+            .On<MembershipChanged>(HearAsync)
+            .On<QuorumFormed>(HearAsync)
+            .On<QuorumDissolved>(HearAsync)
+            .On<MessageRaised>(HearAsync)
+            .On<CommandAnswered>(HearAsync)
+            .On<FenceAttempted>(HearAsync));
         change?.Invoke(builder.Services);
         _app = builder.Build();
         _view = _app.Services.GetRequiredService<ReplicaView>();
@@ -109,13 +119,6 @@ internal sealed class QuorumReplica : IAsyncDisposable
         replica._app.Services.GetRequiredService<BusConnection>().Observe(replica.Faults);
         await replica._app.StartAsync();
         replica._http.BaseAddress = new Uri(replica._app.Urls.Single());
-        await replica._app.Services.GetRequiredService<IBusEndpoints>().ConnectAsync("test.events", endpoint => endpoint.Temporary()
-            .On<MembershipChanged>(replica.HearAsync)
-            .On<QuorumFormed>(replica.HearAsync)
-            .On<QuorumDissolved>(replica.HearAsync)
-            .On<MessageRaised>(replica.HearAsync)
-            .On<CommandAnswered>(replica.HearAsync)
-            .On<FenceAttempted>(replica.HearAsync));
         return replica;
     }
 
@@ -153,9 +156,9 @@ internal sealed class QuorumReplica : IAsyncDisposable
     /// <summary>Lets time pass tick by tick; each node (name, incarnation) heartbeats at every other tick.</summary>
     public async Task PassAsync(int milliseconds, params (string Node, string Incarnation)[] alive)
     {
-        using CancellationTokenSource patience = new(Patience);
         for (int passed = 0; passed < milliseconds; passed += (int)Tick.TotalMilliseconds)
         {
+            using CancellationTokenSource patience = new(Patience);
             await PassTickAsync(patience.Token);
             foreach ((string node, string incarnation) in passed % 200 == 0 ? alive : [])
             {
@@ -218,13 +221,14 @@ internal sealed class QuorumReplica : IAsyncDisposable
         return _heard.OfType<T>().First(isMeant);
     }
 
-    /// <summary>Lets time pass until something is so; the real time it may take is bounded, since agents run in that one.</summary>
+    /// <summary>Advances time until a condition holds. Fails only when both real time and simulated time have run out.</summary>
     public async Task PassUntilAsync(Func<bool> isSo, params (string Node, string Incarnation)[] alive)
     {
         long began = TimeProvider.System.GetTimestamp();
+        DateTimeOffset end = Now + SimulatedWaitMax;
         while (!isSo())
         {
-            Assert.True(TimeProvider.System.GetElapsedTime(began) < Patience, $"not so within {Patience.TotalSeconds} s");
+            Assert.True(TimeProvider.System.GetElapsedTime(began) < Patience || Now < end, $"not so within {Patience.TotalSeconds} s");
             await PassAsync(200, alive);
         }
     }

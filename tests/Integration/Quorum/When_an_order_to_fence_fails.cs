@@ -43,12 +43,14 @@ public sealed class When_an_order_to_fence_fails : IDisposable
         await using QuorumReplica replica = await OrderedInVainAsync();
         _agent.Repair();
 
+        DateTimeOffset silentFrom = replica.Now;
         await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[2].State == NodeState.Lost, All[..2]);
-        DateTimeOffset lostAt = replica.Now;
         MembershipChanged fenced = await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[2].State == NodeState.Fenced, All[..2]);
 
         Assert.Equal("fenced by method 1: pdu off and verified", fenced.Nodes[2].Reason);
-        Assert.InRange(replica.Now - lostAt, TimeSpan.Zero, TimeSpan.FromSeconds(30));
+        // The agent's start, because simulated time keeps passing while it runs.
+        FenceAttempted off = await replica.HeardAsync<FenceAttempted>(attempt => attempt is { Action: "off", Outcome: "done" });
+        Assert.InRange(off.At - silentFrom, TimeSpan.Zero, TimeSpan.FromSeconds(30));
     }
 
     public void Dispose() => _agent.Dispose();

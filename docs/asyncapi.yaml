@@ -997,7 +997,8 @@ components:
       payload:
         $ref: '#/components/schemas/GetCluster'
       examples:
-      - payload: {}
+      - payload:
+          includeControlPlane: true
     GetHistory:
       name: GetHistory
       summary: Asks for the transitions of one service. Answered by ServiceHistory, or by NotFound for a name that is not configured.
@@ -1941,6 +1942,12 @@ components:
       description: 'Take a service up again that was set aside after an internal error (flag parked): somebody has looked at it. Answered by CommandAnswered. Idempotent.'
     GetCluster:
       type: object
+      properties:
+        includeControlPlane:
+          type:
+          - boolean
+          - "null"
+          description: 'True requests the response of GET /api/status: with the control plane, and also without the database.'
       description: Asks for the cluster at a glance. Answered by ClusterView, as GET /api/cluster and quorate status --json.
     GetHistory:
       type: object
@@ -2307,7 +2314,7 @@ components:
           - brokers
           - failsafe
           - failsafeNodes
-          description: Replicas, database and brokers; present only in GET /api/status.
+          description: Replicas, database and brokers; only for GET /api/status and includeControlPlane.
       required:
       - name
       - isQuorate

@@ -3,4 +3,8 @@ using Quorate.Contracts.Views;
 namespace Quorate.Contracts.V1;
 
 /// <summary>Asks for the cluster at a glance. Answered by <see cref="ClusterView"/>, as <c>GET /api/cluster</c> and <c>quorate status --json</c>.</summary>
-public sealed record GetCluster : IQuery;
+public sealed record GetCluster : IQuery
+{
+    /// <summary>True requests the response of <c>GET /api/status</c>: with the control plane, and also without the database.</summary>
+    public bool? IncludeControlPlane { get; init; }
+}

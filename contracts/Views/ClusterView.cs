@@ -39,7 +39,7 @@ public sealed record ClusterView
     /// <summary>When a quorum replica last confirmed the state, by the database server's clock; null if none has.</summary>
     public DateTimeOffset? ConfirmedAt { get; init; }
 
-    /// <summary>Replicas, database and brokers; present only in <c>GET /api/status</c>.</summary>
+    /// <summary>Replicas, database and brokers; only for <c>GET /api/status</c> and <c>includeControlPlane</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ControlPlaneView? ControlPlane { get; init; }
 }

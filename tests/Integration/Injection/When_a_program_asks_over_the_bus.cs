@@ -27,6 +27,16 @@ public sealed class When_a_program_asks_over_the_bus(RealEngines servers) : An_o
     }
 
     [Fact]
+    public async Task It_gets_the_control_plane_on_request()
+    {
+        await BeginAsync();
+
+        OutsiderReply reply = await Outside.AskAsync("GetCluster", """{"includeControlPlane": true}""");
+
+        Assert.Equal("up", reply.Body.GetProperty("controlPlane").GetProperty("database").GetProperty("state").GetString());
+    }
+
+    [Fact]
     public async Task It_gets_the_history_of_a_service()
     {
         await BeginAsync();

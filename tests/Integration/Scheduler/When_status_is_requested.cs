@@ -84,6 +84,20 @@ public sealed class When_status_is_requested(RealEngines servers) : IClassFixtur
         Assert.Matches(@"Failsafe: +active \(extending the leases of n1\)", majority.Output);
     }
 
+    [Fact]
+    public async Task A_readable_database_is_degraded_while_no_replica_can_commit()
+    {
+        await using SchedulerCluster cluster = await StartAsync(isPostgreSql: false);
+
+        await PublishAsync(cluster, ReplicaReports.Extending("q2"));
+        await cluster.PassUntilAsync(
+            "the database is degraded", async () => (await StatusAsync(cluster)).ControlPlane?.Database.State == "degraded");
+
+        Assert.Contains((await StatusAsync(cluster)).Warnings ?? [], warning => warning.Kind == "database");
+        await ConfirmAsync(cluster);
+        Assert.Equal("up", (await StatusAsync(cluster)).ControlPlane?.Database.State);
+    }
+
     private async Task<SchedulerCluster> StartAsync(bool isPostgreSql)
     {
         SchedulerCluster cluster = await SchedulerCluster.StartAsync(

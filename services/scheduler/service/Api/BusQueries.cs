@@ -2,13 +2,16 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Queries;
+using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>The queries of the bus: the same answers as HTTP gives, to whoever cannot or does not want to use HTTP.</summary>
-internal sealed class BusQueries(ClusterQueries queries) : IQueryHandler<GetCluster>, IQueryHandler<GetService>, IQueryHandler<GetHistory>
+internal sealed class BusQueries(ClusterQueries queries, StatusQuery status)
+    : IQueryHandler<GetCluster>, IQueryHandler<GetService>, IQueryHandler<GetHistory>
 {
-    public async Task<object> AnswerAsync(GetCluster query, CancellationToken cancellationToken) => await queries.ClusterAsync(cancellationToken);
+    public async Task<object> AnswerAsync(GetCluster query, CancellationToken cancellationToken) =>
+        await (query.IncludeControlPlane == true ? status.ReadAsync(cancellationToken) : queries.ClusterAsync(cancellationToken));
 
     public async Task<object> AnswerAsync(GetService query, CancellationToken cancellationToken) =>
         await queries.ServiceAsync(query.Service, cancellationToken) is { } service ? service : Unknown(query.Service);

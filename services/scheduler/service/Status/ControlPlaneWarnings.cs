@@ -13,7 +13,10 @@ internal static class ControlPlaneWarnings
             yield return new WarningView
             {
                 Kind = "database",
-                Text = "The database is unavailable to this scheduler. Commands and recovery need it; restore the database.",
+                Text = plane.Database.State == ComponentState.Degraded
+                    ? "No quorum replica can commit to the database, so no service is recovered. "
+                        + "Check its disk, its synchronous standby and the replicas' logs."
+                    : "The database is unavailable to this scheduler. Commands and recovery need it; restore the database.",
             };
             NodeName[] uncovered =
                 [.. cluster.Nodes.Where(node => node.State == NodeState.Online).Select(node => node.Name).Except(plane.FailsafeNodes)];

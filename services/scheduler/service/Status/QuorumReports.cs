@@ -32,6 +32,10 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
     public Confirmation? Newest => _reports.Values.Select(report => report.Confirmation).OfType<Confirmation>()
         .Where(confirmation => confirmation.ExpiresAt > Now).MaxBy(confirmation => confirmation.At);
 
+    /// <summary>True when replicas report, and none of them can use the database.</summary>
+    public bool AllLackDatabase => _reports.Values.Where(report => Now - report.At <= report.ValidFor).ToList() is [_, ..] current
+        && current.TrueForAll(report => report.LacksDatabase);
+
     public void Add(ArbiterSeen message)
     {
         lock (_lock)

@@ -30,12 +30,7 @@ internal sealed class StatusQuery(
             QuorumReplicas = replicas,
             Schedulers = [.. stored.Schedulers.Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
                 .DistinctBy(scheduler => scheduler.Name).OrderBy(scheduler => scheduler.Name, StringComparer.Ordinal)],
-            Database = new ComponentView
-            {
-                Name = database.Dialect.Name,
-                State = stored.Failure is null ? ComponentState.Up : ComponentState.Unreachable,
-                Detail = stored.Failure ?? (stored.Standbys == 1 ? "1 standby" : $"{stored.Standbys} standbys"),
-            },
+            Database = DatabaseView(stored),
             Brokers = await brokerCheck,
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
@@ -49,6 +44,15 @@ internal sealed class StatusQuery(
             .. ControlPlaneWarnings.SinglePoints(plane, stored.Standbys, reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh),
         ];
         return stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
+    }
+
+    private ComponentView DatabaseView(Stored stored)
+    {
+        string standbys = stored.Standbys == 1 ? "1 standby" : $"{stored.Standbys} standbys";
+        (string state, string detail) = stored.Failure is { } failure ? (ComponentState.Unreachable, failure)
+            : reports.AllLackDatabase ? (ComponentState.Degraded, $"no quorum replica can commit; {standbys}")
+            : (ComponentState.Up, standbys);
+        return new ComponentView { Name = database.Dialect.Name, State = state, Detail = detail };
     }
 
     private async Task<Stored> ReadOrRecallAsync(CancellationToken ct)

@@ -34,7 +34,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     /// <summary>One fault, or something an operator does.</summary>
     public void Inject()
     {
-        switch (Chance.Below(37))
+        switch (Chance.Below(39))
         {
             case 0 or 1: KillExecutor(); break;
             case 2 or 3: PauseExecutor(); break;

@@ -103,6 +103,8 @@ internal sealed class Judge
     private void CheckService(Transaction transaction, ServiceRecord old, ServiceRecord next)
     {
         Require(next.Epoch >= old.Epoch, $"the epoch of {next.Name} goes back from {old.Epoch} to {next.Epoch}");
+        Require(!(old.IsFrozen && next.IsFrozen && next.Epoch > old.Epoch) || next.Pending is null or { Action: NodeAction.Probe },
+            $"{next.Name} is frozen and gets a {next.Pending?.Action}");
         foreach (string requestId in (next.Journey?.RequestIds ?? []).Except(old.Journey?.RequestIds ?? []))
         {
             Require(_cluster.Store.Peek<CommandRow>(CommandRow.KeyOf(requestId)) is not { Answers: > 0 }, $"{requestId} was answered, and {next.Name} begins it again");
@@ -117,10 +119,12 @@ internal sealed class Judge
     /// <summary>A plan starts nothing where it is known by then that nothing can start, and nothing that was stopped while it was made (rule S12).</summary>
     private void CheckStart(ServiceRecord old, PendingOperation order)
     {
-        MembershipChanged? newest = _cluster.Store.Peek<MembershipChanged>(Decisions.NewestMembership);
-        MembershipChanged? evaluated = _cluster.Store.Peek<MembershipChanged>(Decisions.EvaluatedMembership);
+        MembershipChanged? newest = _cluster.Store.Peek<MembershipChanged>(SchedulerTransaction.NewestMembership);
+        MembershipChanged? evaluated = _cluster.Store.Peek<MembershipChanged>(SchedulerTransaction.EvaluatedMembership);
         Require(newest is not null && MembershipView.From(newest).OnlineIncarnation(order.Node) == order.Incarnation,
             $"a plan starts {old.Name} in {order.Incarnation}, which is not online in generation {newest?.Generation}");
+        Require(newest is null || !MembershipView.From(newest).IsDrained(order.Node) || old.Receiver?.Node == order.Node,
+            $"a plan starts {old.Name} on {order.Node}, which is drained");
         Require(old is not { AwaitsTransition: true, Journey: null } || evaluated is null || evaluated.Generation < newest?.Generation,
             $"a plan starts {old.Name}, which an operator stopped until the next node transition");
     }

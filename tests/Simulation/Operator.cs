@@ -1,7 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
-using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Simulation.Arbiter;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Nodes;
@@ -16,16 +16,38 @@ internal sealed class Operator(SimulatedCluster cluster)
     private const long StaysOffFor = 60_000;
     private const int AcceptancesMax = 20;
     private const int LongestHurry = 12_000;
+    private static readonly string[] Commands =
+    [
+        ServiceCommands.Enable, ServiceCommands.Disable, ServiceCommands.Stop, ServiceCommands.Restart, ServiceCommands.Relocate,
+        ServiceCommands.Relocate, ServiceCommands.Freeze,
+    ];
+
     private int _requests;
 
-    /// <summary>Some command about some service.</summary>
+    /// <summary>A random command about a service, or a drain.</summary>
     public void Command()
     {
-        CommandKind kind = _world.Chance.OneOf([CommandKind.Enable, CommandKind.Disable, CommandKind.Stop, CommandKind.Restart, CommandKind.Relocate, CommandKind.Relocate]);
-        NodeName? node = kind is CommandKind.Enable or CommandKind.Relocate && _world.Chance.PerThousand(600)
-            ? _world.Chance.OneOf(cluster.Machines).Name
-            : null;
-        Send(_world.Chance.OneOf([.. cluster.Services]), kind, node);
+        if (_world.Chance.PerThousand(120))
+        {
+            Drain();
+            return;
+        }
+        ServiceName service = _world.Chance.OneOf([.. cluster.Services]);
+        bool isFrozen = cluster.Store.Peek<ServiceRow>(ServiceRow.KeyOf(service)) is { Record.IsFrozen: true };
+        string kind = isFrozen && _world.Chance.PerThousand(500) ? ServiceCommands.Unfreeze
+            : RandomConfiguration.IsGuest(service) && _world.Chance.PerThousand(500) ? ServiceCommands.Migrate
+            : _world.Chance.OneOf(Commands);
+        bool hasTarget = kind == ServiceCommands.Migrate
+            || (kind is ServiceCommands.Enable or ServiceCommands.Relocate && _world.Chance.PerThousand(600));
+        Send(service, kind, hasTarget ? _world.Chance.OneOf(cluster.Machines).Name : null);
+    }
+
+    /// <summary>Drains a node for a few seconds.</summary>
+    private void Drain()
+    {
+        NodeName node = _world.Chance.OneOf(cluster.Machines).Name;
+        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new DrainNode { RequestId = $"drain{++_requests}", Node = node }));
+        _world.After(_world.Chance.Between(500, 8_000), null, () => Undrain(node));
     }
 
     /// <summary>Acknowledges a lost node that runs nothing in that life. The word takes its time, and may come late and twice.</summary>
@@ -97,6 +119,7 @@ internal sealed class Operator(SimulatedCluster cluster)
     /// <summary>Wants every service to run: takes failed ones out of their state and enables what is off.</summary>
     public void WantAllStarted()
     {
+        cluster.Arbiter.Drained.ToList().ForEach(Undrain);
         foreach (ServiceName service in cluster.Services)
         {
             bool isAsked = cluster.Judge.Commands().Any(command => command.Service == service && command.Answers == 0);
@@ -105,18 +128,25 @@ internal sealed class Operator(SimulatedCluster cluster)
                 continue;
             }
 
-            if (record.State == ServiceState.Failed)
+            if (record.IsFrozen)
             {
-                Send(service, CommandKind.Disable, null);
+                Send(service, ServiceCommands.Unfreeze, null);
+            }
+            else if (record.State == ServiceState.Failed)
+            {
+                Send(service, ServiceCommands.Disable, null);
             }
             else if (record is { State: ServiceState.Disabled, Journey: null } or { AwaitsTransition: true })
             {
-                Send(service, CommandKind.Enable, null);
+                Send(service, ServiceCommands.Enable, null);
             }
         }
     }
 
-    private void Send(ServiceName service, CommandKind kind, NodeName? node)
+    private void Undrain(NodeName node) =>
+        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new UndrainNode { RequestId = $"undrain{++_requests}", Node = node }));
+
+    private void Send(ServiceName service, string kind, NodeName? node)
     {
         List<SchedulerReplica> ready = [.. cluster.Schedulers.Where(replica => !replica.Life.IsDead && !replica.Life.IsPaused)];
         if (ready.Count == 0)
@@ -125,7 +155,7 @@ internal sealed class Operator(SimulatedCluster cluster)
         }
 
         SchedulerReplica replica = _world.Chance.OneOf(ready);
-        ServiceCommand command = new($"r{++_requests}", service, kind, node);
+        IServiceCommand command = ServiceCommands.Message(kind, $"r{++_requests}", service, node);
         _world.Begin(replica.Life, async () =>
         {
             try

@@ -37,8 +37,12 @@ internal static class RandomConfiguration
             .Add("d1", new FailoverDomain("d1", IsOrdered: true, IsRestricted: false, IsNoFailback: false, Members(("n1", 1), ("n2", 2))))
             .Add("d2", new FailoverDomain("d2", IsOrdered: false, IsRestricted: true, IsNoFailback: false, Members(("n2", null), ("n3", null))))
             .Add("d3", new FailoverDomain("d3", IsOrdered: true, IsRestricted: false, IsNoFailback: true, Members(("n3", 1), ("n1", 2)))),
-        Services = [.. Enumerable.Range(1, chance.Between(1, ServicesMax)).Select(number => ServiceOf($"s{number}", chance))],
+        Services = [.. Enumerable.Range(1, chance.Between(1, ServicesMax))
+            .Select(number => ServiceOf(chance.PerThousand(300) ? $"vm:g{number}" : $"s{number}", chance))],
     };
+
+    /// <summary>True for a virtual machine. It can migrate, and is the same resource in every configuration version.</summary>
+    public static bool IsGuest(ServiceName service) => service.Type == "vm";
 
     private static ImmutableArray<FailoverDomainMember> Members(params (string Node, int? Priority)[] members) =>
         [.. members.Select(member => new FailoverDomainMember(new NodeName(member.Node), member.Priority))];
@@ -67,7 +71,7 @@ internal static class RandomConfiguration
             Name = name,
             Attributes = ImmutableSortedDictionary<string, string>.Empty,
             Children = [],
-            Actions = [],
+            Actions = IsGuest(ServiceName.Parse(name)) ? [new ResourceAction("migrate", 0, TimeSpan.Zero, TimeSpan.Zero)] : [],
             Line = 1,
         },
         Line = 1,

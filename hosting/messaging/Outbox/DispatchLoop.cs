@@ -5,21 +5,24 @@ using Quorate.Hosting.Database;
 namespace Quorate.Hosting.Outbox;
 
 /// <summary>Sends the rows of a table whenever there are some, and looks from time to time for those that another replica left.</summary>
-/// <param name="table">Its name, for logs.</param>
+/// <param name="turn">The table, and whether it was empty at the last check.</param>
 /// <param name="signal">Raised when this process wrote rows.</param>
 /// <param name="batchMax">So many rows leave at once; after as many there may be more.</param>
 /// <param name="time">The clock.</param>
 /// <param name="logger">Hears of batches that failed.</param>
-internal sealed class DispatchLoop(string table, WakeSignal signal, int batchMax, TimeProvider time, ILogger logger)
+internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int batchMax, TimeProvider time, ILogger logger)
 {
-    /// <summary>How often rows are looked for that another replica left.</summary>
+    /// <summary>How often an empty table is checked for rows of a replica that failed between its commit and the send.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(3);
+
+    /// <summary>How often rows that could not be sent are retried.</summary>
     private static readonly TimeSpan SweepInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Between two looks while another replica dispatches: what was written after it read its batch must not wait for the sweep.</summary>
-    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(50);
+    /// <summary>While another replica has the turn, each pause is longer by this much. A turn usually lasts milliseconds.</summary>
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(2);
 
     /// <summary>So many in a row; a holder that takes longer waits for the broker itself, and asking often helps nobody.</summary>
-    private const int BusyPausesMax = 20;
+    private const int BusyPausesMax = 32;
 
     private static readonly TimeSpan Cleaning = TimeSpan.FromMinutes(10);
 
@@ -45,7 +48,8 @@ internal sealed class DispatchLoop(string table, WakeSignal signal, int batchMax
                 if (sent is null || sent < batchMax)
                 {
                     bool looksSoon = busyPauses is > 0 and <= BusyPausesMax;
-                    await signal.WaitAsync(looksSoon ? BusyPause : SweepInterval, stoppingToken);
+                    TimeSpan pause = looksSoon ? BusyPause * busyPauses : turn.IsIdle ? IdleInterval : SweepInterval;
+                    turn.ExpectsRows = await signal.WaitAsync(pause, stoppingToken) || looksSoon;
                 }
             }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -54,7 +58,7 @@ internal sealed class DispatchLoop(string table, WakeSignal signal, int batchMax
             }
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
             {
-                logger.DispatchFailed(table, failure.Message);
+                logger.DispatchFailed(turn.Table, failure.Message);
                 await Task.Delay(SweepInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -12,15 +12,25 @@ namespace Quorate.Hosting.Outbox;
 /// <param name="waiting">The condition under which a row waits.</param>
 internal sealed class DispatchTurn(IDatabase database, BusConnection bus, string table, string waiting)
 {
+    public string Table => table;
+
+    /// <summary>True if the last check found the table empty.</summary>
+    public bool IsIdle { get; private set; }
+
+    /// <summary>Set when rows were just written, which makes the check unnecessary.</summary>
+    public bool ExpectsRows { get; set; }
+
     /// <summary>True while there is something to send and somebody to send it to.</summary>
     public async Task<bool> IsWorthwhileAsync(CancellationToken cancellationToken)
     {
-        if (!bus.IsReady)
+        IsIdle = false;
+        if (!bus.IsReady || ExpectsRows)
         {
-            return false;
+            return bus.IsReady;
         }
         await using DbConnection connection = await database.OpenAsync(cancellationToken);
-        return await connection.ExecuteScalarAsync<int>($"SELECT COUNT(*) FROM (SELECT 1 FROM {table} WHERE {waiting} LIMIT 1) AS any_row") > 0;
+        IsIdle = await connection.ExecuteScalarAsync<int>($"SELECT 1 FROM {table} WHERE {waiting} LIMIT 1") == 0;
+        return !IsIdle;
     }
 
     /// <summary>Takes the turn until the transaction ends; null when another replica has it.</summary>

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dapper;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Telemetry.Tracing;
 
@@ -38,26 +37,28 @@ public sealed class Outbox
     public Task SendAsync<T>(T message, string exchangeName, string orderingKey) where T : class =>
         WriteAsync(message, exchangeName, orderingKey);
 
-    private async Task WriteAsync<T>(T message, string? exchange, string orderingKey) where T : class
+    /// <summary>Writes messages as part of a batch. Use <see cref="PublishAsync"/> for the result of a command.</summary>
+    public void AddTo(SqlBatch batch, IReadOnlyCollection<OutgoingMessage> messages)
     {
-        Type type = message.GetType();
-        await _work.Connection.ExecuteAsync(
-            $"""
-            INSERT INTO {_tables.Outbox} (message_id, message_type, exchange, ordering_key, body, written_at, trace_parent, trace_state)
-            VALUES (@messageId, @messageType, @exchange, @orderingKey, @body, @now, @traceParent, @traceState)
-            """,
-            new
+        long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        batch.Insert(
+            _tables.Outbox,
+            "message_id, message_type, exchange, ordering_key, body, written_at#, trace_parent, trace_state",
+            messages.Select(outgoing => new object?[]
             {
-                messageId = Guid.NewGuid(),
-                messageType = MessageTypes.NameOf(type),
-                exchange,
-                orderingKey,
-                body = JsonSerializer.Serialize(message, type),
-                now = _time.GetUtcNow(),
-                traceParent = Traces.Here,
-                traceState = Traces.State,
-            },
-            _work.Transaction);
-        _work.HasWrittenMessages();
+                Guid.NewGuid().ToString("D"), MessageTypes.NameOf(outgoing.Message.GetType()), outgoing.Exchange, outgoing.OrderingKey,
+                JsonSerializer.Serialize(outgoing.Message), now, outgoing.Trace ?? Traces.Here, Traces.State,
+            }));
+        if (messages.Count > 0)
+        {
+            _work.HasWrittenMessages();
+        }
+    }
+
+    private async Task WriteAsync(object message, string? exchange, string orderingKey)
+    {
+        SqlBatch batch = new(_work);
+        AddTo(batch, [new OutgoingMessage(message, exchange, orderingKey)]);
+        await batch.ExecuteAsync(CancellationToken.None);
     }
 }

@@ -34,7 +34,7 @@ internal sealed class OutboxDispatcher(
     private readonly DispatchTurn _turn = new(database, bus, tables.Outbox, "is_parked = 0");
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new DispatchLoop(tables.Outbox, signal.Messages, BatchMax, time, logger).RunAsync(DispatchAsync, CleanAsync, stoppingToken);
+        new DispatchLoop(_turn, signal.Messages, BatchMax, time, logger).RunAsync(DispatchAsync, CleanAsync, stoppingToken);
 
     private Task CleanAsync(CancellationToken cancellationToken) =>
         BusTablesCleaning.CleanAsync(database, tables, time.GetUtcNow(), cancellationToken);
@@ -67,6 +67,7 @@ internal sealed class OutboxDispatcher(
     private async Task<List<OutboxRow>> SendFirstAsync(DatabaseTransaction work, CancellationToken cancellationToken)
     {
         long begun = time.GetTimestamp();
+        string hasStandby = database.Dialect.IsPostgreSql ? "current_setting('synchronous_standby_names') <> ''" : "0";
         List<OutboxRow> tried = [];
         List<OutboxRow> batch = [];
         do
@@ -74,11 +75,15 @@ internal sealed class OutboxDispatcher(
             HashSet<(string, bool)> heldUp = [.. tried.Select(static row => (row.OrderingKey, row.Exchange is null))];
             batch = [.. await work.Connection.QueryAsync<OutboxRow>(
                 $"""
-                SELECT id, message_id, message_type, exchange, ordering_key, body, attempts, trace_parent, trace_state FROM {tables.Outbox}
+                SELECT id, message_id, message_type, exchange, ordering_key, body, attempts, trace_parent, trace_state,
+                    {hasStandby} AS awaits_standby FROM {tables.Outbox}
                 WHERE is_parked = 0 AND id > @After ORDER BY id LIMIT {BatchMax}
                 """, new { After = batch is [.., { } last] ? last.Id : 0 }, work.Transaction)];
             List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
-            await database.AwaitReplicationAsync(cancellationToken);
+            if (next is [{ AwaitsStandby: true }, ..])
+            {
+                await database.AwaitReplicationAsync(cancellationToken);
+            }
             await Task.WhenAll(next.GroupBy(static row => row.OrderingKey).Select(group => SendInOrderAsync(group, begun, cancellationToken)));
             tried.AddRange(next);
         }
@@ -141,11 +146,16 @@ internal sealed class OutboxDispatcher(
 
     private async Task SettleAsync(DatabaseTransaction work, List<OutboxRow> rows)
     {
-        // Numbers of our own making, so they may stand in the text: a list parameter means different things to the two drivers.
-        string sent = string.Join(',', rows.Where(static row => row.IsSent).Select(static row => row.Id));
+        long[] sent = [.. rows.Where(static row => row.IsSent).Select(static row => row.Id)];
         if (sent.Length > 0)
         {
-            await work.Connection.ExecuteAsync($"DELETE FROM {tables.Outbox} WHERE id IN ({sent})", transaction: work.Transaction);
+            // This commit need not wait for the disk: if a crash undoes it, the messages are sent again under the same ids.
+            await work.Connection.ExecuteAsync(
+                database.Dialect.IsPostgreSql
+                    ? $"SET LOCAL synchronous_commit = off; DELETE FROM {tables.Outbox} WHERE id = ANY(@sent)"
+                    : $"DELETE FROM {tables.Outbox} WHERE id IN @sent",
+                new { sent },
+                work.Transaction);
         }
         foreach (OutboxRow row in rows.Where(static row => row.Failure is not null))
         {

@@ -61,12 +61,6 @@ public sealed class UnitOfWork
     /// <summary>Short name of the message being consumed, for crash points; null elsewhere.</summary>
     public string? MessageType { get; set; }
 
-    /// <summary>Set by a caller that holds a distributed lock: <see cref="RetryAfter"/> then neither waits nor retries.</summary>
-    public bool IsUnderLock { get; set; }
-
-    /// <summary>True when the last transaction called <see cref="RetryAfter"/>.</summary>
-    public bool IsRetryRequested => _beforeRetry is not null;
-
     internal PendingReplies Replies { get; }
 
     private DatabaseTransaction Open =>
@@ -89,7 +83,7 @@ public sealed class UnitOfWork
             {
                 return await RunOnceAsync(body, cancellationToken);
             }
-            catch (Exception) when (_beforeRetry is { } wait && !IsUnderLock && attempt < AttemptsMax)
+            catch (Exception) when (_beforeRetry is { } wait && attempt < AttemptsMax)
             {
                 if (!await wait(cancellationToken))
                 {

@@ -10,7 +10,10 @@ public sealed class WakeSignal : IDisposable
     {
         try
         {
-            _pending.Release();
+            if (_pending.CurrentCount == 0)
+            {
+                _pending.Release();
+            }
         }
         catch (SemaphoreFullException)
         {

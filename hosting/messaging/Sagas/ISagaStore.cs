@@ -9,6 +9,10 @@ public interface ISagaStore<TSaga> where TSaga : class, SagaStateMachineInstance
     /// <summary>Reads the row and locks it (<c>work.Dialect.ForUpdate</c>); null when there is none.</summary>
     Task<TSaga?> LoadAsync(UnitOfWork work, Guid correlationId, CancellationToken cancellationToken);
 
+    /// <summary>The same, for a store that also loads what the message concerns.</summary>
+    Task<TSaga?> LoadAsync(UnitOfWork work, Guid correlationId, object message, CancellationToken cancellationToken) =>
+        LoadAsync(work, correlationId, cancellationToken);
+
     /// <summary>Writes a new row.</summary>
     /// <returns>False when one exists (<c>ON CONFLICT DO NOTHING</c>): the message is tried again.</returns>
     Task<bool> InsertAsync(UnitOfWork work, TSaga saga, CancellationToken cancellationToken);

@@ -32,7 +32,7 @@ internal sealed class SagaContext<TSaga, T> : ConsumeContextScope<T>, SagaReposi
             : null!; // MassTransit's contract: null says that the row exists.
 
     public async Task<SagaConsumeContext<TSaga, T>> Load(Guid correlationId) =>
-        await _store.LoadAsync(_work, correlationId, CancellationToken) is { } saga
+        await _store.LoadAsync(_work, correlationId, Message, CancellationToken) is { } saga
             ? await Context(saga, SagaConsumeContextMode.Load)
             : null!; // MassTransit's contract: null says that there is no row.
 

@@ -268,7 +268,8 @@ public static partial class Lifecycle
             return Refuse(draft, command, ResultCode.Relocated, $"no other node may run it; it stays on {service.Owner}");
         }
 
-        if (!draft.Situation.Others.IsEmpty && Foresight.RefusalOfRelocation(draft.Situation, command.Node) is var (refused, why))
+        if (draft.Situation is not { Others.IsEmpty: true, OtherLoad: null }
+            && Foresight.RefusalOfRelocation(draft.Situation, command.Node) is var (refused, why))
         {
             return Refuse(draft, command, refused, why);
         }

@@ -24,6 +24,9 @@ public sealed record ServiceSituation
     /// </summary>
     public ImmutableArray<ServiceRecord> Others { get; init; } = [];
 
+    /// <summary>Set when there are services besides <see cref="Others"/>; may be empty if load cannot rule a node out.</summary>
+    public ImmutableArray<Placement.NodeLoad>? OtherLoad { get; init; }
+
     /// <summary>Those of <see cref="Others"/> that are parked: they stand where they stand.</summary>
     public ImmutableHashSet<ServiceName> Parked { get; init; } = [];
 

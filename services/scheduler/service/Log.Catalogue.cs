@@ -137,6 +137,9 @@ internal static partial class Log
             case CatalogueMessage.StartEndStatusUnknown:
                 logger.StartEndStatusUnknown(values[0]);
                 break;
+            case CatalogueMessage.ServiceParked:
+                logger.ServiceParked(new ServiceName(values[0]), values[1]);
+                break;
             default:
                 throw new InvariantViolation($"the scheduler has no words for message {message}");
         }

@@ -99,9 +99,15 @@ public static class SchedulerHost
         services.AddSingleton<EvaluationSignals>();
         services.AddSingleton<ArbiterLooks>();
         services.AddSingleton<DecisionWriter>();
-        services.AddSingleton<RowFailures>();
-        services.AddSingleton<Parking>();
-        services.AddSingleton<ServiceDecisions>();
+        services.AddSingleton<IFailureMessages, RowFailures>();
+        services.AddSingleton<ServiceCache>();
+        services.AddSingleton<SqlSchedulerStore>();
+        services.AddSingleton<ISchedulerStore>(static provider => provider.GetRequiredService<SqlSchedulerStore>());
+        services.AddSingleton<ServiceStateMachine>();
+        services.AddSingleton<ServiceTransitions>();
+        services.AddSingleton<OperationProgress>();
+        services.AddSingleton<InventoryComparison>();
+        services.AddSingleton<EvaluationLoader>();
         services.AddSingleton<PlanApplier>();
         services.AddSingleton<AnswerWaiters>();
         services.AddSingleton<ClusterQueries>();
@@ -114,7 +120,6 @@ public static class SchedulerHost
         services.AddSingleton<QueuesApi>();
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();
         services.AddSingleton<ArbiterSights>();
-        services.AddScoped(typeof(DecideActivity<>));
     }
 
     private static void AddStatus(IServiceCollection services)

@@ -141,6 +141,9 @@ internal sealed class QuorumReplica
             case AcceptArbiter order:
                 await AcceptAsync(order);
                 break;
+            case DrainNode or UndrainNode:
+                await Drains.ApplyAsync(_cluster, this, envelope.Message);
+                break;
             case FenceNode order:
                 await FenceAsync(order);
                 break;

@@ -13,6 +13,7 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     private readonly PriorityQueue<(Life? Life, Action Act), (long At, long Order)> _events = new();
     private readonly List<(Life Life, Action Act)> _held = [];
     private long _order;
+    private int? _steppingThread;
 
     public Chance Chance { get; } = new(seed);
 
@@ -54,7 +55,14 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     }
 
     /// <summary>Lets something happen later, unless that life has ended by then. Equal times happen in a random order.</summary>
-    public void After(long delay, Life? life, Action act) => _events.Enqueue((life, act), (Now + delay, ((long)Chance.Below(4) << 40) + _order++));
+    public void After(long delay, Life? life, Action act)
+    {
+        if (_steppingThread != Environment.CurrentManagedThreadId && _steppingThread is not null)
+        {
+            Violate($"{life} continued on another thread, so this schedule is not deterministic");
+        }
+        _events.Enqueue((life, act), (Now + delay, ((long)Chance.Below(4) << 40) + _order++));
+    }
 
     /// <summary>Waits; for ever when the life ends meanwhile.</summary>
     public Task Delay(long delay, Life life)
@@ -114,7 +122,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
         }
 
         Events++;
+        _steppingThread = Environment.CurrentManagedThreadId;
         next.Act();
+        _steppingThread = null;
         return true;
     }
 

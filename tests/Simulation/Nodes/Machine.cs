@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
@@ -176,7 +177,20 @@ internal sealed class Machine
     }
 
     /// <summary>What the monitors of that version's resources say; each version has other ones.</summary>
-    public bool Runs(ServiceName service, int version) => Running.ContainsKey(service) && _versions[service] == version;
+    public bool Runs(ServiceName service, int version) =>
+        Running.ContainsKey(service) && (_versions[service] == version || RandomConfiguration.IsGuest(service));
+
+    /// <summary>Moves a running guest. The model assumes that this fails unless the target still expects the guest.</summary>
+    public void Migrate(ServiceName guest, NodeName? node)
+    {
+        Machine? target = Cluster.AllMachines.FirstOrDefault(other => other.Name == node && other.LeasedIncarnation is not null
+            && other.Journal.GetValueOrDefault(guest) is { Action: NodeAction.Receive, IsStopProven: false });
+        if (target is { Life.IsPaused: false } && Running.ContainsKey(guest) && Cluster.Network.Connects(Host, target.Host))
+        {
+            End(guest, $"migrated to {node}");
+            target.Run(guest, target.Incarnation, _versions[guest]);
+        }
+    }
 
     /// <summary>Ends what runs of a service.</summary>
     /// <param name="service">Which.</param>

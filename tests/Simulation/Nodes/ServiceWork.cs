@@ -12,6 +12,7 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
 {
     private const int AgentMin = 10;
     private const int AgentMax = 250;
+    private const int StillRunning = 150;
     private const int ProofPause = 300;
     private const int ProofRoundsMax = 3;
     private const int FirstLeasePatience = 5_000;
@@ -92,7 +93,9 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
         foreach (TakenOperation taken in Taken.Values)
         {
             OperateService order = taken.Order;
-            if (taken is { Order.Action: NodeAction.Start, Answer.Outcome: OperationOutcome.Succeeded } && !_machine.Running.ContainsKey(order.Service))
+            if (taken is { Order.Action: NodeAction.Start, Answer.Outcome: OperationOutcome.Succeeded }
+                    or { Order.Action: NodeAction.Migrate, Answer.Outcome: OperationOutcome.Failed or OperationOutcome.Refused }
+                && !_machine.Running.ContainsKey(order.Service))
             {
                 executor.Publish(new ServiceStatusFailed
                 {
@@ -132,6 +135,7 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
         {
             NodeAction.Start => await StartAsync(order),
             NodeAction.Stop => await StopAsync(order),
+            NodeAction.Receive or NodeAction.Migrate => await MigrateAsync(order),
             _ => await ProbeAsync(order),
         };
         Answer(order, result);
@@ -201,6 +205,31 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
             ? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false }
             : new OperationResult { Outcome = OperationOutcome.Failed, IsRunning = true, Detail = "not proven stopped" };
         return await FinishAsync(order, result, isProven);
+    }
+
+    /// <summary>Either side of a migration. The receiver only journals the guest.</summary>
+    private async Task<OperationResult> MigrateAsync(OperateService order)
+    {
+        await executor.PipeAsync();
+        if (guard.Begin(BeginOf(order)) is { } refusal)
+        {
+            return Refused(refusal);
+        }
+        if (order.Action == NodeAction.Receive)
+        {
+            return await FinishAsync(order, new OperationResult { Outcome = OperationOutcome.Succeeded }, isStopProven: false);
+        }
+        await AgentAsync();
+        if (guard.MayServe && !_machine.Hangs(order.Service))
+        {
+            _machine.Migrate(order.Service, order.Peer);
+        }
+        OperationResult result = await ProbeAsync(order);
+        if (result.IsRunning == true || _machine.Cluster.StartFails())
+        {
+            result = result with { Outcome = OperationOutcome.Failed, ExitCode = result.IsRunning == true ? StillRunning : 1 };
+        }
+        return await FinishAsync(order, result, isStopProven: result.Outcome == OperationOutcome.Succeeded);
     }
 
     private async Task<OperationResult> ProbeAsync(OperateService order)

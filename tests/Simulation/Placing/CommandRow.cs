@@ -1,10 +1,9 @@
 using Quorate.Contracts;
-using Quorate.Scheduler.Core;
 
 namespace Quorate.Tests.Simulation.Placing;
 
 /// <summary>One command and what became of it.</summary>
-internal sealed record CommandRow(string RequestId, ServiceName Service, CommandKind Kind, NodeName? Node, DateTimeOffset RequestedAt)
+internal sealed record CommandRow(string RequestId, ServiceName Service, string Kind, NodeName? Node, DateTimeOffset RequestedAt)
 {
     /// <summary>True once a saga has it.</summary>
     public bool IsTaken { get; init; }

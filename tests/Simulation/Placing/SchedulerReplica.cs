@@ -1,220 +1,144 @@
+using MassTransit;
 using Quorate.Contracts;
+using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
-using Quorate.Model.Configuration;
-using Quorate.Scheduler.Core;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Settings;
+using Quorate.Scheduler.Service;
+using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Consumers;
+using Quorate.Scheduler.Service.Deadlines;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Sagas;
+using Quorate.Scheduler.Service.Store;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Placing;
 
-/// <summary>One replica of the scheduler: it takes messages, looks for deadlines, evaluates, and sends the outbox.</summary>
-internal sealed class SchedulerReplica
+/// <summary>Runs the real scheduler on the simulated store, bus and clock.</summary>
+internal sealed class SchedulerReplica : IBusSender, IFailureMessages
 {
-    private const int DeadlinePause = 500;
-    private const int SweepPause = 10_000;
+    private const TaskCreationOptions Inline = TaskCreationOptions.None;
 
-    /// <summary>Attempts after which the broken rule gives up on an owner.</summary>
-    private const int AttemptsOfBrokenRule = 2;
-
-    private static readonly TimeSpan SendAgainAfter = TimeSpan.FromSeconds(30);
+    private static readonly ServiceStateMachine Machine = new();
+    private static readonly SchedulerTiming Timing = new(TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(2));
 
     private readonly SimulatedCluster _cluster;
     private readonly World _world;
-    private readonly Decisions _decisions;
-    private readonly Evaluator _evaluator;
+    private readonly SchedulerStore _store;
+    private readonly ArbiterLooks _looks;
+    private readonly EvaluationSignals _signals;
+    private readonly ServiceTransitions _transitions;
+    private readonly InventoryComparison _inventories;
+    private readonly Func<CancellationToken, Task>[] _loops;
 
     public SchedulerReplica(SimulatedCluster cluster, Host host)
     {
         (_cluster, _world) = (cluster, cluster.World);
-        Configuration = cluster.Configuration;
         Life = new Life(host == Host.S1 ? "scheduler 1" : "scheduler 2", host);
-        Looks = new ArbiterLooks(cluster, this);
-        _evaluator = new Evaluator(cluster, this);
-        _decisions = new Decisions(cluster, this);
+        SimulatedTime time = new(_world, Life, () => cluster.WallOf(host));
+        ConfigurationHolder configuration = new();
+        configuration.Replace(cluster.Configuration);
+        OperationProgress progress = new(Timing, time, Inline);
+        _store = new SchedulerStore(cluster, Life, configuration);
+        _looks = new ArbiterLooks(this, new QuorateOptions(), time, Inline);
+        _signals = new EvaluationSignals(time, Inline);
+        _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, time, Log<ServiceTransitions>());
+        _inventories = new InventoryComparison(_transitions, _looks, progress, time, Log<InventoryComparison>());
+        PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
+        EvaluationLoader loader = new(configuration);
+        _loops =
+        [
+            new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, Timing, time, Log<Evaluator>()).RunAsync,
+            new DeadlineTicker(_store, _transitions, _looks, progress, Timing, time, Log<DeadlineTicker>()).RunAsync,
+            new CommandSweep(_store, _looks, time, Log<CommandSweep>()).RunAsync,
+            _ => cluster.SendOutboxAsync(Life),
+        ];
     }
 
     public Life Life { get; }
 
-    /// <summary>As it was when this process started.</summary>
-    public ClusterConfiguration Configuration { get; }
-
-    public DateTimeOffset Wall => _cluster.WallOf(Life.Host);
-
-    public Decisions Decisions => _decisions;
-
-    public ArbiterLooks Looks { get; }
-
     public void Start()
     {
-        _world.Tell($"{Life}: starts, with version {Configuration.Version} of the configuration");
-        _cluster.Bus.Consume("scheduler", Life, TakeAsync);
-        _cluster.Bus.Consume(SimulatedCluster.SeenQueueOf(Life.Host), Life, HearAsync);
-        _world.Begin(Life, _evaluator.RunAsync);
-        _world.Begin(Life, () => RepeatAsync(DeadlinePause, LookForDeadlinesAsync));
-        _world.Begin(Life, () => RepeatAsync(SweepPause, SweepCommandsAsync));
-        _world.Begin(Life, () => _cluster.SendOutboxAsync(Life));
+        _world.Tell($"{Life}: starts, with version {_cluster.Configuration.Version} of the configuration");
+        _cluster.Bus.Consume("scheduler", Life, ConsumeAsync);
+        _cluster.Bus.Consume(SimulatedCluster.SeenQueueOf(Life.Host), Life, envelope =>
+        {
+            if (!_world.Breaks(Mutation.SchedulerForgets))
+            {
+                _looks.Hear((ArbiterSeen)envelope.Message);
+            }
+            return Task.CompletedTask;
+        });
+        Array.ForEach(_loops, loop => _world.Begin(Life, () => loop(CancellationToken.None)));
     }
-
-    /// <summary>These services wait for the planner's word.</summary>
-    public void NeedPlacement(IEnumerable<ServiceName> services) => _evaluator.NeedPlacement(services);
-
-    public void MembershipChanged() => _evaluator.MembershipChanged();
 
     /// <summary>Takes a command over HTTP: row and message commit together.</summary>
-    public async Task AcceptAsync(ServiceCommand command)
+    public Task AcceptAsync(IServiceCommand command) => _store.RunAsync(async work =>
     {
-        using Transaction work = _cluster.Store.Begin(Life);
-        CommandIndex index = await work.LockAsync<CommandIndex>(CommandIndex.Key) ?? new CommandIndex([]);
-        work.Write(CommandIndex.Key, new CommandIndex(index.RequestIds.Add(command.RequestId)));
-        work.Write(CommandRow.KeyOf(command.RequestId), new CommandRow(command.RequestId, command.Service, command.Kind, command.Node, Wall));
-        work.Send("scheduler", command);
-        await work.CommitAsync();
-        _world.Tell($"{Life}: accepts {command.Kind} {command.Service} {command.Node} as {command.RequestId}");
-    }
+        OperationRow row = await work.AddCommandAsync(CommandIntake.RowOf(command, _cluster.WallOf(Life.Host)));
+        await work.PublishAsync(command, row.Service);
+        work.OnCommitted(() => _world.Tell($"{Life}: accepts {row.Command} {row.Service} {row.Node} as {row.RequestId}"));
+    });
 
-    private async Task RepeatAsync(int pause, Func<Task> work)
+    public Task<bool> TryPublishAsync<T>(T message, CancellationToken cancellationToken = default) where T : class
     {
-        while (true)
+        if (message is RequestMembership request && _world.Breaks(Mutation.SchedulerForgets))
         {
-            await _world.Delay(pause + _world.Chance.Below(5), Life);
-            try
-            {
-                await work();
-            }
-            catch (StoreGoneException)
-            {
-                // Next time: the rows still say what is due.
-            }
+            ArbiterPoint start = new() { Era = 0, Sequence = 0, Generation = 0 };
+            _looks.Hear(new() { Replica = "", Era = 0, Sequence = 0, Generation = 0, Stored = start, IsTrusted = true, Look = request.Look });
         }
+        return Task.FromResult(_cluster.Bus.Publish(Life.Host, new Envelope("quorum", message)));
     }
 
-    private Task HearAsync(Envelope envelope)
-    {
-        Looks.Hear((ArbiterSeen)envelope.Message);
-        return Task.CompletedTask;
-    }
+    Task<bool> IBusSender.TrySendAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 
-    private async Task TakeAsync(Envelope envelope)
+    Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    // The transcript has these failures from the evaluator's log.
+    public Task RaiseAsync(RowMoment moment, RowStep step, ServiceName service, Exception failure, CancellationToken ct) =>
+        Task.CompletedTask;
+
+    public Task RaiseAsync(CatalogueMessage message, ServiceName? service, string error, CancellationToken ct) => Task.CompletedTask;
+
+    private static Task RaiseOnMachineAsync<T>(ServiceSaga saga, T message) where T : class =>
+        LocalEventContext.For(Machine, saga).Raise(Machine.Events.OfType<Event<T>>().Single(), message);
+
+    private TranscriptLogger<T> Log<T>() => new(_world, Life);
+
+    private async Task ConsumeAsync(Envelope envelope)
     {
-        using Transaction work = _cluster.Store.Begin(Life);
         if (envelope.IsSeen && !_world.Breaks(Mutation.InboxForgotten))
         {
             return;
         }
-
-        switch (envelope.Message)
+        try
         {
-            case ServiceCommand command:
-                await TakeCommandAsync(work, command);
-                break;
-            case OperationEnded report:
-                await DecideAsync(work, report.Service, new ServiceEvent.OperationEnded(report));
-                break;
-            case ServiceStatusFailed report:
-                await DecideAsync(work, report.Service, new ServiceEvent.StatusFailed(report));
-                break;
-            case MembershipChanged membership:
-                await TakeMembershipAsync(work, membership);
-                break;
-            case NodeInventory inventory:
-                await TakeInventoryAsync(work, inventory);
-                break;
-        }
-
-        work.OnCommitted(() => envelope.IsSeen = true);
-        await work.CommitAsync();
-    }
-
-    private async Task TakeCommandAsync(Transaction work, ServiceCommand command)
-    {
-        ServiceRow? row = await work.LockAsync<ServiceRow>(ServiceRow.KeyOf(command.Service));
-        CommandRow? known = await work.LockAsync<CommandRow>(CommandRow.KeyOf(command.RequestId));
-        bool isSeen = known is null or { Answers: > 0 } or { IsTaken: true };
-        if (row is null || known is null || (isSeen && !_world.Breaks(Mutation.CommandTakenAgain)))
-        {
-            return;
-        }
-
-        work.Write(CommandRow.KeyOf(command.RequestId), known with { IsTaken = true });
-        await _decisions.DecideAsync(work, row, new ServiceEvent.CommandReceived(command.Kind, command.RequestId, command.Node));
-    }
-
-    private async Task DecideAsync(Transaction work, ServiceName service, ServiceEvent cause)
-    {
-        if (await work.LockAsync<ServiceRow>(ServiceRow.KeyOf(service)) is { } row)
-        {
-            await _decisions.DecideAsync(work, row, cause);
-        }
-    }
-
-    private async Task TakeMembershipAsync(Transaction work, MembershipChanged membership)
-    {
-        MembershipChanged? known = await work.LockAsync<MembershipChanged>(Decisions.NewestMembership);
-        if (known is null || known.Generation < membership.Generation)
-        {
-            work.Write(Decisions.NewestMembership, membership);
-            work.OnCommitted(MembershipChanged);
-        }
-    }
-
-    private async Task TakeInventoryAsync(Transaction work, NodeInventory inventory)
-    {
-        Dictionary<ServiceName, InventoryEntry> entries = inventory.Services.ToDictionary(entry => entry.Service);
-        IReadOnlyList<ServiceRow?> rows = await work.ReadAllAsync<ServiceRow>(_cluster.Services.Select(ServiceRow.KeyOf));
-        foreach (ServiceName service in rows.OfType<ServiceRow>().Where(row => Disagrees(row.Record)).Select(row => row.Record.Name).Order())
-        {
-            await DecideAsync(
-                work, service, new ServiceEvent.InventoryReported(inventory.Node, inventory.Incarnation, entries.GetValueOrDefault(service), inventory.Sequence));
-        }
-
-        bool Disagrees(ServiceRecord record)
-        {
-            bool runs = entries.GetValueOrDefault(record.Name) is { IsRunning: true };
-            bool isHeld = record.Hold is { } hold && hold.Node == inventory.Node && hold.Incarnation == inventory.Incarnation;
-            bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
-            bool isHere = record.Owner == inventory.Node || record.Hold?.Node == inventory.Node;
-            return isHere ? (isExpected || isHeld) && !runs : runs;
-        }
-    }
-
-    private async Task LookForDeadlinesAsync()
-    {
-        using Transaction look = _cluster.Store.Begin(Life);
-        IReadOnlyList<ServiceRow?> rows = await look.ReadAllAsync<ServiceRow>(_cluster.Services.Select(ServiceRow.KeyOf));
-        foreach (ServiceName service in rows.OfType<ServiceRow>().Where(row => row.Record.Pending?.Deadline <= Wall).Select(row => row.Record.Name))
-        {
-            using Transaction work = _cluster.Store.Begin(Life);
-            if (!await work.TryLockAsync(ServiceRow.KeyOf(service)) || work.Seen<ServiceRow>(ServiceRow.KeyOf(service)) is not { } row)
+            await _store.RunAsync(work => envelope.Message switch
             {
-                continue;
-            }
-
-            bool isGivenUp = _world.Breaks(Mutation.OwnerReplacedOnDeadline) && row.Record.Pending is { Attempt: >= AttemptsOfBrokenRule } pending
-                && pending.Deadline <= Wall;
-            if (isGivenUp)
-            {
-                _decisions.ReplaceOwner(work, row);
-            }
-            else
-            {
-                await _decisions.DecideAsync(work, row, new ServiceEvent.DeadlineDue());
-            }
-
-            await work.CommitAsync();
+                MembershipChanged membership => work.OfferMembershipAsync(membership, _signals.MembershipChanged),
+                NodeInventory inventory => _inventories.CompareAsync(work, inventory),
+                OperationEnded report => ConsumeAsync(work, report.Service, report),
+                ServiceStatusFailed report => ConsumeAsync(work, report.Service, report),
+                var command => ConsumeAsync(work, ((IServiceCommand)command).Service, command),
+            });
+            envelope.IsSeen = true;
+        }
+        catch (DatabaseForgetsException failure)
+        {
+            throw new StoreGoneException(failure.Message);
         }
     }
 
-    private async Task SweepCommandsAsync()
+    /// <summary>Stands in for MassTransit's saga repository: load, raise, update.</summary>
+    private async Task ConsumeAsync(SchedulerTransaction work, ServiceName service, object message)
     {
-        using Transaction work = _cluster.Store.Begin(Life);
-        CommandIndex index = await work.ReadAsync<CommandIndex>(CommandIndex.Key) ?? new CommandIndex([]);
-        foreach (CommandRow row in (await work.ReadAllAsync<CommandRow>(index.RequestIds.Select(CommandRow.KeyOf))).OfType<CommandRow>())
-        {
-            if (row is { IsTaken: false, Answers: 0 } && Wall - row.RequestedAt > SendAgainAfter)
-            {
-                work.Send("scheduler", new ServiceCommand(row.RequestId, row.Service, row.Kind, row.Node));
-            }
-        }
-
-        await work.CommitAsync();
+        ServiceSaga saga = await _transitions.OpenAsync(work, (await work.LockAsync([service]))[0], message, isExpired: false);
+        await (Task)RaiseOnMachineAsync(saga, (dynamic)message);
+        await _transitions.SaveAsync(work, [saga]);
     }
 }

@@ -88,10 +88,12 @@ public sealed class When_the_states_are_documented
     private static string Describe()
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
-        Line(text, "| state | number | meaning |", "|---|---|---|");
+        ServiceStateMachine machine = new();
+        Line(text, "| state | number | meaning | legal next states |", "|---|---|---|---|");
         foreach ((ServiceState state, int number, string meaning) in States)
         {
-            Line(text, string.Create(CultureInfo.InvariantCulture, $"| {Text(state)} | {number} | {meaning} |"));
+            string next = string.Join(", ", machine.StatesAfter(state).Select(Text));
+            Line(text, string.Create(CultureInfo.InvariantCulture, $"| {Text(state)} | {number} | {meaning} | {next} |"));
         }
 
         Line(text, "", "Beside its state a service may have flags, which `quorate status` shows too:", "", "| flag | meaning | what ends it |", "|---|---|---|");

@@ -271,6 +271,7 @@ internal sealed partial class Cluster
 
     public Decision Keep(string name, Decision decision)
     {
+        LegalTransitions.Require(this[name].State, decision);
         Records[ServiceName.Parse(name)] = decision.Next;
         return decision;
     }

@@ -35,6 +35,14 @@ internal sealed class Board
 
         _services = new int[Nodes.Length];
         _exclusives = new int[Nodes.Length];
+        foreach (NodeLoad load in situation.OtherLoad)
+        {
+            if (load.Incarnation is not { } incarnation || situation.Membership.Of(load.Node, incarnation) != OwnerStanding.Ended)
+            {
+                Count(load.Node, isExclusive: false, load.Services);
+            }
+        }
+
         _records = new(situation.Services.Length);
         foreach (ServiceRecord record in situation.Services)
         {

@@ -25,6 +25,7 @@ internal static class Foresight
                 Configuration = situation.Configuration,
                 Membership = situation.Membership,
                 Services = [.. situation.Others, stopped],
+                OtherLoad = situation.OtherLoad ?? [],
                 Parked = situation.Parked,
                 Now = situation.Now,
             },

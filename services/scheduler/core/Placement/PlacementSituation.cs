@@ -23,5 +23,8 @@ public sealed record PlacementSituation
     /// <summary>What the configuration in force wants of services that run by an older one; those it leaves as they are have no entry.</summary>
     public ImmutableDictionary<ServiceName, ServiceChange> Changes { get; init; } = ImmutableDictionary<ServiceName, ServiceChange>.Empty;
 
+    /// <summary>The remaining services, when <see cref="Services"/> holds only a <see cref="PlacementScope"/>.</summary>
+    public ImmutableArray<NodeLoad> OtherLoad { get; init; } = [];
+
     public required DateTimeOffset Now { get; init; }
 }

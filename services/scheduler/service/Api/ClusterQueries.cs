@@ -16,7 +16,7 @@ namespace Quorate.Scheduler.Service.Api;
 /// <summary>Reads for people and programs: rows only, nothing remembered.</summary>
 internal sealed class ClusterQueries(
     IDatabase database, UnitOfWorkFactory units, ConfigurationHolder configuration, IEnumerable<IWarningSource> warningSources,
-    ConfirmationStore confirmations)
+    ConfirmationStore confirmations, ServiceCache cache)
 {
     /// <summary>Everything at a glance, from one moment.</summary>
     public Task<ClusterView> ClusterAsync(CancellationToken ct) => units.Create().RunAsync(
@@ -26,8 +26,7 @@ internal sealed class ClusterQueries(
             (Freshness freshness, DateTimeOffset? confirmedAt) = await confirmations.ReadAsync(work.Connection, work.Transaction, token);
             MembershipChanged? membership = await MembershipStore.NewestAsync(work, token);
             List<ServiceView> unreadable = [];
-            IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(
-                work.Connection, work.Transaction, broken => unreadable.Add(Unreadable(broken)), token);
+            IReadOnlyList<StoredService> services = await cache.ReadAllAsync(work, broken => unreadable.Add(Unreadable(broken)), token);
             ClusterView cluster = new()
             {
                 Name = current.ClusterName,

@@ -56,19 +56,7 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
     /// <summary>Stores a command and sends it to the service's saga; a known request id is not sent again.</summary>
     /// <returns>The row; null when <see cref="WaitingMax"/> wait already, and nothing was stored.</returns>
     public Task<OperationRow?> AcceptAsync(string requestId, ServiceName service, string command, NodeName? node, CancellationToken ct) =>
-        units.Create().RunAsync(
-            async (work, token) =>
-            {
-                IServiceCommand message = ServiceCommands.Message(command, requestId, service, node);
-                OperationRow wanted = RowOf(message, time.GetUtcNow());
-                OperationRow? stored = await AddAsync(work, wanted, token);
-                if (stored?.Operation == wanted.Operation)
-                {
-                    await SendAsync(work, message);
-                }
-                return stored;
-            },
-            ct);
+        AcceptAsync(RowOf(ServiceCommands.Message(command, requestId, service, node), time.GetUtcNow()), ct);
 
     /// <summary>Passes an operator's word about a lost node to the quorum service.</summary>
     public Task<OperationRow?> AcknowledgeFenceAsync(string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct) =>
@@ -101,27 +89,31 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
 
     /// <summary>Stores a command about a node, or the cluster, and publishes it; a known request id is not published again.</summary>
     private Task<OperationRow?> PassOnAsync(string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct) =>
-        units.Create().RunAsync(
-            async (work, token) =>
+        AcceptAsync(
+            new OperationRow
             {
-                OperationRow wanted = new()
-                {
-                    RequestId = requestId,
-                    Operation = Guid.NewGuid().ToString("N"),
-                    Command = command,
-                    Node = node?.Value,
-                    Incarnation = incarnation?.Value,
-                    State = OperationRow.Accepted,
-                    RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
-                };
-                OperationRow? stored = await AddAsync(work, wanted, token);
-                if (stored is not null && stored.Operation == wanted.Operation)
-                {
-                    await SendToQuorumAsync(work, stored);
-                }
-                return stored;
+                RequestId = requestId,
+                Operation = Guid.NewGuid().ToString("N"),
+                Command = command,
+                Node = node?.Value,
+                Incarnation = incarnation?.Value,
+                State = OperationRow.Accepted,
+                RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
             },
             ct);
+
+    private Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct) => units.Create().RunAsync(
+        async (work, token) =>
+        {
+            OperationRow? stored = await AddAsync(work, wanted, token);
+            if (stored?.Operation == wanted.Operation)
+            {
+                (object message, string orderingKey) = MessageOf(wanted);
+                await work.Outbox.PublishAsync(message, orderingKey);
+            }
+            return stored;
+        },
+        ct);
 
     /// <summary>Waits for the answer of a command.</summary>
     /// <param name="requestId">The command.</param>
@@ -207,48 +199,27 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
         return OperationStore.AnswerIn(await OperationStore.ReadAsync(connection, requestId, ct));
     }
 
-    /// <summary>Publishes a stored command about a node or the cluster when the transaction commits.</summary>
-    public static Task SendToQuorumAsync(UnitOfWork work, OperationRow row)
+    /// <summary>The bus message of a stored command, and its key in the outbox.</summary>
+    public static (object Message, string OrderingKey) MessageOf(OperationRow row)
     {
-        if (row.Command is OrderName.MaintenanceOn or OrderName.MaintenanceOff)
-        {
-            return work.Outbox.PublishAsync(new SetMaintenance { RequestId = row.RequestId, IsOn = row.Command == OrderName.MaintenanceOn }, Cluster);
-        }
-        if (row.Command is OrderName.Lock or OrderName.Unlock)
-        {
-            return row.Command == OrderName.Lock
-                ? work.Outbox.PublishAsync(new LockServices { RequestId = row.RequestId }, Cluster)
-                : work.Outbox.PublishAsync(new UnlockServices { RequestId = row.RequestId }, Cluster);
-        }
-        NodeName node = new(row.Node ?? throw new InvariantViolation($"request {row.RequestId} names no node"));
+        string id = row.RequestId;
+        NodeName? target = row.Node is null ? null : new NodeName(row.Node);
         Incarnation? incarnation = row.Incarnation is { } named ? new Incarnation(named) : null;
-        return row.Command switch
+        return (row.Command, target) switch
         {
-            OrderName.AcceptArbiter when int.TryParse(row.Incarnation, NumberStyles.None, CultureInfo.InvariantCulture, out int era) =>
-                work.Outbox.PublishAsync(new AcceptArbiter { RequestId = row.RequestId, Era = era }, OrderName.AcceptArbiter),
-            OrderName.Drain => work.Outbox.PublishAsync(new DrainNode { RequestId = row.RequestId, Node = node }, node.Value),
-            OrderName.Undrain => work.Outbox.PublishAsync(new UndrainNode { RequestId = row.RequestId, Node = node }, node.Value),
-            OrderName.Fence => work.Outbox.PublishAsync(new FenceNode { RequestId = row.RequestId, Node = node, Incarnation = incarnation }, node.Value),
-            OrderName.AcknowledgeFence => work.Outbox.PublishAsync(
-                new AcknowledgeFence { RequestId = row.RequestId, Node = node, Incarnation = incarnation }, node.Value),
-            _ => throw new ArgumentOutOfRangeException(nameof(row), row.Command, "not a command about a node"),
+            _ when !row.IsForQuorum => (ServiceCommands.Message(row.Command, id, new ServiceName(row.Service), target), row.Service),
+            (OrderName.MaintenanceOn, _) => (new SetMaintenance { RequestId = id, IsOn = true }, Cluster),
+            (OrderName.MaintenanceOff, _) => (new SetMaintenance { RequestId = id, IsOn = false }, Cluster),
+            (OrderName.Lock, _) => (new LockServices { RequestId = id }, Cluster),
+            (OrderName.Unlock, _) => (new UnlockServices { RequestId = id }, Cluster),
+            (OrderName.AcceptArbiter, _) when int.TryParse(row.Incarnation, NumberStyles.None, CultureInfo.InvariantCulture, out int era) =>
+                (new AcceptArbiter { RequestId = id, Era = era }, OrderName.AcceptArbiter),
+            (OrderName.Drain, { } node) => (new DrainNode { RequestId = id, Node = node }, node.Value),
+            (OrderName.Undrain, { } node) => (new UndrainNode { RequestId = id, Node = node }, node.Value),
+            (OrderName.Fence, { } node) => (new FenceNode { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
+            (OrderName.AcknowledgeFence, { } node) =>
+                (new AcknowledgeFence { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
+            _ => throw new ArgumentOutOfRangeException(nameof(row), row.Command, "not a command about a node or the cluster"),
         };
     }
-
-    /// <summary>Sends a stored command to its service when the transaction commits.</summary>
-    public static Task SendAsync(UnitOfWork work, IServiceCommand message) => message switch
-    {
-        EnableService enable => work.Outbox.PublishAsync(enable, enable.Service.Value),
-        DisableService disable => work.Outbox.PublishAsync(disable, disable.Service.Value),
-        StopService stop => work.Outbox.PublishAsync(stop, stop.Service.Value),
-        RestartService restart => work.Outbox.PublishAsync(restart, restart.Service.Value),
-        RelocateService relocate => work.Outbox.PublishAsync(relocate, relocate.Service.Value),
-        MigrateService migrate => work.Outbox.PublishAsync(migrate, migrate.Service.Value),
-        FreezeService freeze => work.Outbox.PublishAsync(freeze, freeze.Service.Value),
-        UnfreezeService unfreeze => work.Outbox.PublishAsync(unfreeze, unfreeze.Service.Value),
-        ConvalesceService convalesce => work.Outbox.PublishAsync(convalesce, convalesce.Service.Value),
-        UnparkService unpark => work.Outbox.PublishAsync(unpark, unpark.Service.Value),
-        ConfirmServiceStopped confirm => work.Outbox.PublishAsync(confirm, confirm.Service.Value),
-        _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "not a service command"),
-    };
 }

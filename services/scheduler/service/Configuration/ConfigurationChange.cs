@@ -66,10 +66,8 @@ internal sealed class ConfigurationChange(
     /// <summary>Every service of a configuration has a row; those that were there stay as they are.</summary>
     public static async Task AddServicesAsync(UnitOfWork work, ClusterConfiguration configuration, DateTimeOffset now, CancellationToken ct)
     {
-        foreach (ServiceDefinition service in configuration.Services)
-        {
-            await ServiceStore.AddAsync(work, ServiceRecord.New(service.Name, now), ct);
-        }
+        await ServiceStore.AddAsync(
+            work, configuration.Services.Select(service => ServiceRecord.New(service.Name, now)), ct);
     }
 
     /// <summary>Keeps one version and tells the whole cluster.</summary>

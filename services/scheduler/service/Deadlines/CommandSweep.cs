@@ -1,7 +1,6 @@
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Evaluation;
@@ -14,7 +13,7 @@ namespace Quorate.Scheduler.Service.Deadlines;
 /// removed by hand. They are sent again, which is harmless, and after a while answered as failed: every accepted command has an answer.
 /// </summary>
 internal sealed class CommandSweep(
-    UnitOfWorkFactory units, DecisionWriter writer, ArbiterLooks looks, TimeProvider time, ILogger<CommandSweep> logger) : BackgroundService
+    ISchedulerStore store, ArbiterLooks looks, TimeProvider time, ILogger<CommandSweep> logger) : BackgroundService
 {
     private const int BatchMax = 100;
 
@@ -25,69 +24,50 @@ internal sealed class CommandSweep(
 
     private static readonly TimeSpan GiveUpAfter = TimeSpan.FromMinutes(10);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(Interval, time);
-        try
+        while (!ct.IsCancellationRequested)
         {
-            while (await timer.WaitForNextTickAsync(stoppingToken))
+            try
             {
-                await SweepAsync(stoppingToken);
+                await Task.Delay(Interval, time, ct);
+                await store.RunAsync(SweepAsync, ct);
+            }
+            catch (OperationCanceledException) when (ct.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
+            {
+                logger.TickFailed(failure.Message);
             }
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // Stopping.
-        }
     }
 
-    private async Task SweepAsync(CancellationToken ct)
-    {
-        try
-        {
-            await units.Create().RunAsync(
-                async (work, token) =>
-                {
-                    DateTimeOffset now = time.GetUtcNow();
-                    IReadOnlyList<OperationRow> rows = await OperationStore.NotTakenAsync(work, now - SendAgainAfter, now - GiveUpAfter, BatchMax, token);
-                    if (rows.Count > 0)
-                    {
-                        looks.Require(work, await MembershipStore.NewestAsync(work, token));
-                    }
-                    foreach (OperationRow row in rows)
-                    {
-                        await RescueAsync(work, row, now, token);
-                    }
-                },
-                ct);
-        }
-        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
-        {
-            logger.TickFailed(failure.Message);
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    private Task RescueAsync(UnitOfWork work, OperationRow row, DateTimeOffset now, CancellationToken ct)
+    private async Task<int> SweepAsync(ISchedulerTransaction work)
     {
-        bool isOver = now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter;
-        return row.IsForQuorum ? RescueQuorumCommandAsync(work, row, isOver, ct) : RescueServiceCommandAsync(work, row, isOver, ct);
-    }
-
-    /// <summary>The quorum service answers each copy; what it did for the first changes nothing by the second (rule S5).</summary>
-    private async Task RescueQuorumCommandAsync(UnitOfWork work, OperationRow row, bool isOver, CancellationToken ct)
-    {
-        NodeName about = new(row.Node ?? CommandIntake.Cluster);
-        if (isOver)
+        DateTimeOffset now = time.GetUtcNow();
+        IReadOnlyList<OperationRow> rows = await work.LockUntakenCommandsAsync(now - SendAgainAfter, now - GiveUpAfter, BatchMax);
+        if (rows.Count > 0)
         {
-            string reason = $"the quorum service has not answered within {GiveUpAfter.TotalMinutes} minutes: whether it was carried out is not known; see "
-                + "`quorate status` and `quorate fence log`, and whether a quorum replica runs";
-            await writer.AnswerAsync(work, about, new Effect.Answer(row.RequestId, ResultCode.Fail, null, [reason]), ct);
+            await looks.ReadVerifiedAsync(work);
         }
-        else if (MayBeSentAgain(row))
+        foreach (OperationRow row in rows)
         {
-            logger.CommandSentAgain(row.Command, about.Value, row.RequestId);
-            await CommandIntake.SendToQuorumAsync(work, row);
+            if (now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter)
+            {
+                await work.AnswerAsync(row, new Effect.Answer(row.RequestId, ResultCode.Fail, null, [FailureOf(row)]));
+            }
+            else if (MayBeSentAgain(row))
+            {
+                (object message, string subject) = CommandIntake.MessageOf(row);
+                logger.CommandSentAgain(row.Command, subject, row.RequestId);
+                await work.PublishAsync(message, subject);
+            }
         }
+        return rows.Count;
     }
 
     /// <summary>
@@ -97,17 +77,8 @@ internal sealed class CommandSweep(
     private static bool MayBeSentAgain(OperationRow row) =>
         row.Incarnation is not null || row.Command is not (OrderName.Fence or OrderName.AcknowledgeFence);
 
-    private async Task RescueServiceCommandAsync(UnitOfWork work, OperationRow row, bool isOver, CancellationToken ct)
-    {
-        ServiceName service = new(row.Service);
-        if (isOver)
-        {
-            string reason = $"not carried out: its message did not get through within {GiveUpAfter.TotalMinutes} minutes; see #46 and #50 in the log";
-            await writer.AnswerAsync(work, service, new Effect.Answer(row.RequestId, ResultCode.Fail, null, [reason]), ct);
-            return;
-        }
-        logger.CommandSentAgain(row.Command, row.Service, row.RequestId);
-        await CommandIntake.SendAsync(
-            work, ServiceCommands.Message(row.Command, row.RequestId, service, row.Node is null ? null : new NodeName(row.Node)));
-    }
+    private static string FailureOf(OperationRow row) => row.IsForQuorum
+        ? $"the quorum service has not answered within {GiveUpAfter.TotalMinutes} minutes: whether it was carried out is not known; see "
+            + "`quorate status` and `quorate fence log`, and whether a quorum replica runs"
+        : $"not carried out: its message did not get through within {GiveUpAfter.TotalMinutes} minutes; see #46 and #50 in the log";
 }

@@ -2,11 +2,11 @@ using System.Data.Common;
 using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Deadlines;
@@ -15,81 +15,70 @@ namespace Quorate.Scheduler.Service.Deadlines;
 /// Makes due what is due: an operation nobody answered in time is sent again. A deadline stays due until its row moves (rule S13),
 /// and never replaces an owner (rule S8).
 /// </summary>
+/// <remarks>While no operation is pending it checks once per sweep, for deadlines that a failed replica left.</remarks>
 internal sealed class DeadlineTicker(
-    IDatabase database,
-    UnitOfWorkFactory units,
-    ServiceDecisions decisions,
-    SchedulerTiming timing,
-    TimeProvider time,
-    ILogger<DeadlineTicker> logger) : BackgroundService
+    ISchedulerStore store, ServiceTransitions transitions, ArbiterLooks looks, OperationProgress progress, SchedulerTiming timing,
+    TimeProvider time, ILogger<DeadlineTicker> logger) : BackgroundService
 {
-    private const int BatchMax = 100;
+    private const int BatchMax = 1000;
 
     /// <summary>Services whose deadline could not be looked at, so that it is said once and not at every tick.</summary>
-    private readonly HashSet<ServiceName> _skipped = [];
+    private HashSet<ServiceName> _skipped = [];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    public async Task RunAsync(CancellationToken ct)
     {
-        using PeriodicTimer timer = new(timing.Tick, time);
-        while (await WaitAsync(timer, stoppingToken))
+        while (!ct.IsCancellationRequested)
         {
             try
             {
-                await TickAsync(stoppingToken);
+                await Task.Delay(timing.Tick, time, ct);
+                Task deadlineSet = progress.DeadlineSet.Next;
+                if (!await store.RunAsync(TickAsync, ct))
+                {
+                    await progress.DeadlineSet.WaitAsync(deadlineSet, timing.Sweep, ct);
+                }
             }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
+            catch (OperationCanceledException) when (ct.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or SagaConflictException)
             {
                 logger.TickFailed(failure.Message);
             }
         }
     }
 
-    private async Task TickAsync(CancellationToken ct)
-    {
-        IReadOnlyList<ServiceName> due;
-        await using (DbConnection connection = await database.OpenAsync(ct))
-        {
-            due = await ServiceStore.OverdueAsync(connection, time.GetUtcNow(), BatchMax, ct);
-        }
-        foreach (ServiceName name in due)
-        {
-            try
-            {
-                await DecideAsync(name, ct);
-                _skipped.Remove(name);
-            }
-            catch (Exception failure) when (failure is RowUnreadableException or SagaConflictException)
-            {
-                // The others are looked at all the same; this one stays due until its row moves (rule S13).
-                if (_skipped.Add(name))
-                {
-                    logger.DeadlineSkipped(name, failure.Message);
-                }
-            }
-        }
-    }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    private Task DecideAsync(ServiceName name, CancellationToken ct) => units.Create().RunAsync(
-        async (work, token) =>
-        {
-            // A row that somebody else has is moving, or stays due: waiting for it would hold up the deadlines of all others.
-            if (await ServiceStore.TryLockAsync(work, ServiceStore.IdOf(name), token) is { } stored)
-            {
-                using Activity? span = Traces.Begin($"deadline {name}", stored.Trace);
-                await decisions.DecideAsync(work, stored, new ServiceEvent.DeadlineDue(), "deadline", token);
-            }
-        },
-        ct);
-
-    private static async Task<bool> WaitAsync(PeriodicTimer timer, CancellationToken ct)
+    /// <returns>False if no operation is pending.</returns>
+    private async Task<bool> TickAsync(ISchedulerTransaction work)
     {
-        try
-        {
-            return await timer.WaitForNextTickAsync(ct);
-        }
-        catch (OperationCanceledException) when (ct.IsCancellationRequested)
+        if (!await work.HasDeadlinesAsync())
         {
             return false;
         }
+        List<ServiceName> due = [.. (await work.ReadOverdueAsync(time.GetUtcNow())).Select(service => service.Record)
+            .Where(record => !progress.IsInProgress(record))
+            .OrderBy(record => record.Pending?.Deadline).Take(BatchMax).Select(record => record.Name)];
+        foreach (RowUnreadableException broken in work.Unreadable.Where(broken => !_skipped.Contains(broken.Service)))
+        {
+            logger.DeadlineSkipped(broken.Service, broken.Message);
+        }
+        _skipped = [.. work.Unreadable.Select(broken => broken.Service)];
+        // A locked row is changing or stays due. Waiting for it would delay all other deadlines.
+        if (due.Count > 0 && await work.LockAsync(due, skipsLocked: true) is { Count: > 0 } rows)
+        {
+            MembershipView membership = await looks.ReadVerifiedAsync(work);
+            List<ServiceSaga> sagas = [];
+            foreach (StoredService row in rows)
+            {
+                using Activity? span = Traces.Begin($"deadline {row.Record.Name}", row.Trace);
+                sagas.Add(transitions.Open(row, membership));
+                await transitions.RaiseAsync(sagas[^1], new SagaInput("deadline", new ServiceEvent.DeadlineDue()));
+            }
+            await transitions.SaveAsync(work, sagas);
+        }
+        return true;
     }
 }

@@ -4,6 +4,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Evaluation;
 
@@ -12,8 +13,11 @@ namespace Quorate.Scheduler.Service.Evaluation;
 /// new session is used for decisions only after a quorum replica has verified the database.
 /// </summary>
 /// <remarks>Verification is a bus round trip. The transaction is rolled back first, so that its locks do not block other replicas.</remarks>
-internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeProvider time)
+internal sealed class ArbiterLooks(
+    IBusSender bus, QuorateOptions options, TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
 {
+    public const string Unverified = "no quorum replica has looked at the database since this connection was opened";
+
     /// <summary>How long one decision waits for the answer; then it is tried again, as after an outage.</summary>
     private const int AsksMax = 4;
 
@@ -24,21 +28,32 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
     private long _lookedSessions;
     private string _asked = "";
     private long _askedSessions;
-    private TaskCompletionSource _heard = New();
+    private readonly Wakeup _heard = new(time, continuations);
 
     /// <summary>Checks, without waiting, that a decision may be made from what this transaction reads.</summary>
     /// <param name="work">The transaction. If its session is not verified yet, it is retried after the verification.</param>
     /// <param name="membership">The newest that is stored; null before quorum spoke.</param>
     /// <exception cref="DatabaseForgetsException">The session is not verified, or the database lost committed data.</exception>
-    public void Require(UnitOfWork work, MembershipChanged? membership)
+    public void Require(UnitOfWork work, MembershipChanged? membership) =>
+        Require(work.Sessions, membership is null ? MembershipView.Empty : MembershipView.From(membership), work.RetryAfter);
+
+    /// <summary>Reads the membership, with the same check.</summary>
+    public async Task<MembershipView> ReadVerifiedAsync(ISchedulerTransaction work)
     {
-        if (Now(work.Sessions).Look is not { } look)
+        MembershipView membership = await work.ReadMembershipAsync();
+        Require(work.Sessions, membership, work.RetryAfter);
+        return membership;
+    }
+
+    /// <summary>The same check. For an unverified session, <paramref name="retryAfter"/> receives the verification to run.</summary>
+    public void Require(long sessions, MembershipView membership, Action<Func<CancellationToken, Task<bool>>> retryAfter)
+    {
+        if (Now(sessions).Look is not { } look)
         {
-            int waitsMax = work.Dialect.IsPostgreSql ? AsksMax : 0;
-            work.RetryAfter(async token => await LookedAsync(work.Sessions, waitsMax, token) is not null);
-            throw new DatabaseForgetsException("no quorum replica has looked at the database since this connection was opened");
+            retryAfter(token => PrepareAsync(sessions, token));
+            throw new DatabaseForgetsException(Unverified);
         }
-        if (look.ReasonAgainst(membership is null ? MembershipView.Empty : MembershipView.From(membership)) is { } reason)
+        if (look.ReasonAgainst(membership) is { } reason)
         {
             throw new DatabaseForgetsException(reason);
         }
@@ -46,8 +61,8 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
 
     /// <summary>Verifies all sessions opened so far. Call it before taking a lock.</summary>
     /// <returns>False when no quorum replica responded in time.</returns>
-    public async Task<bool> PrepareAsync(IDatabase database, CancellationToken cancellationToken) =>
-        await LookedAsync(database.Sessions, AsksMax, cancellationToken) is not null;
+    public async Task<bool> PrepareAsync(long sessions, CancellationToken cancellationToken) =>
+        await LookedAsync(sessions, cancellationToken) is not null;
 
     /// <summary>Takes in what a replica of quorum says.</summary>
     public void Hear(ArbiterSeen message)
@@ -63,8 +78,7 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
             {
                 // What was seen in earlier sessions was perhaps another database.
                 (_look, _lookedSessions) = (look, _askedSessions);
-                _heard.TrySetResult();
-                _heard = New();
+                _heard.Raise();
             }
             else if (_look is not null)
             {
@@ -73,7 +87,7 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
         }
     }
 
-    private async Task<ArbiterLook?> LookedAsync(long sessions, int waitsMax, CancellationToken cancellationToken)
+    private async Task<ArbiterLook?> LookedAsync(long sessions, CancellationToken cancellationToken)
     {
         for (int asks = 0; ; asks++)
         {
@@ -83,18 +97,11 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
                 return look;
             }
             await bus.TryPublishAsync(new RequestMembership { RequestedBy = options.Replica, Look = asked }, cancellationToken);
-            if (asks == waitsMax)
+            if (asks == AsksMax)
             {
                 return null;
             }
-            try
-            {
-                await heard.WaitAsync(AskAgainAfter, time, cancellationToken);
-            }
-            catch (TimeoutException)
-            {
-                // Asks again: the request or its answer was lost, or quorum itself does not reach the database.
-            }
+            await _heard.WaitAsync(heard, AskAgainAfter, cancellationToken);
         }
     }
 
@@ -110,9 +117,7 @@ internal sealed class ArbiterLooks(IBusSender bus, QuorateOptions options, TimeP
             {
                 (_asked, _askedSessions) = (Guid.NewGuid().ToString("N"), sessions);
             }
-            return (null, _asked, _heard.Task);
+            return (null, _asked, _heard.Next);
         }
     }
-
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

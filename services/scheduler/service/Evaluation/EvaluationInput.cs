@@ -29,6 +29,9 @@ internal sealed record EvaluationInput(
     /// <summary>The digest of the configuration that the last evaluation decided by; null before the first.</summary>
     public required string? EvaluatedConfiguration { get; init; }
 
+    /// <summary>Null when <see cref="Services"/> holds every service; otherwise the count of those that were not loaded.</summary>
+    public ImmutableArray<NodeLoad>? OtherLoad { get; init; }
+
     /// <summary>Reads it; null before quorum spoke.</summary>
     /// <param name="work">Its transaction; nothing is written.</param>
     /// <param name="configuration">Finds the configuration to decide by, once the services have been read.</param>
@@ -61,6 +64,7 @@ internal sealed record EvaluationInput(
         Membership = MembershipView.From(Newest),
         Services = [.. Services.Select(service => service.Record)],
         Parked = [.. Services.Where(service => service.Parked is not null).Select(service => service.Record.Name)],
+        OtherLoad = OtherLoad ?? [],
         Now = now,
     };
 

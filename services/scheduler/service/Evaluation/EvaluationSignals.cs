@@ -8,7 +8,7 @@ namespace Quorate.Scheduler.Service.Evaluation;
 /// What this replica wants evaluated. A hint only: what is lost here is found again by the sweep (rule S13). Bounded by the number
 /// of configured services, since a name waits here at most once. Each signal brings the trace of what raised it, so that it goes on.
 /// </summary>
-internal sealed class EvaluationSignals(TimeProvider time)
+internal sealed class EvaluationSignals(TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
 {
     /// <summary>Traces that one evaluation goes on from; of more, the first ones.</summary>
     private const int TracesMax = 16;
@@ -16,7 +16,8 @@ internal sealed class EvaluationSignals(TimeProvider time)
     private readonly Lock _lock = new();
     private readonly SortedSet<ServiceName> _services = [];
     private readonly List<string> _traces = [];
-    private TaskCompletionSource _raised = New();
+    private readonly Wakeup _wakeup = new(time, continuations);
+    private bool _isRaised;
     private bool _isMembershipNew;
     private bool _isSweep;
 
@@ -56,23 +57,12 @@ internal sealed class EvaluationSignals(TimeProvider time)
     /// <returns>What was asked for; a sweep when the time was up.</returns>
     public async Task<EvaluationRequest> WaitAsync(TimeSpan sweepIn, CancellationToken ct)
     {
-        bool isSweep = sweepIn <= TimeSpan.Zero;
-        if (!isSweep)
+        Task raised;
+        lock (_lock)
         {
-            Task raised;
-            lock (_lock)
-            {
-                raised = _raised.Task;
-            }
-            try
-            {
-                await raised.WaitAsync(sweepIn, time, ct);
-            }
-            catch (TimeoutException)
-            {
-                isSweep = true;
-            }
+            raised = _isRaised ? Task.CompletedTask : _wakeup.Next;
         }
+        bool isSweep = sweepIn <= TimeSpan.Zero || !await _wakeup.WaitAsync(raised, sweepIn, ct);
         lock (_lock)
         {
             EvaluationRequest request = new([.. _services], _isMembershipNew, isSweep || _isSweep) { Traces = [.. _traces] };
@@ -80,7 +70,7 @@ internal sealed class EvaluationSignals(TimeProvider time)
             _traces.Clear();
             _isMembershipNew = false;
             _isSweep = false;
-            _raised = New();
+            _isRaised = false;
             return request;
         }
     }
@@ -91,10 +81,9 @@ internal sealed class EvaluationSignals(TimeProvider time)
         {
             _traces.Add(trace);
         }
-        _raised.TrySetResult();
+        _isRaised = true;
+        _wakeup.Raise();
     }
-
-    private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
 /// <summary>What one evaluation is asked for.</summary>

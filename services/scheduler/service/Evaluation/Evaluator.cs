@@ -3,16 +3,13 @@ using System.Data.Common;
 using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
-using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
-using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
-using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Evaluation;
@@ -22,22 +19,17 @@ namespace Quorate.Scheduler.Service.Evaluation;
 /// concerns together, and applies the plan in one transaction (rule S12). A sweep every ttl finds what a lost hint left (rule S13).
 /// </summary>
 internal sealed class Evaluator(
-    IDatabase database,
-    UnitOfWorkFactory units,
+    ISchedulerStore store,
+    EvaluationLoader loader,
+    ServiceTransitions transitions,
     PlanApplier applier,
-    RowFailures failures,
-    ConfigurationHolder configuration,
-    ConfigurationLoader loader,
-    ConfigurationDifferences differences,
+    IFailureMessages failures,
     EvaluationSignals signals,
     ArbiterLooks looks,
     SchedulerTiming timing,
     TimeProvider time,
     ILogger<Evaluator> logger) : BackgroundService
 {
-    /// <summary>The lock and its token row.</summary>
-    public const string LockName = "evaluation";
-
     private const int VerificationsMax = 10;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
@@ -49,7 +41,9 @@ internal sealed class Evaluator(
     private ImmutableSortedSet<ServiceName> _unplanned = [];
     private long _lockRaisedAt;
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         EvaluationRequest carried = new([], IsMembershipNew: true, IsSweep: true);
         long swept = time.GetTimestamp();
@@ -90,49 +84,85 @@ internal sealed class Evaluator(
 
     private async Task EvaluateAsync(EvaluationRequest request, CancellationToken ct)
     {
-        for (int attempt = 1; ; attempt++)
+        try
         {
-            bool isVerified = await looks.PrepareAsync(database, ct);
-            UnitOfWork uow = units.Create();
-            uow.IsUnderLock = true;
-            try
+            for (int attempt = 1; ; attempt++)
             {
-                await EvaluateLockedAsync(uow, request, ct);
-                return;
-            }
-            catch (DatabaseForgetsException) when (isVerified && uow.IsRetryRequested && attempt < VerificationsMax)
-            {
-                // A database session was opened meanwhile. It is verified without holding the lock.
-            }
-            finally
-            {
-                while (_messages.TryDequeue(out (CatalogueMessage Number, ServiceName Service, string Error) message))
+                bool isVerified = await looks.PrepareAsync(store.Sessions, ct);
+                if (await IsIdleSweepAsync(request, ct) || await TryEvaluateLockedAsync(request, ct))
                 {
-                    await failures.RaiseAsync(message.Number, message.Service, message.Error, ct);
+                    return;
                 }
+                if (!isVerified || attempt == VerificationsMax)
+                {
+                    throw new DatabaseForgetsException(ArbiterLooks.Unverified);
+                }
+            }
+        }
+        finally
+        {
+            while (_messages.TryDequeue(out (CatalogueMessage Number, ServiceName Service, string Error) message))
+            {
+                await failures.RaiseAsync(message.Number, message.Service, message.Error, ct);
             }
         }
     }
 
-    private async Task EvaluateLockedAsync(UnitOfWork uow, EvaluationRequest request, CancellationToken ct)
+    /// <summary>Most sweeps find nothing to do. Finding that out takes no lock and writes nothing.</summary>
+    private async Task<bool> IsIdleSweepAsync(EvaluationRequest request, CancellationToken ct) =>
+        request is { IsMembershipNew: false, Services.IsEmpty: true }
+        && await LoadAsync(request, ct) is { IsMembershipNew: false, IsConfigurationNew: false } input
+        && await DecideAsync(input, request) is [];
+
+    private async Task<bool> TryEvaluateLockedAsync(EvaluationRequest request, CancellationToken ct)
     {
         await using IDistributedSynchronizationHandle handle = await LockAsync(ct);
         using CancellationTokenSource held = CancellationTokenSource.CreateLinkedTokenSource(ct, handle.HandleLostToken);
-
-        EvaluationInput? input = await LoadAsync(uow, held.Token);
-        if (input is null)
+        if (await LoadAsync(request, held.Token) is not { } input)
         {
-            return;
+            return true;
         }
         ImmutableArray<string> traces = input.Traces(request);
         using Activity? span = traces.IsEmpty ? null : Traces.Begin($"evaluate membership {input.Newest.Generation}", traces[0]);
         span.LinkTo(traces.Skip(1));
-        if (await applier.EndIncarnationsAsync(uow, input, held.Token))
+        List<ServiceSaga> sagas = await DecideAsync(input, request);
+        return (sagas.Count == 0 && input is { IsMembershipNew: false, IsConfigurationNew: false })
+            || await applier.TryApplyAsync(handle, input, sagas, held.Token);
+    }
+
+    /// <summary>Raises ended incarnations, then the plans made from the result. Returns the sagas that have something to write.</summary>
+    private async Task<List<ServiceSaga>> DecideAsync(EvaluationInput input, EvaluationRequest request)
+    {
+        MembershipView membership = MembershipView.From(input.Newest);
+        Dictionary<ServiceName, ServiceSaga> sagas = [];
+        foreach (StoredService service in input.Services.Where(service => service.Parked is null))
         {
-            input = await LoadAsync(uow, held.Token) ?? input;
+            foreach ((NodeName node, Incarnation incarnation) in EndedLives.Of(service.Record, membership))
+            {
+                await RaiseAsync(service, new SagaInput($"{node} runs nothing any more", new ServiceEvent.OwnerEnded(node, incarnation)));
+            }
         }
         // Without quorum nothing is placed: permission is withdrawn by the leases, the distributed state stays as it is (#69).
-        await applier.ApplyAsync(uow, handle, input, input.Newest.IsQuorate ? Plan(input, request) : [], held.Token);
+        if (input.Newest.IsQuorate)
+        {
+            Dictionary<ServiceName, ServicePlan> plans = Plan(
+                input with { Services = [.. input.Services.Select(row => sagas.GetValueOrDefault(row.Record.Name)?.Current ?? row)] },
+                request);
+            foreach (StoredService service in input.Services.Where(service => plans.ContainsKey(service.Record.Name)))
+            {
+                await RaiseAsync(service, SagaInput.Of(plans[service.Record.Name]));
+            }
+        }
+        return [.. sagas.Values.Where(saga => saga.HasWrites).OrderBy(saga => saga.Record.Name)];
+
+        Task RaiseAsync(StoredService service, SagaInput cause)
+        {
+            if (!sagas.TryGetValue(service.Record.Name, out ServiceSaga? saga))
+            {
+                sagas[service.Record.Name] = saga = transitions.Open(service, membership, input.Configuration);
+            }
+            return transitions.RaiseAsync(saga, cause);
+        }
     }
 
     /// <summary>Takes the lock; #33 is raised when it cannot be had, and again every sweep while that lasts.</summary>
@@ -140,7 +170,7 @@ internal sealed class Evaluator(
     {
         try
         {
-            IDistributedSynchronizationHandle handle = await database.Locks.CreateLock(LockName).AcquireAsync(timing.LockPatience, ct);
+            IDistributedSynchronizationHandle handle = await store.LockEvaluationAsync(timing.LockPatience, ct);
             _lockRaisedAt = 0;
             return handle;
         }
@@ -156,32 +186,20 @@ internal sealed class Evaluator(
     }
 
     /// <summary>Loads the situation. A row that cannot be read is left out and raised as #34 when that begins.</summary>
-    private async Task<EvaluationInput?> LoadAsync(UnitOfWork uow, CancellationToken ct)
+    private async Task<EvaluationInput?> LoadAsync(EvaluationRequest request, CancellationToken ct)
     {
-        List<RowUnreadableException> unreadable = [];
-        EvaluationInput? input = await uow.RunAsync(
-            async (work, token) =>
-            {
-                unreadable.Clear();
-                return await EvaluationInput.LoadAsync(work, RefreshedAsync, differences, unreadable.Add, token);
-            },
-            ct);
+        (EvaluationInput? input, IReadOnlyList<RowUnreadableException> unreadable) =
+            await store.RunAsync(async work => (await loader.LoadAsync(work, request), work.Unreadable), ct);
         foreach (RowUnreadableException broken in unreadable.Where(broken => !_unreadable.Contains(broken.Service)))
         {
             _messages.Enqueue((CatalogueMessage.EvaluationStatusUnknown, broken.Service, broken.Message));
         }
-        _unreadable = [.. unreadable.Select(broken => broken.Service)];
+        _unreadable = [.. unreadable.Select(broken => broken.Service), .. input?.OtherLoad is null ? [] : _unreadable];
         return input;
     }
 
-    private async Task<ClusterConfiguration> RefreshedAsync(UnitOfWork work, CancellationToken ct)
-    {
-        await loader.RefreshAsync(work, ct);
-        return configuration.Current;
-    }
-
     /// <summary>Plans. A service over which the planner fails is left out, and raised as #32 and #34 when that begins.</summary>
-    private ImmutableArray<ServicePlan> Plan(EvaluationInput input, EvaluationRequest request)
+    private Dictionary<ServiceName, ServicePlan> Plan(EvaluationInput input, EvaluationRequest request)
     {
         PlacementSituation situation = input.Situation(time.GetUtcNow());
         // One plan for each service: what a membership change says about it comes before the sweep's word.
@@ -207,6 +225,6 @@ internal sealed class Evaluator(
         }
         // Only a sweep asks for whatever is amiss: what another evaluation did not come across is not mended by that.
         _unplanned = request.IsSweep ? [.. leftOut.Keys] : _unplanned.Union(leftOut.Keys);
-        return [.. plans.Values.OrderBy(plan => plan.Service)];
+        return plans;
     }
 }

@@ -26,5 +26,18 @@ internal static class EventOrdering
         CREATE CONSTRAINT TRIGGER scheduler_event_number AFTER INSERT ON scheduler_event DEFERRABLE INITIALLY DEFERRED
         FOR EACH ROW WHEN (NEW.transaction_id = 0) EXECUTE FUNCTION scheduler_event_number()
         """,
+        // The first event of a transaction numbers all of them. Repeating the update for each made a large commit quadratic.
+        """
+        CREATE OR REPLACE FUNCTION scheduler_event_number() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN
+            IF current_setting('quorate.events_numbered', true) = 'on' THEN
+                RETURN NULL;
+            END IF;
+            PERFORM set_config('quorate.events_numbered', 'on', true), pg_advisory_xact_lock(CAST(TG_RELID AS integer), 0);
+            UPDATE scheduler_event SET transaction_id = (SELECT MAX(transaction_id) + 1 FROM scheduler_event)
+            WHERE transaction_id = 0 AND id >= NEW.id;
+            RETURN NULL;
+        END $$
+        """,
     ];
 }

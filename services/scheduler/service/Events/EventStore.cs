@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.Json;
 using Dapper;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
@@ -52,6 +53,20 @@ internal static class EventStore
                 channel = Channel,
             },
             uow.Transaction, cancellationToken: ct));
+
+    /// <summary>Adds the events of service transitions to a batch.</summary>
+    public static void Append(SqlBatch batch, IReadOnlyList<ServiceTransitioned> transitions)
+    {
+        batch.Insert("scheduler_event", "at#, kind, service, node, text, document", transitions.Select(transition => new object?[]
+        {
+            transition.At.ToUnixTimeMilliseconds(), "transition", transition.Service.Value, transition.Owner?.Value,
+            SchedulerJson.Storable(EventText.Of(transition)), JsonSerializer.Serialize(transition, JsonSerializerOptions.Web),
+        }));
+        if (transitions.Count > 0)
+        {
+            batch.Notify(Channel);
+        }
+    }
 
     /// <summary>The events behind a position, in order; at most <see cref="PageMax"/>.</summary>
     public static async Task<IReadOnlyList<EventView>> AfterAsync(IDatabase database, EventPosition position, ServiceName? service, CancellationToken ct)

@@ -7,32 +7,37 @@ using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Sagas;
 
-/// <summary>
-/// Gives the machine its row. The row is written where the decision is, by <see cref="Evaluation.ServiceDecisions"/>, the same way
-/// for events of the bus, deadlines and plans; so there is nothing left to write when the machine is done.
-/// </summary>
-internal sealed class ServiceSagaStore(RowFailures failures) : ISagaStore<ServiceSaga>
+/// <summary>Connects MassTransit's saga repository to <see cref="ServiceTransitions"/> for commands and reports.</summary>
+internal sealed class ServiceSagaStore(SqlSchedulerStore store, ServiceTransitions transitions, IFailureMessages failures)
+    : ISagaStore<ServiceSaga>
 {
     private bool _isLocked;
 
-    public async Task<ServiceSaga?> LoadAsync(UnitOfWork work, Guid correlationId, CancellationToken cancellationToken)
+    public async Task<ServiceSaga?> LoadAsync(UnitOfWork work, Guid correlationId, object message, CancellationToken cancellationToken)
     {
-        StoredService? stored = await ServiceStore.LockAsync(work, correlationId, cancellationToken);
-        _isLocked = true;
-        return stored is null ? null : new ServiceSaga
+        if (await ServiceStore.LockAsync(work, correlationId, cancellationToken) is not { } stored)
         {
-            CorrelationId = correlationId,
-            CurrentState = stored.Record.State.ToString(),
-            Stored = stored,
-            Record = stored.Record,
-        };
+            return null;
+        }
+        _isLocked = true;
+        bool isExpired = work.Delivery is { IsExpired: true };
+        ServiceSaga saga = await transitions.OpenAsync(store.Join(work, cancellationToken), stored, message, isExpired);
+        saga.CorrelationId = correlationId;
+        return saga;
     }
+
+    public Task<ServiceSaga?> LoadAsync(UnitOfWork work, Guid correlationId, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("a service is loaded for a message");
 
     /// <summary>Rows come from the configuration: no event makes a service.</summary>
     public Task<bool> InsertAsync(UnitOfWork work, ServiceSaga saga, CancellationToken cancellationToken) =>
         throw new NotSupportedException("a service's row is made when the configuration is loaded");
 
-    public Task<bool> UpdateAsync(UnitOfWork work, ServiceSaga saga, CancellationToken cancellationToken) => Task.FromResult(true);
+    public async Task<bool> UpdateAsync(UnitOfWork work, ServiceSaga saga, CancellationToken cancellationToken)
+    {
+        await transitions.SaveAsync(store.Join(work, cancellationToken), [saga]);
+        return true;
+    }
 
     public Task DeleteAsync(UnitOfWork work, ServiceSaga saga, CancellationToken cancellationToken) =>
         throw new NotSupportedException("a service's row stays as long as the service is configured");

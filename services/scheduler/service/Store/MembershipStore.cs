@@ -31,22 +31,18 @@ internal static class MembershipStore
             uow.Transaction, cancellationToken: ct));
 
     /// <summary>The newest membership; null before quorum spoke.</summary>
-    public static Task<MembershipChanged?> NewestAsync(UnitOfWork uow, CancellationToken ct) => ReadAsync(uow, Newest, "", ct);
-
-    /// <summary>The same, locked until the transaction ends, so that it is still the newest when a plan commits.</summary>
-    public static Task<MembershipChanged?> LockNewestAsync(UnitOfWork uow, CancellationToken ct) =>
-        ReadAsync(uow, Newest, uow.Dialect.ForUpdate, ct);
+    public static Task<MembershipChanged?> NewestAsync(UnitOfWork uow, CancellationToken ct) => ReadAsync(uow, Newest, ct);
 
     /// <summary>The membership whose evaluation was applied last; null before the first.</summary>
-    public static Task<MembershipChanged?> EvaluatedAsync(UnitOfWork uow, CancellationToken ct) => ReadAsync(uow, Evaluated, "", ct);
+    public static Task<MembershipChanged?> EvaluatedAsync(UnitOfWork uow, CancellationToken ct) => ReadAsync(uow, Evaluated, ct);
 
     /// <summary>Everything up to this membership was evaluated and applied.</summary>
     public static Task MarkEvaluatedAsync(UnitOfWork uow, MembershipChanged membership, CancellationToken ct) =>
         WriteAsync(uow, Evaluated, membership, ct);
 
-    private static async Task<MembershipChanged?> ReadAsync(UnitOfWork uow, int id, string suffix, CancellationToken ct) =>
+    private static async Task<MembershipChanged?> ReadAsync(UnitOfWork uow, int id, CancellationToken ct) =>
         await uow.Connection.QuerySingleOrDefaultAsync<string>(new CommandDefinition(
-            $"SELECT document FROM scheduler_membership WHERE id = @id{suffix}", new { id }, uow.Transaction, cancellationToken: ct))
+            "SELECT document FROM scheduler_membership WHERE id = @id", new { id }, uow.Transaction, cancellationToken: ct))
             is { } document ? JsonSerializer.Deserialize<MembershipChanged>(document, SchedulerJson.Options) : null;
 
     private static async Task<bool> WriteAsync(UnitOfWork uow, int id, MembershipChanged membership, CancellationToken ct) =>

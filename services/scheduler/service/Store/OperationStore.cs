@@ -16,19 +16,15 @@ internal static class OperationStore
         "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at";
 
     /// <summary>Stores a command that is new; one that is known stays as it is. Returns the row as it stands.</summary>
-    public static async Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct)
-    {
-        await uow.Connection.ExecuteAsync(new CommandDefinition(
-            """
+    public static Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct) =>
+        uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
+            $"""
             INSERT INTO scheduler_operation (request_id, operation, service, command, node, incarnation, state, requested_at)
             VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt)
-            ON CONFLICT (request_id) DO NOTHING
+            ON CONFLICT (request_id) DO NOTHING;
+            SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,
             operation, uow.Transaction, cancellationToken: ct));
-        return await uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
-            $"SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}",
-            new { operation.RequestId }, uow.Transaction, cancellationToken: ct));
-    }
 
     /// <summary>A command as it is stored, inside a transaction; null when it is not known.</summary>
     public static Task<OperationRow?> FindAsync(UnitOfWork uow, string requestId, CancellationToken ct) =>

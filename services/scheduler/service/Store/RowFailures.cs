@@ -9,7 +9,7 @@ namespace Quorate.Scheduler.Service.Store;
 /// Raises the numbered message of a row that could not be locked, read or written. Nothing is lost by it: the transaction was rolled
 /// back and is tried again; this only tells an operator why it takes so long.
 /// </summary>
-internal sealed class RowFailures(MessageRaiser raiser, ILogger<RowFailures> logger)
+internal sealed class RowFailures(MessageRaiser raiser, ILogger<RowFailures> logger) : IFailureMessages
 {
     private const string Component = "scheduler";
 

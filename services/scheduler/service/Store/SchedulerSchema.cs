@@ -158,5 +158,7 @@ internal static class SchedulerSchema
         """,
         "CREATE TABLE scheduler_inspectable (node TEXT, incarnation TEXT, at BIGINT NOT NULL, PRIMARY KEY (node, incarnation))",
         "CREATE TABLE scheduler_inspection (id TEXT, node TEXT, at BIGINT NOT NULL, document TEXT NOT NULL, PRIMARY KEY (id, node))",
+        "CREATE INDEX scheduler_service_held ON scheduler_service (held_on) WHERE held_on IS NOT NULL",
+        "CREATE INDEX scheduler_service_parked ON scheduler_service (name) WHERE parked IS NOT NULL",
     ];
 }

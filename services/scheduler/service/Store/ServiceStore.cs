@@ -4,7 +4,6 @@ using Dapper;
 using Quorate.Contracts;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
-using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
 
 namespace Quorate.Scheduler.Service.Store;
@@ -14,45 +13,24 @@ internal static class ServiceStore
 {
     private const string Columns = "id, name, version, document, parked, trace";
 
-    /// <summary>Rows locked with one statement.</summary>
-    private const int NamesMax = 200;
+    private const string Written = "id, name, state, owner, owner_incarnation, last_owner, epoch#, flags, restarts#, since#, reason, "
+        + "deadline#, retry_at#, awaits_transition#, held_on, document, version#, parked, trace";
 
     /// <summary>The id a service's saga has in every process.</summary>
     public static Guid IdOf(ServiceName name) => DeterministicGuid.From(name.Value);
 
     /// <summary>Locks one row to the end of the transaction and reads it; null when there is none.</summary>
-    public static Task<StoredService?> LockAsync(UnitOfWork uow, Guid id, CancellationToken ct) => LockAsync(uow, id, uow.Dialect.ForUpdate, ct);
+    public static async Task<StoredService?> LockAsync(UnitOfWork uow, Guid id, CancellationToken ct) =>
+        (await SelectAsync(uow, $"id = @id{uow.Dialect.ForUpdate}", new { id = Key(id) }, static broken => throw broken, ct))
+            .SingleOrDefault();
 
-    /// <summary>The same, null also while another transaction has the row.</summary>
-    public static Task<StoredService?> TryLockAsync(UnitOfWork uow, Guid id, CancellationToken ct) =>
-        LockAsync(uow, id, uow.Dialect.ForUpdateSkipLocked, ct);
-
-    /// <summary>Locks rows in name order, so that two appliers never wait for each other in a circle (rule S12).</summary>
-    /// <param name="uow">The transaction that keeps them locked.</param>
-    /// <param name="names">Those of the rows; one without a row is left out.</param>
-    /// <param name="ct">Ends the wait.</param>
-    /// <param name="unreadable">Hears of each row that cannot be read, which is left out; without it the first one is thrown.</param>
-    public static async Task<IReadOnlyList<StoredService>> LockAsync(
-        UnitOfWork uow, IReadOnlyCollection<ServiceName> names, CancellationToken ct, Action<RowUnreadableException>? unreadable = null)
-    {
-        List<StoredService> locked = [];
-        foreach (ServiceName[] some in names.Order().Chunk(NamesMax))
-        {
-            // Written out: the two databases disagree on how a list is passed as one parameter.
-            DynamicParameters parameters = new();
-            for (int index = 0; index < some.Length; index++)
-            {
-                parameters.Add($"n{index}", some[index].Value);
-            }
-            string list = string.Join(',', some.Select((_, index) => $"@n{index}"));
-            locked.AddRange(Readable(
-                await uow.Connection.QueryAsync<Row>(new CommandDefinition(
-                    $"SELECT {Columns} FROM scheduler_service WHERE name IN ({list}) ORDER BY name{uow.Dialect.ForUpdate}",
-                    parameters, uow.Transaction, cancellationToken: ct)),
-                unreadable ?? (static broken => throw broken)));
-        }
-        return locked;
-    }
+    /// <summary>The readable rows that meet an SQL condition, in name order.</summary>
+    public static async Task<IReadOnlyList<StoredService>> SelectAsync(
+        UnitOfWork uow, string condition, object? values, Action<RowUnreadableException> unreadable, CancellationToken ct) =>
+        Readable(
+            await uow.Connection.QueryAsync<Row>(new CommandDefinition(
+                $"SELECT {Columns} FROM scheduler_service WHERE {condition}", values, uow.Transaction, cancellationToken: ct)),
+            unreadable);
 
     /// <summary>Every row that can be read, unlocked, in the order of names; <paramref name="unreadable"/> hears of each of the others.</summary>
     public static async Task<IReadOnlyList<StoredService>> ReadAllAsync(
@@ -62,7 +40,7 @@ internal static class ServiceStore
                 $"SELECT {Columns} FROM scheduler_service", transaction: transaction, cancellationToken: ct)),
             unreadable);
 
-    private static List<StoredService> Readable(IEnumerable<Row> rows, Action<RowUnreadableException> unreadable)
+    public static List<StoredService> Readable(IEnumerable<Row> rows, Action<RowUnreadableException> unreadable)
     {
         List<StoredService> services = [];
         foreach (Row row in rows)
@@ -86,17 +64,6 @@ internal static class ServiceStore
         StoredService.From(await connection.QuerySingleOrDefaultAsync<Row>(new CommandDefinition(
             $"SELECT {Columns} FROM scheduler_service WHERE name = @name", new { name = name.Value }, cancellationToken: ct)));
 
-    /// <summary>The services whose deadline has passed, oldest first; last those whose deadline only a clock that was ahead can have set.</summary>
-    public static async Task<IReadOnlyList<ServiceName>> OverdueAsync(
-        DbConnection connection, DateTimeOffset now, int limit, CancellationToken ct) =>
-        [.. (await connection.QueryAsync<string>(new CommandDefinition(
-            """
-            SELECT name FROM scheduler_service WHERE (deadline <= @now OR deadline > @beyond) AND parked IS NULL
-                AND NOT EXISTS (SELECT 1 FROM scheduler_outbox WHERE is_parked = 0 AND ordering_key = scheduler_service.name)
-            ORDER BY deadline LIMIT @limit
-            """,
-            new { now = now.ToUnixTimeMilliseconds(), beyond = (now + OperationTimeouts.ActionMax).ToUnixTimeMilliseconds(), limit }, cancellationToken: ct))).Select(name => new ServiceName(name))];
-
     /// <summary>The services that one node owns or may still run (rule S11), unlocked.</summary>
     public static async Task<IReadOnlyList<StoredService>> OnNodeAsync(
         DbConnection connection, DbTransaction? transaction, NodeName node, Action<RowUnreadableException> unreadable, CancellationToken ct) =>
@@ -106,77 +73,42 @@ internal static class ServiceStore
                 new { node = node.Value }, transaction, cancellationToken: ct)),
             unreadable);
 
-    /// <summary>Adds the row of a service that was never seen; an existing row stays as it is.</summary>
-    public static async Task<bool> AddAsync(UnitOfWork uow, ServiceRecord record, CancellationToken ct) =>
-        await uow.Connection.ExecuteAsync(new CommandDefinition(
-            """
-            INSERT INTO scheduler_service (id, name, state, owner, owner_incarnation, last_owner, epoch, flags, restarts, since, reason,
-                deadline, retry_at, awaits_transition, held_on, document, version)
-            VALUES (@Id, @Name, @State, @Owner, @OwnerIncarnation, @LastOwner, @Epoch, @Flags, @Restarts, @Since, @Reason,
-                @Deadline, @RetryAt, @AwaitsTransition, @HeldOn, @Document, 0)
-            ON CONFLICT (id) DO NOTHING
-            """,
-            Parameters(record, 0), uow.Transaction, cancellationToken: ct)) == 1;
-
-    /// <summary>Writes the next record over the version it was decided from.</summary>
-    /// <exception cref="SagaConflictException">Somebody else wrote it meanwhile; nothing was changed.</exception>
-    public static async Task UpdateAsync(UnitOfWork uow, StoredService before, ServiceRecord next, CancellationToken ct)
+    /// <summary>Adds the rows of new services. Existing rows are left unchanged.</summary>
+    public static Task AddAsync(UnitOfWork uow, IEnumerable<ServiceRecord> records, CancellationToken ct)
     {
-        int rows = await uow.Connection.ExecuteAsync(new CommandDefinition(
-            """
-            UPDATE scheduler_service SET state = @State, owner = @Owner, owner_incarnation = @OwnerIncarnation, last_owner = @LastOwner,
-                epoch = @Epoch, flags = @Flags, restarts = @Restarts, since = @Since, reason = @Reason, deadline = @Deadline,
-                retry_at = @RetryAt, awaits_transition = @AwaitsTransition, held_on = @HeldOn, document = @Document, version = version + 1,
-                trace = @Trace
-            WHERE id = @Id AND version = @Version
-            """,
-            Parameters(next, before.Version), uow.Transaction, cancellationToken: ct));
-        if (rows != 1)
-        {
-            throw new SagaConflictException($"{next.Name} was written by another process");
-        }
+        SqlBatch batch = new(uow);
+        batch.Insert(
+            "scheduler_service", Written, records.Select(record => Values(new StoredService(record, 0, null))), "(id) DO NOTHING");
+        return batch.ExecuteAsync(ct);
     }
 
-    /// <summary>Sets a service aside whose invariant broke: nothing moves it until an operator looks (rule S13).</summary>
-    public static Task ParkAsync(UnitOfWork uow, ServiceName name, string why, CancellationToken ct) =>
-        uow.Connection.ExecuteAsync(new CommandDefinition(
-            "UPDATE scheduler_service SET parked = @why WHERE name = @name",
-            new { name = name.Value, why }, uow.Transaction, cancellationToken: ct));
-
-    /// <summary>Takes a parked service up again, as a new version: what was decided about the parked one is void.</summary>
-    public static Task UnparkAsync(UnitOfWork uow, ServiceName name, CancellationToken ct) =>
-        uow.Connection.ExecuteAsync(new CommandDefinition(
-            "UPDATE scheduler_service SET parked = NULL, version = version + 1 WHERE name = @name",
-            new { name = name.Value }, uow.Transaction, cancellationToken: ct));
-
-    private static async Task<StoredService?> LockAsync(UnitOfWork uow, Guid id, string locking, CancellationToken ct) =>
-        StoredService.From(await uow.Connection.QuerySingleOrDefaultAsync<Row>(new CommandDefinition(
-            $"SELECT {Columns} FROM scheduler_service WHERE id = @id{locking}",
-            new { id = Key(id) }, uow.Transaction, cancellationToken: ct)));
+    /// <summary>Writes each service over the version it was loaded at.</summary>
+    public static void Update(SqlBatch batch, IEnumerable<StoredService> services) => batch.Add(
+        """
+        UPDATE scheduler_service AS s SET state = r.state, owner = r.owner, owner_incarnation = r.owner_incarnation,
+            last_owner = r.last_owner, epoch = r.epoch, flags = r.flags, restarts = r.restarts, since = r.since, reason = r.reason,
+            deadline = r.deadline, retry_at = r.retry_at, awaits_transition = r.awaits_transition, held_on = r.held_on,
+            document = r.document, version = s.version + 1, parked = r.parked, trace = r.trace
+        FROM {rows} WHERE s.id = r.id AND s.version = r.version
+        """,
+        Written,
+        services.Select(Values));
 
     private static string Key(Guid id) => id.ToString("D");
 
-    private static object Parameters(ServiceRecord record, long version) => new
+    private static object?[] Values(StoredService service)
     {
-        Id = Key(IdOf(record.Name)),
-        Name = record.Name.Value,
-        State = SchedulerJson.TextOf(record.State),
-        Owner = record.Owner?.Value,
-        OwnerIncarnation = record.OwnerIncarnation?.Value,
-        LastOwner = record.LastOwner?.Value,
-        record.Epoch,
-        Flags = string.Join(',', Flags(record)),
-        record.Restarts,
-        Since = record.Since.ToUnixTimeMilliseconds(),
-        Reason = SchedulerJson.Storable(IncompleteServices.StatusReason(record)),
-        Deadline = record.Pending?.Deadline.ToUnixTimeMilliseconds(),
-        RetryAt = record.RetryAt?.ToUnixTimeMilliseconds(),
-        AwaitsTransition = record.AwaitsTransition ? 1 : 0,
-        HeldOn = record.Hold?.Node.Value,
-        Document = JsonSerializer.Serialize(record, SchedulerJson.Options),
-        Version = version,
-        Trace = Traces.Here,
-    };
+        ServiceRecord record = service.Record;
+        return
+        [
+            Key(IdOf(record.Name)), record.Name.Value, SchedulerJson.TextOf(record.State), record.Owner?.Value,
+            record.OwnerIncarnation?.Value, record.LastOwner?.Value, record.Epoch, string.Join(',', Flags(record)), (long)record.Restarts,
+            record.Since.ToUnixTimeMilliseconds(), SchedulerJson.Storable(IncompleteServices.StatusReason(record)),
+            record.Pending?.Deadline.ToUnixTimeMilliseconds(), record.RetryAt?.ToUnixTimeMilliseconds(), record.AwaitsTransition ? 1L : 0L,
+            record.Hold?.Node.Value, JsonSerializer.Serialize(record, SchedulerJson.Options), service.Version,
+            service.Parked is { } parked ? SchedulerJson.Storable(parked) : null, service.Trace,
+        ];
+    }
 
     /// <summary>The flags every interface shows.</summary>
     public static IReadOnlyList<string> Flags(ServiceRecord record)
@@ -215,6 +147,8 @@ internal static class ServiceStore
         public long Version { get; set; }
 
         public string Document { get; set; } = "";
+
+        public long Hash { get; set; }
 
         public string? Parked { get; set; }
 

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Finds the records that the planner needs to place given services. Of all others it needs only a count per node.</summary>
+public sealed class PlacementScope(ClusterConfiguration configuration)
+{
+    private readonly IReadOnlyDictionary<ServiceName, List<Bond>> _constraints = Bond.Of(configuration);
+
+    private readonly ImmutableArray<ServiceName> _exclusive =
+        [.. configuration.Services.Where(service => service.Exclusive > 0).Select(service => service.Name)];
+
+    /// <summary>True if other services can rule a node out by their mere presence. Otherwise load only breaks ties.</summary>
+    public bool HasExclusiveServices => !_exclusive.IsEmpty;
+
+    /// <summary>The given services, all exclusive services, and every service that their constraints reach.</summary>
+    public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services)
+    {
+        HashSet<ServiceName> found = [];
+        Queue<ServiceName> next = new(services.Concat(_exclusive));
+        while (next.TryDequeue(out ServiceName name))
+        {
+            if (found.Add(name) && _constraints.TryGetValue(name, out List<Bond>? constraints))
+            {
+                constraints.ForEach(constraint => next.Enqueue(constraint.Other));
+            }
+        }
+        return [.. found];
+    }
+}

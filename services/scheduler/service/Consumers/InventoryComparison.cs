@@ -1,0 +1,77 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Deadlines;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Sagas;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Consumers;
+
+/// <summary>Compares a node's inventory with the rows (rule S13). Only services that may disagree with it are locked.</summary>
+/// <remarks>Only the newest inventory counts. That also filters duplicates, so inventories need no inbox rows.</remarks>
+internal sealed class InventoryComparison(
+    ServiceTransitions transitions, ArbiterLooks looks, OperationProgress progress, TimeProvider time, ILogger<InventoryComparison> logger)
+{
+    /// <returns>False for an outdated or duplicate inventory.</returns>
+    public async Task<bool> CompareAsync(ISchedulerTransaction work, NodeInventory inventory)
+    {
+        if (!await work.OfferInventoryAsync(inventory, time.GetUtcNow()))
+        {
+            return false;
+        }
+        progress.Note(inventory);
+        Dictionary<ServiceName, InventoryEntry> entries = inventory.Services.ToDictionary(entry => entry.Service);
+        List<ServiceRecord> here = [.. (await work.ReadOnNodeAsync(inventory.Node)).Select(service => service.Record)];
+        HashSet<ServiceName> recorded = [.. here.Where(record => IsRecorded(record, inventory)).Select(record => record.Name)];
+        HashSet<ServiceName> concerned =
+        [
+            .. here.Where(row => Disagree(row, entries, inventory) || MayBeMissed(row, entries, inventory) || AwaitsInventory(row))
+                .Select(row => row.Name),
+            .. inventory.Services.Where(entry => (entry.IsRunning && !recorded.Contains(entry.Service)) || entry.StopWaitReason is not null)
+                .Select(entry => entry.Service),
+        ];
+        if (concerned.Count > 0 && await work.LockAsync(concerned) is { Count: > 0 } rows)
+        {
+            MembershipView membership = await looks.ReadVerifiedAsync(work);
+            List<ServiceSaga> sagas = [.. rows.Select(row => transitions.Open(row, membership))];
+            foreach (ServiceSaga saga in sagas)
+            {
+                ServiceEvent.InventoryReported report = new(
+                    inventory.Node, inventory.Incarnation, entries.GetValueOrDefault(saga.Record.Name), inventory.Sequence);
+                await transitions.RaiseAsync(saga, new SagaInput($"inventory of {inventory.Node}", report));
+            }
+            await transitions.SaveAsync(work, sagas);
+        }
+        foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
+        {
+            logger.InventorySkips(broken.Service, broken.Message);
+        }
+        return true;
+    }
+
+    private static bool AwaitsInventory(ServiceRecord record) =>
+        record is { IsFlapping: true } or { IsRetryingStop: true } or { Pending.AwaitsDelivery: true };
+
+    private static bool IsRecorded(ServiceRecord record, NodeInventory inventory) =>
+        record.OwnerIncarnation == inventory.Incarnation || IsHeld(record, inventory);
+
+    private static bool IsHeld(ServiceRecord record, NodeInventory inventory) =>
+        record.Hold is { } hold && hold.Node == inventory.Node && hold.Incarnation == inventory.Incarnation;
+
+    /// <summary>True when something was ordered of the node and it is not at work on that.</summary>
+    private static bool MayBeMissed(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory) =>
+        record.Pending is { } pending && pending.Node == inventory.Node && pending.Incarnation == inventory.Incarnation
+        && !(entries.GetValueOrDefault(record.Name) is { IsBusy: true } entry && entry.Epoch == record.PendingEpoch);
+
+    private static bool Disagree(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory)
+    {
+        bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
+        if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch
+            && (there.IsPartial != record.IsPartial || IncompleteServices.IsNews(record, there)))
+        {
+            return true;
+        }
+        return (isExpected || IsHeld(record, inventory)) && entries.GetValueOrDefault(record.Name) is not { IsRunning: true };
+    }
+}

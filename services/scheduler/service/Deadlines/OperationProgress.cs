@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Sagas;
+
+namespace Quorate.Scheduler.Service.Deadlines;
+
+/// <summary>Tracks which operations are in progress on the nodes, so that their deadlines do not cause needless resends.</summary>
+/// <remarks>This is only a hint. Without it an operation is resent, which is harmless; an inventory reveals a lost one.</remarks>
+internal sealed class OperationProgress(SchedulerTiming timing, TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
+{
+    /// <summary>Replicas share the inventories, so each one sees only some of them.</summary>
+    private const double InventoryValiditySweeps = 2.5;
+
+    /// <summary>A node that completed an operation this recently is probably working through a backlog.</summary>
+    private static readonly TimeSpan ReportValidity = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan BacklogDelayMax = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<NodeName, long> _reportedAt = [];
+    private readonly ConcurrentDictionary<NodeName, (long At, HashSet<(ServiceName, long)> Busy)> _inventories = [];
+
+    /// <summary>Raised when this replica commits a deadline.</summary>
+    public Wakeup DeadlineSet { get; } = new(time, continuations);
+
+    /// <summary>Records a committed saga.</summary>
+    public void Note(ServiceSaga saga)
+    {
+        if (saga.Steps is [{ Input.Event: ServiceEvent.OperationEnded ended, Decision.IsChanged: true }])
+        {
+            _reportedAt[ended.Report.Node] = time.GetTimestamp();
+        }
+        if (saga.Record.Pending is not null)
+        {
+            DeadlineSet.Raise();
+        }
+    }
+
+    /// <summary>Records a node's newest inventory.</summary>
+    public void Note(NodeInventory inventory) => _inventories[inventory.Node] =
+        (time.GetTimestamp(), [.. inventory.Services.Where(entry => entry.IsBusy).Select(entry => (entry.Service, entry.Epoch))]);
+
+    /// <summary>True if the pending operation was sent, and its node is working on it or on operations queued before it.</summary>
+    public bool IsInProgress(ServiceRecord record) => record.Pending is { Attempt: > 0, AwaitsFencing: false } pending
+        && ((_inventories.TryGetValue(pending.Node, out (long At, HashSet<(ServiceName, long)> Busy) listed)
+                && time.GetElapsedTime(listed.At) < timing.Sweep * InventoryValiditySweeps
+                && listed.Busy.Contains((record.Name, record.PendingEpoch)))
+            || (_reportedAt.TryGetValue(pending.Node, out long at) && time.GetElapsedTime(at) < ReportValidity
+                && (time.GetUtcNow() - pending.Deadline).Duration() < BacklogDelayMax));
+}

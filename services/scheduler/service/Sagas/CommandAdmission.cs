@@ -1,0 +1,70 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Refusals;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Sagas;
+
+/// <summary>Ensures that each command is decided once, and in the order of acceptance. The service's row must be locked.</summary>
+internal static class CommandAdmission
+{
+    /// <summary>Returns the commands to decide now; none for a duplicate or an invalid message.</summary>
+    /// <remarks>Earlier commands come first, wherever their messages are: replicas consume a backlog in no particular order.</remarks>
+    public static async Task<IReadOnlyList<SagaInput>> TakeAsync(
+        ISchedulerTransaction work, IServiceCommand command, bool isExpired, DateTimeOffset now)
+    {
+        if (!CommandIntake.IsUsable(command.RequestId))
+        {
+            return await RespondAsync(Invalid(
+                command, $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character"));
+        }
+        if (command.Node is { } node && !CommandIntake.IsText(node.Value))
+        {
+            return await RespondAsync(Invalid(command, "node must be a node's name without control characters"));
+        }
+        if (isExpired && await work.FindCommandAsync(command.RequestId) is null)
+        {
+            return await RespondAsync(Refusal.Expired(command, command.Service));
+        }
+        OperationRow row = await work.AddCommandAsync(CommandIntake.RowOf(command, now));
+        return !CommandIntake.IsSame(row, command) ? await RespondAsync(Invalid(command, CommandIntake.UsedForAnother(row)))
+            : OperationStore.AnswerIn(row) is { } answered ? await RespondAsync(answered)
+            : row.State == OperationRow.Taken ? []
+            : await TakeThroughAsync(work, row);
+
+        async Task<IReadOnlyList<SagaInput>> RespondAsync(CommandAnswered response)
+        {
+            await work.PublishAsync(response, command.Service.Value);
+            return [];
+        }
+    }
+
+    private static async Task<IReadOnlyList<SagaInput>> TakeThroughAsync(ISchedulerTransaction work, OperationRow last)
+    {
+        List<SagaInput> taken = [];
+        foreach (OperationRow row in (await work.ReadEarlierCommandsAsync(last, CommandIntake.WaitingMax)).Append(last))
+        {
+            if (await work.TakeCommandAsync(row.RequestId))
+            {
+                NodeName? target = row.Node is null ? null : new NodeName(row.Node);
+                ServiceEvent.CommandReceived received = new(ServiceCommands.KindOf(row.Command), row.RequestId, target);
+                taken.Add(new SagaInput($"{row.Command} {row.RequestId}", received));
+            }
+        }
+        return taken;
+    }
+
+    /// <summary>Names no operation, so a stored command with the same id keeps its own result.</summary>
+    private static CommandAnswered Invalid(IServiceCommand command, string reason) => new()
+    {
+        RequestId = command.RequestId,
+        Operation = "",
+        Service = command.Service,
+        Result = ResultCode.Invalid,
+        Code = (int)ResultCode.Invalid,
+        IsRefused = true,
+        Reasons = [reason],
+    };
+}

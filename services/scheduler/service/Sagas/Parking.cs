@@ -1,0 +1,49 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Catalogue;
+using Quorate.Scheduler.Core;
+
+namespace Quorate.Scheduler.Service.Sagas;
+
+/// <summary>Quarantines a service whose invariant broke, so that the other services continue (rule S13).</summary>
+internal static class Parking
+{
+    /// <summary>Parks the service and fails the commands that wait for it.</summary>
+    public static Decision Park(ServiceSaga saga, SagaInput input, string reason)
+    {
+        saga.Parked = reason;
+        return Unchanged(saga,
+        [
+            new Effect.Raise(CatalogueMessage.ServiceParked, [saga.Record.Name.Value, reason]),
+            .. (saga.Record.Journey?.RequestIds ?? []).Select(requestId => Failure(saga, requestId)),
+            .. Refusal(saga, input),
+        ]);
+    }
+
+    /// <summary>A parked service ignores events and refuses every command except unpark.</summary>
+    public static Decision DecideParked(ServiceSaga saga, SagaInput input)
+    {
+        if (input.Event is not ServiceEvent.CommandReceived { Kind: CommandKind.Unpark } unpark)
+        {
+            return Unchanged(saga, Refusal(saga, input));
+        }
+        string reason = $"it is taken up again; it was parked after: {saga.Parked}";
+        saga.Parked = null;
+        return Unchanged(saga,
+        [
+            new Effect.Answer(unpark.RequestId, ResultCode.Success, saga.Record.Owner, [reason]),
+            new Effect.NeedsPlacement([saga.Record.Name]),
+        ]);
+    }
+
+    private static Decision Unchanged(ServiceSaga saga, Effect[] effects) =>
+        new(saga.Record, [.. effects], saga.Parked ?? "unparked") { IsChanged = false };
+
+    private static Effect[] Refusal(ServiceSaga saga, SagaInput input) =>
+        input.Event is ServiceEvent.CommandReceived command ? [Failure(saga, command.RequestId) with { IsRefused = true }] : [];
+
+    private static Effect.Answer Failure(ServiceSaga saga, string requestId) => new(requestId, ResultCode.Fail, saga.Record.Owner,
+    [
+        $"the service is parked after an internal error: {saga.Parked}; "
+            + "once you have looked where it runs, quorate unpark takes it up again",
+    ]);
+}

@@ -1,0 +1,135 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Deadlines;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Sagas;
+
+/// <summary>The path of every transition: open the sagas, raise events on the state machine, and commit them as one batch.</summary>
+internal sealed class ServiceTransitions(
+    ServiceStateMachine machine, ConfigurationHolder configuration, ArbiterLooks looks, EvaluationSignals signals,
+    OperationProgress progress, TimeProvider time, ILogger<ServiceTransitions> logger)
+{
+    /// <summary>Makes a saga of a loaded row.</summary>
+    public ServiceSaga Open(StoredService stored, MembershipView membership, ClusterConfiguration? plannedBy = null)
+    {
+        ClusterConfiguration active = plannedBy ?? configuration.Current;
+        return new ServiceSaga
+        {
+            CurrentState = stored.Record.State.ToString(),
+            Stored = stored,
+            Parked = stored.Parked,
+            Trace = Traces.Here,
+            Situation = new ServiceSituation
+            {
+                Service = stored.Record,
+                Configuration = active,
+                Membership = membership,
+                Now = time.GetUtcNow(),
+                Timeouts = active.FindService(stored.Record.Name) is { } definition
+                    ? OperationTimeouts.Of(definition.Tree)
+                    : OperationTimeouts.Default,
+            },
+        };
+    }
+
+    /// <summary>Makes a saga of a locked row, with everything that a command or report needs. MassTransit then raises the event.</summary>
+    public async Task<ServiceSaga> OpenAsync(ISchedulerTransaction work, StoredService stored, object message, bool isExpired)
+    {
+        IReadOnlyList<SagaInput> inputs = message switch
+        {
+            OperationEnded report => [new(CauseOf(report), new ServiceEvent.OperationEnded(report))],
+            ServiceStatusFailed report => [new($"status of {report.Resource} on {report.Node}", new ServiceEvent.StatusFailed(report))],
+            IServiceCommand command => await CommandAdmission.TakeAsync(work, command, isExpired, time.GetUtcNow()),
+            _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "not an event of a service"),
+        };
+        ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
+        saga.Inputs = inputs;
+        if (saga.Situation.Configuration.Services.Length > 1
+            && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate }))
+        {
+            saga.Situation = await WithNeighborsAsync(work, saga.Situation);
+        }
+        return saga;
+    }
+
+    /// <inheritdoc cref="ServiceStateMachine.RaiseAsync"/>
+    public Task RaiseAsync(ServiceSaga saga, SagaInput input) => machine.RaiseAsync(saga, input);
+
+    /// <summary>Writes what the sagas decided. Their rows must be locked, and unchanged since they were opened.</summary>
+    public Task SaveAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
+    {
+        work.OnCommitted(() => Announce(sagas));
+        return sagas.Any(saga => saga.HasWrites) ? work.WriteAsync(sagas) : Task.CompletedTask;
+    }
+
+    private static string CauseOf(OperationEnded report) =>
+        $"{report.Action.ToString().ToLowerInvariant()} on {report.Node} {report.Outcome.ToString().ToLowerInvariant()}";
+
+    /// <summary>Lets the core refuse a relocation that could only end on the same node.</summary>
+    private async Task<ServiceSituation> WithNeighborsAsync(ISchedulerTransaction work, ServiceSituation situation)
+    {
+        PlacementScope scope = configuration.ScopeOf(situation.Configuration);
+        ServiceName name = situation.Service.Name;
+        IReadOnlyList<StoredService> loaded = scope.Around([name]) is var names && (names.Count > 1 || scope.HasExclusiveServices)
+            ? await work.ReadScopeAsync(names)
+            : [];
+        List<StoredService> others = [.. loaded.Where(other => other.Record.Name != name)];
+        return situation with
+        {
+            Others = [.. others.Select(other => other.Record)],
+            Parked = [.. others.Where(other => other.Parked is not null).Select(other => other.Record.Name)],
+            OtherLoad = scope.HasExclusiveServices ? await work.ReadLoadAsync(loaded.Select(other => other.Record.Name)) : [],
+        };
+    }
+
+    private void Announce(IReadOnlyList<ServiceSaga> sagas)
+    {
+        // A service that lost its owner asks for placement, but the same batch has usually placed it already.
+        List<ServiceName> unplaced = [.. sagas.SelectMany(saga => saga.Effects.OfType<Effect.NeedsPlacement>()
+            .SelectMany(effect => effect.Services)
+            .Where(name => name != saga.Record.Name || saga.Record.State != ServiceState.Starting))];
+        if (unplaced.Count > 0)
+        {
+            signals.NeedPlacement(unplaced);
+        }
+        if (sagas.Any(saga => saga.Effects.OfType<Effect.NeedsSweep>().Any()))
+        {
+            signals.NeedSweep();
+        }
+        foreach (ServiceSaga saga in sagas)
+        {
+            progress.Note(saga);
+            Log(saga);
+        }
+    }
+
+    private void Log(ServiceSaga saga)
+    {
+        foreach ((SagaInput input, ServiceRecord before, Decision decision) in saga.Steps)
+        {
+            if (decision.IsChanged)
+            {
+                logger.DecisionApplied(before.Name, decision.Next.Epoch, input.Cause, decision.Reason);
+            }
+            else if (saga.Parked is { } reason)
+            {
+                logger.ParkedServiceSkipped(before.Name, reason);
+            }
+            else
+            {
+                logger.EventIgnored(before.Name, input.Cause, decision.Reason);
+            }
+        }
+        if (saga is { Stored.Parked: { } former, Parked: null })
+        {
+            logger.ServiceUnparked(saga.Record.Name, former);
+        }
+    }
+}

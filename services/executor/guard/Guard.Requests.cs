@@ -170,7 +170,7 @@ internal sealed partial class Guard
     {
         // An executor that does not wait for the answer to its begin gets no agent run before the disk has it either (rule S9).
         await begun;
-        if (CheckRun(run) is { } refusal)
+        if (await CheckRunAsync(run) is { } refusal)
         {
             Refuse(session, run.Id, NameOf(run), refusal);
             return;
@@ -186,7 +186,7 @@ internal sealed partial class Guard
         session.Send(new GuardReport.Ran { Id = run.Id, Result = result });
     }
 
-    private string? CheckRun(GuardRequest.Run run)
+    private async Task<string?> CheckRunAsync(GuardRequest.Run run)
     {
         bool isFirstSight = false;
         string? refusal;
@@ -205,7 +205,7 @@ internal sealed partial class Guard
         }
 
         // An agent installed since the start was begun: from now on its resource may run, and the disk knows before it does.
-        return refusal ?? (isFirstSight ? TryWrite(run.Service) : null);
+        return refusal ?? (isFirstSight ? await TryWriteAsync(run.Service) : null);
     }
 
     /// <summary>Off the reading thread, as a run: it writes, and a disk may hang.</summary>
@@ -222,7 +222,7 @@ internal sealed partial class Guard
         refusal ??= _runs.TryBegin(session, begin.Id, async cancellation =>
         {
             await before;
-            Begin(session, begin, cancellation);
+            await BeginAsync(session, begin, cancellation);
             begun.SetResult();
         });
         if (refusal is not null)
@@ -246,7 +246,7 @@ internal sealed partial class Guard
         }
     }
 
-    private void Begin(ExecutorSession session, GuardRequest.Begin begin, CancellationToken cancellation)
+    private async Task BeginAsync(ExecutorSession session, GuardRequest.Begin begin, CancellationToken cancellation)
     {
         ImmutableArray<string> missing =
             [.. begin.Stop.Concat(begin.Monitor).Where(invocation => _runner.Find(invocation, out _) is null).Select(invocation => invocation.Resource).Distinct()];
@@ -267,7 +267,7 @@ internal sealed partial class Guard
             }
         }
 
-        refusal ??= TryWrite(begin.Service, JournalRules.MustBeDurable(known, begin));
+        refusal ??= await TryWriteAsync(begin.Service, JournalRules.MustBeDurable(known, begin));
         lock (_gate)
         {
             refusal ??= RefuseIncarnation(begin);
@@ -312,7 +312,7 @@ internal sealed partial class Guard
             }
         }
 
-        Answer(session, finish.Id, NameOf(finish), refusal ?? TryWrite(finish.Service, isRequired: false));
+        Answer(session, finish.Id, NameOf(finish), refusal ?? await TryWriteAsync(finish.Service, isRequired: false));
     }
 
     private static string NameOf(GuardRequest.SetOnLeaseLoss set) => $"{set.OnLeaseLoss} on lease loss";
@@ -349,9 +349,9 @@ internal sealed partial class Guard
     }
 
     /// <summary>Writes the service's journal as it is in memory; the reason where the disk refuses. The gate is not held: a disk may hang.</summary>
-    private string? TryWrite(ServiceName service, bool isRequired = true)
+    private async Task<string?> TryWriteAsync(ServiceName service, bool isRequired = true)
     {
-        if (_journal.Save(service, isRequired) is not { } failure)
+        if (await _journal.SaveAsync(service, isRequired) is not { } failure)
         {
             return null;
         }

@@ -4,7 +4,7 @@ namespace Quorate.Executor.Guard;
 internal sealed class Runs
 {
     /// <summary>How many runs may be under way at once.</summary>
-    public const int RunsMax = 256;
+    public const int RunsMax = 1024;
 
     /// <summary>How long cancelled runs may take to be gone before the guard goes on: its own kill of the cgroups follows anyway.</summary>
     private static readonly TimeSpan CancelTimeMax = TimeSpan.FromSeconds(1);

@@ -16,7 +16,8 @@ internal sealed class ServiceJournal(StateDirectory state)
     private static readonly TimeSpan RequiredWait = TimeSpan.FromSeconds(20);
 
     private readonly Lock _gate = new();
-    private readonly DiskWriter _disk = new();
+    private readonly DiskWriter _disk = new(state.CommitJournal);
+    private readonly Dictionary<ServiceName, JournalEntry?> _lastWritten = [];
     private readonly Dictionary<ServiceName, JournalEntry> _entries = state.ReadJournal().ToDictionary(entry => entry.Service);
 
     public ImmutableArray<JournalEntry> Entries
@@ -67,7 +68,7 @@ internal sealed class ServiceJournal(StateDirectory state)
             }
         }
 
-        Save(entry.Service, TimeSpan.Zero);
+        QueueSave(entry.Service);
     }
 
     /// <summary>
@@ -97,28 +98,31 @@ internal sealed class ServiceJournal(StateDirectory state)
             _entries[entry.Service] = entry;
         }
 
-        Save(entry.Service, TimeSpan.Zero);
+        QueueSave(entry.Service);
     }
 
     /// <summary>Writes a service's entry as it is in memory. Returns the failure, if any; the write is then retried.</summary>
-    public Exception? Save(ServiceName service, bool isRequired) => Save(service, isRequired ? RequiredWait : DiskWriter.OptionalWait);
+    /// <remarks>An optional write is skipped if it would not change what the next guard does.</remarks>
+    public Task<Exception?> SaveAsync(ServiceName service, bool isRequired) => !isRequired && IsRecoverable(service)
+        ? Task.FromResult<Exception?>(null)
+        : SaveAsync(service, isRequired ? RequiredWait : DiskWriter.OptionalWait);
 
-    /// <summary>Writes the incarnation in order with the entries. Returns the failure, if any; the write is then retried.</summary>
+    /// <summary>Writes the incarnation. Returns the failure, if any; the write is then retried.</summary>
     public Exception? Save(IncarnationRecord record) =>
         _disk.Write("incarnation", () => state.WriteIncarnation(record), DiskWriter.OptionalWait);
 
     /// <summary>Forgets everything: the incarnation ended, proven.</summary>
     public void Clear()
     {
-        foreach (JournalEntry entry in Entries)
+        ServiceName[] services;
+        lock (_gate)
         {
-            lock (_gate)
-            {
-                _entries.Remove(entry.Service);
-            }
-
-            Save(entry.Service, isRequired: false);
+            services = [.. _entries.Keys];
+            _entries.Clear();
         }
+
+        Array.ForEach(services, QueueSave);
+        _disk.Drain();
     }
 
     /// <summary>Waits briefly for outstanding writes before the guard exits.</summary>
@@ -128,25 +132,32 @@ internal sealed class ServiceJournal(StateDirectory state)
     public static bool WasNeverStarted(JournalEntry entry, AgentInvocation invocation) =>
         entry.StartEpoch == 0 || entry.Missing.Contains(invocation.Resource);
 
-    private Exception? Save(ServiceName service, TimeSpan timeout) => _disk.Write($"journal/{service}", () => Flush(service), timeout);
+    private static string KeyOf(ServiceName service) => $"journal/{service}";
+
+    private bool IsRecoverable(ServiceName service)
+    {
+        lock (_gate)
+        {
+            return _disk.IsWritten(KeyOf(service)) && _lastWritten.GetValueOrDefault(service) is { } written
+                && _entries.GetValueOrDefault(service) is { } entry && JournalRules.HaveSameRecovery(written, entry);
+        }
+    }
+
+    private void QueueSave(ServiceName service) => _disk.Queue(KeyOf(service), () => BeginWrite(service));
+
+    private Task<Exception?> SaveAsync(ServiceName service, TimeSpan timeout) =>
+        _disk.WriteAsync(KeyOf(service), () => BeginWrite(service), timeout);
 
     /// <summary>Reads the entry only now, so that a delayed write cannot restore an older one.</summary>
-    private void Flush(ServiceName service)
+    private Action BeginWrite(ServiceName service)
     {
-        if (Find(service) is not { } entry)
+        JournalEntry? entry;
+        lock (_gate)
         {
-            state.DeleteJournal(service);
-            return;
+            entry = _lastWritten[service] = _entries.GetValueOrDefault(service);
         }
 
-        try
-        {
-            state.WriteJournal(entry);
-        }
-        catch (IOException failure) when (entry.IsStopProven && DiskWriter.IsOutage(failure))
-        {
-            // Deleting needs no space, and also tells the next guard that there is nothing to stop.
-            state.DeleteJournal(service);
-        }
+        // Only the next guard reads the files, to stop what may run. Deleting one also works on a full disk.
+        return entry is { IsStopProven: false } ? state.BeginJournal(entry) : () => state.DeleteJournal(service);
     }
 }

@@ -43,6 +43,11 @@ public static class JournalRules
         _ => true,
     };
 
+    /// <summary>True if a guard that finds either entry on disk stops and verifies the same resources.</summary>
+    public static bool HaveSameRecovery(JournalEntry one, JournalEntry other) =>
+        one.IsStopProven == other.IsStopProven && one.StartEpoch == other.StartEpoch
+        && one.Stop.SequenceEqual(other.Stop) && one.Monitor.SequenceEqual(other.Monitor) && one.Missing.SequenceEqual(other.Missing);
+
     /// <summary>The journal once an operation that may begin has begun. The same operation again changes nothing.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>
     /// <param name="begin">The request.</param>

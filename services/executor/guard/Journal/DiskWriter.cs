@@ -9,11 +9,13 @@ namespace Quorate.Executor.Guard.Journal;
 /// The queue holds at most one write per key; a newer write replaces the queued one. A failed write is retried every second until it
 /// succeeds, is replaced, or the writer is closed. The executor compiles this file too: it does not reference the guard.
 /// </remarks>
-internal sealed class DiskWriter
+/// <param name="commit">Makes a batch of completed two-step writes durable; see <see cref="WriteAsync"/>.</param>
+internal sealed class DiskWriter(Action? commit = null)
 {
     /// <summary>How long to wait for a write that the caller can do without.</summary>
     public static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(2);
 
+    private const int BatchMax = 64;
     private const int InputOutputError = 5;
     private const int NoSpace = 28;
     private const int ReadOnlyFileSystem = 30;
@@ -23,8 +25,9 @@ internal sealed class DiskWriter
 
     private readonly object _gate = new();
     private readonly OrderedDictionary<string, Request> _queued = [];
-    private readonly Dictionary<string, Action> _failed = [];
-    private (string Key, long Since)? _current;
+    private readonly Dictionary<string, Func<Action?>> _failed = [];
+    private KeyValuePair<string, Request>[] _batch = [];
+    private long _stepSince;
     private bool _hasThread;
     private bool _isClosed;
 
@@ -38,19 +41,34 @@ internal sealed class DiskWriter
     /// <param name="timeout">Reduced by the time the disk has already been hanging. The write stays queued after a timeout.</param>
     public Exception? Write(string key, Action write, TimeSpan timeout)
     {
+        Request request = Enqueue(key, () =>
+        {
+            write();
+            return null;
+        });
+        return request.Attempt.Task.Wait(Remaining(timeout)) ? request.Failure : TimedOut();
+    }
+
+    /// <summary>
+    /// Group commit. All queued writes are begun, then all are completed by the action that <paramref name="begin"/> returned, and then
+    /// one commit covers them. Otherwise as <see cref="Write"/>.
+    /// </summary>
+    public async Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout)
+    {
+        Request request = Enqueue(key, begin);
+        await request.Attempt.Task.WaitAsync(Remaining(timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return request.Attempt.Task.IsCompleted ? request.Failure : TimedOut();
+    }
+
+    /// <summary>As <see cref="WriteAsync"/>, without waiting.</summary>
+    public void Queue(string key, Func<Action> begin) => Enqueue(key, begin);
+
+    /// <summary>Waits briefly until every queued write was attempted.</summary>
+    public void Drain()
+    {
         lock (_gate)
         {
-            Request request = _queued[key] = _queued.GetValueOrDefault(key) ?? new Request { Write = write };
-            request.Write = write;
-            _failed.Remove(key);
-            if (!_hasThread)
-            {
-                _hasThread = true;
-                new Thread(Work) { IsBackground = true, Name = "disk writer" }.Start();
-            }
-
-            Monitor.PulseAll(_gate);
-            return WaitUntil(() => request.IsDone, timeout) ? request.Failure : new TimeoutException("the disk does not respond");
+            WaitUntil(() => _queued.Count == 0 && _batch.Length == 0, Remaining(OptionalWait));
         }
     }
 
@@ -59,7 +77,7 @@ internal sealed class DiskWriter
     {
         lock (_gate)
         {
-            return !_queued.ContainsKey(key) && !_failed.ContainsKey(key) && _current?.Key != key;
+            return !_queued.ContainsKey(key) && !_failed.ContainsKey(key) && !Array.Exists(_batch, write => write.Key == key);
         }
     }
 
@@ -70,13 +88,39 @@ internal sealed class DiskWriter
         {
             _isClosed = true;
             Monitor.PulseAll(_gate);
-            WaitUntil(() => !_hasThread, OptionalWait);
+            WaitUntil(() => !_hasThread, Remaining(OptionalWait));
         }
+    }
+
+    private static TimeoutException TimedOut() => new("the disk does not respond");
+
+    private Request Enqueue(string key, Func<Action?> begin)
+    {
+        lock (_gate)
+        {
+            Request request = _queued[key] = _queued.GetValueOrDefault(key) ?? new Request { Begin = begin };
+            request.Begin = begin;
+            _failed.Remove(key);
+            if (!_hasThread)
+            {
+                _hasThread = true;
+                new Thread(Work) { IsBackground = true, Name = "disk writer" }.Start();
+            }
+
+            Monitor.PulseAll(_gate);
+            return request;
+        }
+    }
+
+    private TimeSpan Remaining(TimeSpan timeout)
+    {
+        TimeSpan hanging = Volatile.Read(ref _stepSince) is > 0 and var since ? Stopwatch.GetElapsedTime(since) : TimeSpan.Zero;
+        return hanging < timeout ? timeout - hanging : TimeSpan.Zero;
     }
 
     private bool WaitUntil(Func<bool> condition, TimeSpan timeout)
     {
-        long since = _current?.Since ?? Stopwatch.GetTimestamp();
+        long since = Stopwatch.GetTimestamp();
         while (!condition() && timeout - Stopwatch.GetElapsedTime(since) is { Ticks: > 0 } left)
         {
             Monitor.Wait(_gate, left);
@@ -87,65 +131,84 @@ internal sealed class DiskWriter
 
     private void Work()
     {
-        while (Next() is var (key, request))
+        while (TakeBatch() is { Length: > 0 } batch)
         {
-            try
+            foreach ((_, Request request) in batch)
             {
-                request.Write();
-            }
-            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-            {
-                request.Failure = failure;
+                request.Failure = TryStep(() => request.Complete = request.Begin());
             }
 
+            List<Request> begun = [.. batch.Select(write => write.Value).Where(request => request.Complete is not null)];
+            begun.ForEach(request => request.Failure = TryStep(request.Complete));
+            Exception? commitFailure = begun.Count > 0 ? TryStep(commit) : null;
+            begun.ForEach(request => request.Failure ??= commitFailure);
             lock (_gate)
             {
-                if (request.Failure is not null && !_queued.ContainsKey(key))
+                _batch = [];
+                foreach ((string key, Request request) in batch)
                 {
-                    _failed[key] = request.Write;
+                    if (request.Failure is not null && !_queued.ContainsKey(key))
+                    {
+                        _failed[key] = request.Begin;
+                    }
+
+                    request.Attempt.SetResult();
                 }
 
-                request.IsDone = true;
-                _current = null;
                 Monitor.PulseAll(_gate);
             }
         }
     }
 
-    private KeyValuePair<string, Request>? Next()
+    private Exception? TryStep(Action? step)
+    {
+        Volatile.Write(ref _stepSince, Stopwatch.GetTimestamp());
+        try
+        {
+            step?.Invoke();
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure;
+        }
+        finally
+        {
+            Volatile.Write(ref _stepSince, 0);
+        }
+    }
+
+    /// <summary>Empty when the thread should end.</summary>
+    private KeyValuePair<string, Request>[] TakeBatch()
     {
         lock (_gate)
         {
-            if (_failed.Count > 0 && !WaitUntil(() => _queued.Count > 0 || _isClosed, RetryInterval))
+            if (!WaitUntil(() => _queued.Count > 0 || _isClosed, RetryInterval))
             {
-                foreach ((string key, Action write) in _failed)
+                foreach ((string key, Func<Action?> begin) in _failed)
                 {
-                    _queued[key] = new Request { Write = write };
+                    _queued[key] = new Request { Begin = begin };
                 }
 
                 _failed.Clear();
             }
 
-            if (_queued.Count == 0)
-            {
-                _hasThread = false;
-                Monitor.PulseAll(_gate);
-                return null;
-            }
-
-            KeyValuePair<string, Request> next = _queued.GetAt(0);
-            _queued.RemoveAt(0);
-            _current = (next.Key, Stopwatch.GetTimestamp());
-            return next;
+            _batch = [.. _queued.Take(BatchMax)];
+            Array.ForEach(_batch, write => _queued.Remove(write.Key));
+            _hasThread = _batch.Length > 0;
+            Monitor.PulseAll(_gate);
+            return _batch;
         }
     }
 
     private sealed class Request
     {
-        public required Action Write { get; set; }
+        public required Func<Action?> Begin { get; set; }
 
-        public bool IsDone { get; set; }
+        public Action? Complete { get; set; }
 
         public Exception? Failure { get; set; }
+
+        public TaskCompletionSource Attempt { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

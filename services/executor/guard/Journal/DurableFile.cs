@@ -8,25 +8,43 @@ internal static class DurableFile
     /// <exception cref="IOException">The disk refuses.</exception>
     public static void Write(string path, ReadOnlySpan<byte> content)
     {
+        Begin(path, content)();
+        FlushDirectory(Path.GetDirectoryName(path) ?? "/");
+    }
+
+    /// <summary>Writes a temporary file and starts its writeback, so that one file system commit can cover many files.</summary>
+    /// <returns>Flushes and renames the file. Call it once, and then <see cref="FlushDirectory"/>.</returns>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    public static Action Begin(string path, ReadOnlySpan<byte> content)
+    {
+        const int StartWriteback = 2; // SYNC_FILE_RANGE_WRITE
         string beside = $"{path}.new";
-        using (FileStream file = new(beside, FileMode.Create, FileAccess.Write, FileShare.Read))
+        FileStream file = new(beside, FileMode.Create, FileAccess.Write, FileShare.Read, bufferSize: 0);
+        try
         {
             file.Write(content);
-            file.Flush(flushToDisk: true);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
         }
 
-        File.Move(beside, path, overwrite: true);
-        FlushDirectory(Path.GetDirectoryName(path) ?? "/");
+        // Only a hint: the flush reports errors.
+        _ = Libc.SyncFileRange((int)file.SafeFileHandle.DangerousGetHandle(), 0, 0, StartWriteback);
+        return () =>
+        {
+            using (file)
+            {
+                file.Flush(flushToDisk: true);
+            }
+
+            File.Move(beside, path, overwrite: true);
+        };
     }
 
     /// <exception cref="IOException">The disk refuses.</exception>
-    public static void Delete(string path)
-    {
-        File.Delete(path);
-        FlushDirectory(Path.GetDirectoryName(path) ?? "/");
-    }
-
-    private static void FlushDirectory(string directory)
+    public static void FlushDirectory(string directory)
     {
         int descriptor = Libc.Open(directory, Libc.OpenReadOnly | Libc.OpenCloseOnExec);
         if (descriptor < 0)

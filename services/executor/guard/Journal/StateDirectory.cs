@@ -176,12 +176,15 @@ internal sealed class StateDirectory : IDisposable
             .OfType<JournalEntry>()
             .OrderBy(entry => entry.Service)];
 
-    /// <summary>Writes one service's journal; when it returns, it is on disk.</summary>
-    public void WriteJournal(JournalEntry entry) =>
-        DurableFile.Write(JournalFile(entry.Service), JsonSerializer.SerializeToUtf8Bytes(entry, GuardJson.Default.JournalEntry));
+    /// <summary>Begins to write one service's journal; see <see cref="DurableFile.Begin"/>.</summary>
+    public Action BeginJournal(JournalEntry entry) =>
+        DurableFile.Begin(JournalFile(entry.Service), JsonSerializer.SerializeToUtf8Bytes(entry, GuardJson.Default.JournalEntry));
 
     /// <summary>Forgets one service.</summary>
-    public void DeleteJournal(ServiceName service) => DurableFile.Delete(JournalFile(service));
+    public void DeleteJournal(ServiceName service) => File.Delete(JournalFile(service));
+
+    /// <summary>Makes the completed writes and deletions of journals durable.</summary>
+    public void CommitJournal() => DurableFile.FlushDirectory(Path.Combine(_path, "journal"));
 
     public void Dispose() => _ = Libc.Close(_lock);
 

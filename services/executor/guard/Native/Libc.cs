@@ -85,6 +85,9 @@ internal static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "fsync", SetLastError = true)]
     public static partial int Flush(int descriptor);
 
+    [LibraryImport(Library, EntryPoint = "sync_file_range")]
+    public static partial int SyncFileRange(int descriptor, long offset, long count, int flags);
+
     [LibraryImport(Library, EntryPoint = "flock", SetLastError = true)]
     public static partial int Lock(int descriptor, int operation);
 

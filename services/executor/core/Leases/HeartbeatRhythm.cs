@@ -13,6 +13,20 @@ public static class HeartbeatRhythm
     /// <summary>The slowest knocking of a node that is not admitted.</summary>
     public static readonly TimeSpan LastKnock = TimeSpan.FromSeconds(1);
 
+    /// <summary>How often the bus is tested while HTTP renews the lease: a third of the silence after which a node reconnects.</summary>
+    public static readonly TimeSpan BusCheckInterval = LeaseState.BusSilenceMin / 3;
+
+    /// <summary>
+    /// True if a heartbeat is also sent over the bus, where it costs the broker a replicated write. That is skipped only while the
+    /// previous heartbeat was granted over HTTP and a recent one was answered over the bus.
+    /// </summary>
+    /// <param name="lease">The current state.</param>
+    /// <param name="sequence">Of the heartbeat to send.</param>
+    public static bool UsesBus(LeaseState lease, long sequence) =>
+        lease.NewestHttpGrant == 0 || lease.NewestBusAnswer == 0
+        || lease.NewestHttpGrant != lease.Sent.Keys.LastOrDefault(sent => sent < sequence)
+        || sequence - lease.NewestBusAnswer >= BusCheckInterval.TotalMilliseconds;
+
     /// <summary>The pause before the next heartbeat: ttl/5 once admitted; before that growing from 200 ms to 1 s, never slower than ttl/5.</summary>
     /// <param name="lease">What is known now.</param>
     /// <param name="beatsSent">How many heartbeats went out before the first grant, from 0.</param>

@@ -61,6 +61,9 @@ public sealed record LeaseState
     /// <summary>The newest sequence that was granted; 0 before the first.</summary>
     public long NewestGrant { get; private init; }
 
+    /// <summary>The newest sequence that was granted over HTTP; 0 before the first.</summary>
+    public long NewestHttpGrant { get; private init; }
+
     /// <summary>The highest membership generation named by a grant; 0 before the first.</summary>
     public long GrantedGeneration { get; private init; }
 
@@ -157,6 +160,7 @@ public sealed record LeaseState
         // A grant that is over when it comes permits nothing and ends nothing: nothing ran under it, and the guard never heard of it.
         bool isGrant = answer.Verdict == HeartbeatVerdict.Granted && answer.TtlMilliseconds >= TtlMin.TotalMilliseconds
             && sentAt + answer.TtlMilliseconds > now;
+        state = isGrant && !overBus ? state with { NewestHttpGrant = Math.Max(state.NewestHttpGrant, answer.Sequence) } : state;
         return isGrant && !state.HasEnded ? state.WithGrant(answer, sentAt) : state;
     }
 

@@ -24,6 +24,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
     private readonly UnfenceAgents _agents =
         new(node, new FenceAgentRunner(parts.Settings.FenceAgentDirectories), parts.Settings.FenceTimeout);
 
+    private readonly ChangeSignal _offered = new();
     private readonly Lock _gate = new();
     private volatile ClusterConfiguration? _wanted;
     private volatile string? _failure;
@@ -33,6 +34,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
     public async Task<string?> WaitAsync(ClusterConfiguration configuration, CancellationToken cancellation)
     {
         Offer(configuration);
+        _offered.Raise();
         for (TimeSpan waited = TimeSpan.Zero; Pending() is not null; waited += PollInterval)
         {
             if (waited >= StartWaitMax && _failure is null)
@@ -59,10 +61,15 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
         {
             while (true)
             {
+                Task[] changes = [lease.AnswerChanged.Next, _offered.Next];
                 await FollowQuorumAsync(cancellation);
                 if (Pending() is not { } pending)
                 {
                     Report(null);
+                    if (lease.NewestAnswer is not { HasUnfencing: true })
+                    {
+                        await Task.WhenAny(changes).WaitAsync(cancellation);
+                    }
                 }
                 else if (IsPermitted() && await UnfenceAsync(pending, cancellation) is { } failure)
                 {

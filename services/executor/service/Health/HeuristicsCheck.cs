@@ -9,8 +9,6 @@ namespace Quorate.Executor.Service.Health;
 /// <summary>Keeps the heuristics of the active configuration running. Heartbeat responses name that configuration.</summary>
 internal sealed class HeuristicsCheck(SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease)
 {
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
-
     /// <summary>Runs until cancelled. Call it before the first heartbeat.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -50,7 +48,7 @@ internal sealed class HeuristicsCheck(SessionParts parts, GuardReport.Hello gree
     {
         while (true)
         {
-            await Task.Delay(PollInterval, cancellation);
+            Task changed = lease.AnswerChanged.Next;
             // An older quorum replica names no digest, which changes nothing once one is known.
             string? digest = lease.NewestAnswer switch
             {
@@ -60,6 +58,7 @@ internal sealed class HeuristicsCheck(SessionParts parts, GuardReport.Hello gree
             };
             if (digest is null || digest == current || !digest.All(char.IsAsciiHexDigitLower))
             {
+                await changed.WaitAsync(cancellation);
                 continue;
             }
 

@@ -81,7 +81,11 @@ internal sealed class HeartbeatLoop(
             {
                 (long sequence, LeaseState state, LeaseLossState loss) = lease.NextBeat();
                 NodeHeartbeat heartbeat = Heartbeat(sequence, state, loss, isLeaving: false);
-                parts.Bus.Publish(heartbeat);
+                if (HeartbeatRhythm.UsesBus(state, sequence))
+                {
+                    parts.Bus.Publish(heartbeat);
+                }
+
                 sending.RemoveAll(task => task.IsCompleted);
                 sending.Add(SendAsync(heartbeat, state.Ttl / 2, cancellation));
                 sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));

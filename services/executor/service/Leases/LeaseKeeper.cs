@@ -25,6 +25,9 @@ internal sealed class LeaseKeeper(
     private bool _isWithdrawn;
     private bool _isClosed;
 
+    /// <summary>Raised when <see cref="NewestAnswer"/> has another verdict or names another configuration.</summary>
+    public ChangeSignal AnswerChanged { get; } = new();
+
     /// <summary>The lease as it is now.</summary>
     public LeaseState Current
     {
@@ -87,7 +90,13 @@ internal sealed class LeaseKeeper(
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
             _state = before.WithAnswer(answer, overBus, BootClock.Milliseconds);
             bool isExtension = answer.Verdict == HeartbeatVerdict.Extended; // must not hide the reason of a refusal
+            HeartbeatAnswer? previous = _newest;
             _newest = _newest is null || (answer.Sequence >= _newest.Sequence && !isExtension) ? answer : _newest;
+            if (Summary(previous) != Summary(_newest))
+            {
+                AnswerChanged.Raise();
+            }
+
             isAdmission = !before.IsAdmitted && _state.IsAdmitted;
             if (_state.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_state.HasEnded)
             {
@@ -143,6 +152,9 @@ internal sealed class LeaseKeeper(
 
     /// <summary>Waits for what the guard is being asked; it ends with the incarnation's work at the latest.</summary>
     public Task SettleAsync() => _asking;
+
+    private static (HeartbeatVerdict?, string?, bool?, bool?) Summary(HeartbeatAnswer? answer) =>
+        (answer?.Verdict, answer?.ConfigurationDigest, answer?.HasHeuristics, answer?.HasUnfencing);
 
     /// <summary>One at a time, and no heartbeat waits for it: the guard's disk may hang.</summary>
     private async Task AskAsync(OnLeaseLoss what)

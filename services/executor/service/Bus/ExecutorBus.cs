@@ -17,8 +17,11 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     /// <summary>Heartbeats and inventories that may wait; the oldest goes first.</summary>
     private const int RhythmMax = 16;
 
-    /// <summary>Answers that may wait; the oldest goes first, and is asked for again by the scheduler.</summary>
-    private const int AnswersMax = 4096;
+    /// <summary>Answers that may wait in a lane; the oldest goes first, and is asked for again by the scheduler.</summary>
+    private const int AnswersMax = 1024;
+
+    /// <summary>Each lane waits for one publisher confirm at a time. The messages of a service share a lane and stay in order.</summary>
+    private const int AnswerLanes = 16;
 
     /// <summary>How often an answer is tried, at least half a second apart; one that never left is asked for again (rule S8).</summary>
     private const int AnswerTriesMax = 600;
@@ -32,7 +35,8 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
     private readonly Channel<Func<CancellationToken, Task<bool>>> _rhythm = Lane(RhythmMax);
-    private readonly Channel<Func<CancellationToken, Task<bool>>> _answers = Lane(AnswersMax);
+    private readonly Channel<Func<CancellationToken, Task<bool>>>[] _answers =
+        [.. Enumerable.Range(0, AnswerLanes).Select(_ => Lane(AnswersMax))];
 
     /// <summary>Responses to diagnostic queries, which must not displace heartbeats.</summary>
     private readonly Channel<Func<CancellationToken, Task<bool>>> _inspections = Lane(RhythmMax);
@@ -45,7 +49,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     {
         Channel<Func<CancellationToken, Task<bool>>> lane =
             message is NodeInventory { Inspection: not null } ? _inspections
-            : message is NodeHeartbeat or NodeInventory ? _rhythm : _answers;
+            : message is NodeHeartbeat or NodeInventory ? _rhythm : _answers[LaneOf(message)];
         string? trace = Traces.Here;
         lane.Writer.TryWrite(cancellation => PublishAsync(message, trace, cancellation));
     }
@@ -89,7 +93,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     {
         _rhythm.Writer.TryComplete();
         _inspections.Writer.TryComplete();
-        _answers.Writer.TryComplete();
+        Array.ForEach(_answers, lane => lane.Writer.TryComplete());
         if (ExecuteTask is { } delivering)
         {
             await Task.WhenAny(delivering, Task.Delay(LastWordsTimeMax, cancellationToken));
@@ -100,9 +104,16 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(
-            DeliverAsync(_inspections.Reader, triesMax: 1, stoppingToken),
-            DeliverAsync(_rhythm.Reader, triesMax: 1, stoppingToken), DeliverAsync(_answers.Reader, AnswerTriesMax, stoppingToken));
+        Task.WhenAll(_answers.Select(lane => DeliverAsync(lane.Reader, AnswerTriesMax, stoppingToken))
+            .Append(DeliverAsync(_inspections.Reader, triesMax: 1, stoppingToken))
+            .Append(DeliverAsync(_rhythm.Reader, triesMax: 1, stoppingToken)));
+
+    private static uint LaneOf(object message)
+    {
+        ServiceName? service =
+            (message as OperationEnded)?.Service ?? (message as ServiceStatusFailed)?.Service ?? (message as MessageRaised)?.Service;
+        return unchecked((uint)service.GetHashCode()) % AnswerLanes;
+    }
 
     /// <summary>On a lane's own task, where the trace that the message belongs to has to be taken up again.</summary>
     private async Task<bool> PublishAsync<T>(T message, string? trace, CancellationToken cancellation) where T : class

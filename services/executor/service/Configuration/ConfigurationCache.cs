@@ -27,6 +27,8 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
     private readonly ConcurrentDictionary<string, TaskCompletionSource> _awaited = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private readonly DiskWriter _disk = new();
+    private readonly Dictionary<string, long> _askedAt = new(StringComparer.Ordinal);
+    private volatile InitialFile? _initial;
 
     /// <summary>What this node holds already; null when it would have to ask.</summary>
     public ConfigurationResult? Find(string digest)
@@ -62,7 +64,8 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
             ClusterConfiguration? last = kept.OrderByDescending(file => file.LastWriteTimeUtc)
                 .Select(file => Find(Path.GetFileNameWithoutExtension(file.Name))?.Configuration).OfType<ClusterConfiguration>().FirstOrDefault();
             string? text = last is null && File.Exists(first) ? ConfigurationText.DecodeLeniently(File.ReadAllBytes(first)) : null;
-            return text is null ? last : ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration;
+            _initial = text is null ? null : new(DigestOf(text), text, ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn));
+            return last ?? _initial?.Result.Configuration;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -82,12 +85,23 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
             return known;
         }
 
+        if (_initial is { Result.Configuration.Version: var version } initial && initial.Digest == digest)
+        {
+            _read[digest] = initial.Result;
+            Take(new ConfigurationPublished { Version = version, Digest = digest, Text = initial.Text });
+            return initial.Result;
+        }
+
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(WaitMax);
         TaskCompletionSource arrival = _awaited.GetOrAdd(digest, _ => new(TaskCreationOptions.RunContinuationsAsynchronously));
         while (Find(digest) is null)
         {
-            ask();
+            if (IsTimeToAsk(digest))
+            {
+                ask();
+            }
+
             try
             {
                 await arrival.Task.WaitAsync(AskAgainAfter, limit.Token);
@@ -127,8 +141,28 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
         }
     }
 
+    /// <summary>In a failover many starts wait for the same configuration. One request serves them all.</summary>
+    private bool IsTimeToAsk(string digest)
+    {
+        lock (_askedAt)
+        {
+            long now = Environment.TickCount64;
+            foreach ((string old, _) in _askedAt.Where(asked => now - asked.Value > AskAgainAfter.TotalMilliseconds / 2).ToList())
+            {
+                _askedAt.Remove(old);
+            }
+
+            return _askedAt.TryAdd(digest, now);
+        }
+    }
+
     private ConfigurationResult? Remember(string digest, string text)
     {
+        if (_read.TryGetValue(digest, out ConfigurationResult? known))
+        {
+            return known;
+        }
+
         if (DigestOf(text) != digest)
         {
             logger.ConfigurationDamaged(0, digest);
@@ -167,4 +201,6 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
     private string FileOf(string digest) => Path.Combine(_directory, $"{digest}.conf");
 
     private static string DigestOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    private sealed record InitialFile(string Digest, string Text, ConfigurationResult Result);
 }

@@ -51,6 +51,21 @@ public sealed class QuorateOptions
     /// </summary>
     public string StateDirectory { get; set; } = "";
 
+    /// <summary>Executor: starts at a time, 1 to 128.</summary>
+    public int ConcurrentStarts { get; set; } = 16;
+
+    /// <summary>Executor: stops and probes at a time, 1 to 128.</summary>
+    public int ConcurrentStops { get; set; } = 16;
+
+    /// <summary>Executor: status checks at a time, 1 to 128.</summary>
+    public int ConcurrentChecks { get; set; } = 8;
+
+    /// <summary>Executor: outgoing live migrations at a time, 1 to 128.</summary>
+    public int ConcurrentMigrations { get; set; } = 16;
+
+    /// <summary>Executor: starts, stops and checks that run for over a second count here instead, 0 to 256.</summary>
+    public int ConcurrentSlowOperations { get; set; } = 128;
+
     /// <summary>Rmtab: the table of NFS clients that <c>rpc.mountd</c> writes; its lock lies beside it.</summary>
     public string RmtabFile { get; set; } = "/var/lib/nfs/rmtab";
 

@@ -18,6 +18,9 @@ public sealed record ExecutorSettings
     /// <summary>Base addresses of the quorum replicas; empty where heartbeats go over the bus only.</summary>
     public ImmutableArray<Uri> QuorumUrls { get; init; } = [];
 
+    /// <summary>How many operations run at a time.</summary>
+    public ConcurrencyLimits Concurrency { get; init; } = ConcurrencyLimits.Of(new());
+
     /// <summary>Holds the token for those replicas; null where they ask for none.</summary>
     public string? TokenFile { get; init; }
 

@@ -275,7 +275,7 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
             await _node.SendOrderAsync(new ServiceName($"service:s{number}"), NodeAction.Start, 1, digest);
         }
 
-        await _node.UntilAsync(() => Lines($"{_node.Root}/begun") == 16, "as many starts hang as run at a time");
+        await _node.UntilAsync(() => Lines($"{_node.Root}/begun") >= 16, "as many starts hang as run at a time");
         OperationEnded answer = await _node.OrderAsync(NodeAction.Stop, 2, digest);
 
         Assert.Equal(("service:web", NodeAction.Stop, OperationOutcome.Succeeded), (answer.Service.Value, answer.Action, answer.Outcome));

@@ -31,6 +31,12 @@ internal sealed record ActorContext
     /// <summary>How many services are looked at together as the node starts.</summary>
     public required SemaphoreSlim Looks { get; init; }
 
+    /// <summary>Limits live migrations; null counts them as stops.</summary>
+    public SemaphoreSlim? Migrations { get; init; }
+
+    /// <summary>The slots for slow work; see <see cref="OperationSlots"/>.</summary>
+    public SemaphoreSlim? Slow { get; init; }
+
     /// <summary>Where numbered messages are raised.</summary>
     public required MessageRaiser Messages { get; init; }
 

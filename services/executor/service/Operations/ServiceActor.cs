@@ -23,6 +23,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     private readonly Channel<Work> _work = Channel.CreateBounded<Work>(new BoundedChannelOptions(OrdersMax) { SingleReader = true });
 
     private readonly Lock _gate = new();
+    private Task<Work>? _nextWork;
     private CancellationTokenSource? _checking;
     private LocalTree? _local = journal is null ? null : LocalTree.Of(journal);
     private bool _mayRun = journal is { StartEpoch: > 0, IsStopProven: false };
@@ -81,10 +82,10 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             if (await NextAsync(cancellation) is { } work)
             {
                 using Activity? span = SpanOf(work);
-                await work.Limit.WaitAsync(cancellation);
+                SemaphoreSlim? slow = work.Limit == context.Migrations ? null : context.Slow;
                 try
                 {
-                    await work.RunAsync(cancellation);
+                    await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation), cancellation);
                 }
                 catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
                 {
@@ -94,7 +95,6 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
                 {
                     // What is not proven stopped by now may have files open there again, or still.
                     Volatile.Write(ref _letGo, []);
-                    work.Limit.Release();
                 }
             }
             else
@@ -130,7 +130,12 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     }
 
     /// <summary>Whatever starts that hang have taken, a stop finds room: what another node waits for is a stop.</summary>
-    private SemaphoreSlim LimitOf(OperateService order) => order.Action is NodeAction.Start or NodeAction.Condstart ? context.Starts : context.Stops;
+    private SemaphoreSlim LimitOf(OperateService order) => order.Action switch
+    {
+        NodeAction.Start or NodeAction.Condstart => context.Starts,
+        NodeAction.Migrate => context.Migrations ?? context.Stops,
+        _ => context.Stops,
+    };
 
     private bool TryAdd(SemaphoreSlim limit, Func<CancellationToken, Task> run, OperateService? order = null, string? trace = null)
     {
@@ -146,21 +151,18 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     /// <summary>The next operation; null when it is time to look for due checks.</summary>
     private async Task<Work?> NextAsync(CancellationToken cancellation)
     {
-        if (_checks?.NextDue is null)
-        {
-            return await _work.Reader.ReadAsync(cancellation);
-        }
-
-        using CancellationTokenSource tick = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        tick.CancelAfter(_pollInterval);
-        try
-        {
-            return await _work.Reader.ReadAsync(tick.Token);
-        }
-        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        // The read outlives a timeout: cancelling it would cost an exception per check.
+        Task next = _nextWork ??= _work.Reader.ReadAsync(cancellation).AsTask();
+        TimeSpan wait = _checks?.NextDue is null ? Timeout.InfiniteTimeSpan : _pollInterval + StatusPoll.TimerResolution;
+        await next.WaitAsync(wait, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!next.IsCompleted)
         {
             return null;
         }
+
+        Work work = await _nextWork;
+        _nextWork = null;
+        return work;
     }
 
     private async Task OperateAsync(OperateService order, CancellationToken cancellation)

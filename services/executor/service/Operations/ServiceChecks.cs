@@ -203,15 +203,11 @@ internal sealed class ServiceChecks
     {
         try
         {
-            await _context.Checks.WaitAsync(cancellation);
-            try
-            {
-                return await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation);
-            }
-            finally
-            {
-                _context.Checks.Release();
-            }
+            AgentResult? result = null;
+            await OperationSlots.RunAsync(
+                _context.Checks, _context.Slow,
+                async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation), cancellation);
+            return result;
         }
         catch (OperationCanceledException)
         {

@@ -9,4 +9,7 @@ internal static class StatusPoll
 
     /// <summary>The least; a zero from anywhere must not spin.</summary>
     public static readonly TimeSpan Least = TimeSpan.FromSeconds(1);
+
+    /// <summary>A timer can fire this much early. A check that was not yet due then would wait for a whole further interval.</summary>
+    public static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(10);
 }

@@ -26,10 +26,6 @@ namespace Quorate.Executor.Service.Sessions;
 /// </summary>
 internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
 {
-    private const int StartsMax = 16;
-    private const int StopsMax = 16;
-    private const int ChecksMax = 8;
-
     private readonly SessionParts _parts;
     private readonly GuardReport.Hello _greeting;
     private readonly ILogger _logger;
@@ -66,10 +62,12 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Runner = new TreeRunner(parts.Guard, agents, IsMountedForOthers, _logger),
             Exports = exports,
             Trees = new TreeSource(parts.Configurations, parts.Bus, parts.Messages, _unfencing),
-            Starts = new SemaphoreSlim(StartsMax),
-            Stops = new SemaphoreSlim(StopsMax),
-            Checks = new SemaphoreSlim(ChecksMax),
-            Looks = new SemaphoreSlim(ChecksMax),
+            Starts = new SemaphoreSlim(parts.Settings.Concurrency.Starts),
+            Stops = new SemaphoreSlim(parts.Settings.Concurrency.Stops),
+            Checks = new SemaphoreSlim(parts.Settings.Concurrency.Checks),
+            Looks = new SemaphoreSlim(parts.Settings.Concurrency.Checks),
+            Migrations = new SemaphoreSlim(parts.Settings.Concurrency.Migrations),
+            Slow = new SemaphoreSlim(parts.Settings.Concurrency.Slow),
             Messages = parts.Messages,
             Logger = _logger,
             Ended = End,
@@ -159,6 +157,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _context.Stops.Dispose();
         _context.Checks.Dispose();
         _context.Looks.Dispose();
+        _context.Migrations?.Dispose();
+        _context.Slow?.Dispose();
     }
 
     private void Take(OperateService order, bool mayWait)

@@ -1,0 +1,33 @@
+namespace Quorate.Executor.Service.Operations;
+
+/// <summary>Limits concurrent work without letting hung agents hold up other services.</summary>
+internal static class OperationSlots
+{
+    private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>Runs work in a slot of <paramref name="limit"/>. Slow work moves to <paramref name="slow"/> if that has room.</summary>
+    public static async Task RunAsync(SemaphoreSlim limit, SemaphoreSlim? slow, Func<Task> work, CancellationToken cancellation)
+    {
+        await limit.WaitAsync(cancellation);
+        SemaphoreSlim held = limit;
+        try
+        {
+            Task running = work();
+            while (slow is not null && held != slow && !running.IsCompleted)
+            {
+                await running.WaitAsync(SlowAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!running.IsCompleted && await slow.WaitAsync(0, CancellationToken.None))
+                {
+                    held = slow;
+                    limit.Release();
+                }
+            }
+
+            await running;
+        }
+        finally
+        {
+            held.Release();
+        }
+    }
+}

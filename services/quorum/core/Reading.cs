@@ -25,6 +25,9 @@ public sealed record Reading
     /// <summary>True when this replica failed to store heartbeats since the reading before: it cannot tell silence from its own failure.</summary>
     public bool RenewalsFailed { get; init; }
 
+    /// <summary>When this replica saw the renewal in each row committed, for those that it handled itself.</summary>
+    public ImmutableDictionary<Fact, TimeSpan> RenewedAt { get; init; } = ImmutableDictionary<Fact, TimeSpan>.Empty;
+
     /// <summary>When this replica last extended the lease of each node. The node was not silent then, whatever its row says.</summary>
     public ImmutableDictionary<NodeName, TimeSpan> ExtendedAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 

@@ -28,7 +28,11 @@ public sealed record Watch
         ImmutableDictionary<Fact, TimeSpan>.Builder since = ImmutableDictionary.CreateBuilder<Fact, TimeSpan>();
         foreach (Fact fact in FactsOf(reading, configuration))
         {
-            since[fact] = isContinuous && Since.TryGetValue(fact, out TimeSpan seen) ? seen : reading.EndedAt;
+            // A heartbeat was sent before its renewal was seen, so silence that counts from the renewal still outlasts the lease.
+            since[fact] = !isContinuous ? reading.EndedAt
+                : Since.TryGetValue(fact, out TimeSpan seen) ? seen
+                : reading.RenewedAt.TryGetValue(fact, out TimeSpan renewed) && renewed > BeganAt ? renewed
+                : reading.EndedAt;
             if (fact.Kind == FactKind.Silent && reading.ExtendedAt.TryGetValue(fact.Node, out TimeSpan extended) && extended > since[fact])
             {
                 since[fact] = extended;

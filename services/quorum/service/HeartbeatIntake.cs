@@ -172,6 +172,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         LeaseStore store = new(connection, null, _database.Dialect);
         foreach (LeaseRow row in await store.RenewAsync(newest))
         {
+            _view.Renewals[row.Node] = (Fact.Silent(row), _time.GetTimestamp());
             foreach (PendingHeartbeat pending in lives[(row.Node, row.Incarnation)].Where(pending => pending.Heartbeat.Sequence == row.Sequence))
             {
                 open.Remove(pending);
@@ -207,6 +208,7 @@ internal sealed class HeartbeatIntake : BackgroundService
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation
                 && Admission.Decide(SituationOf(copy.Heartbeat, row, row, arbiter, null)) is AdmissionDecision.Repeat repeat)
             {
+                _view.Renewals[row.Node] = (Fact.Silent(row), _time.GetTimestamp());
                 open.Remove(copy);
                 copy.Answer(AnswerOf(copy.Heartbeat, repeat, row.Ttl, arbiter, row));
             }

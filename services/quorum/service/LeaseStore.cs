@@ -17,12 +17,13 @@ namespace Quorate.Quorum.Service;
 /// <param name="dialect">Of the database.</param>
 internal sealed class LeaseStore(DbConnection connection, DbTransaction? transaction, SqlDialect dialect)
 {
+    public const string SelectCurrent = $"SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 ORDER BY node";
+
     public async Task<StateRecord> ReadStateAsync(bool forUpdate = false) => await connection.QuerySingleAsync<StateRecord>(
         $"SELECT {StateRecord.Columns} FROM quorum_state WHERE id = 1{(forUpdate ? dialect.ForUpdate : "")}", transaction: transaction);
 
     public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync() =>
-        Rows(await connection.QueryAsync<LeaseRecord>(
-            $"SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 ORDER BY node", transaction: transaction));
+        Rows(await connection.QueryAsync<LeaseRecord>(SelectCurrent, transaction: transaction));
 
     public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync(IReadOnlyCollection<NodeName> nodes)
     {
@@ -194,18 +195,14 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>A replica's own beat, and the arbiter's count with it.</summary>
     /// <returns>The arbiter with that count.</returns>
-    public async Task<StateRecord> BeatAsync(string replica, DateTimeOffset now)
-    {
-        await connection.ExecuteAsync(
-            """
-            INSERT INTO quorum_replica_beat (replica, tie_breaker_beat, beat, beaten_at) VALUES (@replica, 1, 1, @now)
-            ON CONFLICT (replica) DO UPDATE SET tie_breaker_beat = quorum_replica_beat.beat + 1,
-                beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at
-            """,
-            new { replica, now }, transaction);
-        return await connection.QuerySingleAsync<StateRecord>(
-            $"UPDATE quorum_state SET sequence = sequence + 1 WHERE id = 1 RETURNING {StateRecord.Columns}", transaction: transaction);
-    }
+    public Task<StateRecord> BeatAsync(string replica, DateTimeOffset now) => connection.QuerySingleAsync<StateRecord>(
+        $"""
+        INSERT INTO quorum_replica_beat (replica, tie_breaker_beat, beat, beaten_at) VALUES (@replica, 1, 1, @now)
+        ON CONFLICT (replica) DO UPDATE SET tie_breaker_beat = quorum_replica_beat.beat + 1,
+            beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at;
+        UPDATE quorum_state SET sequence = sequence + 1 WHERE id = 1 RETURNING {StateRecord.Columns}
+        """,
+        new { replica, now }, transaction);
 
     /// <summary>True if a replica that ignores <c>quorumd</c> was active after the given time.</summary>
     public async Task<bool> HasLegacyReplicaAsync(DateTimeOffset since) => await connection.ExecuteScalarAsync<long>(

@@ -33,6 +33,7 @@ internal sealed class MembershipTicker(
     private readonly long _begun = failsafe.Begun;
     private Watch _watch = Watch.Nothing;
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
+    private TimeSpan _interval;
     private TimeSpan? _nextDueAt;
     private bool _isFailing;
     private bool _hasLegacyReplica;
@@ -61,8 +62,9 @@ internal sealed class MembershipTicker(
     /// <summary>Until the next tick, or until a wait ends: a node is lost and fenced when its time is over, not up to a tick later.</summary>
     private TimeSpan Pause()
     {
-        TimeSpan untilDue = !_isFailing && _nextDueAt is { } due ? due - Monotonic : timing.TickInterval;
-        return untilDue >= timing.TickInterval ? timing.TickInterval : untilDue <= PauseMin ? PauseMin : untilDue;
+        TimeSpan interval = _isFailing ? timing.TickInterval : _interval;
+        TimeSpan untilDue = !_isFailing && _nextDueAt is { } due ? due - Monotonic : interval;
+        return untilDue >= interval ? interval : untilDue <= PauseMin ? PauseMin : untilDue;
     }
 
     private async Task TickSafelyAsync(CancellationToken cancellationToken)
@@ -96,7 +98,13 @@ internal sealed class MembershipTicker(
         failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
         view.DistrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));
         view.Leases = new SeenLeases(_begun, reading.EndedAt, LeaseEnds.Find(_watch, reading));
-        _nextDueAt = new[] { Silence.NextAt(_watch, reading), TimeFencing.NextAt(_watch, reading, configuration.Current) }.Min();
+        _interval = requests.Count > 0 ? timing.TickInterval : TickRate.IntervalAfter(reading, timing);
+        _nextDueAt = new[]
+        {
+            Silence.NextAt(_watch, reading),
+            TimeFencing.NextAt(_watch, reading, configuration.Current),
+            FencingDue.NextAt(_watch, reading, configuration.Current, timing),
+        }.Min();
         DateTimeOffset now = time.GetUtcNow();
         ImmutableArray<LeaseRow> fenced = TimeFencing.FindDue(_watch, reading, configuration.Current, now);
         ImmutableArray<LeaseRow> lost = [.. Silence.FindLost(_watch, reading, now).Where(row => !fenced.Any(due => due.Node == row.Node))];
@@ -135,30 +143,37 @@ internal sealed class MembershipTicker(
             await SayItWentBackAsync(beaten, highest, cancellationToken);
         }
 
-        await new ConfigurationStore(work.Connection, null).RefreshAsync(configuration);
-        IReadOnlyList<LeaseRow> rows = await new LeaseStore(work.Connection, null, _beats.Dialect).ReadCurrentAsync();
-        IReadOnlyList<FenceRow> fences = await new FenceStore(work.Connection, null).ReadOpenAsync();
-        await ReadFenceDevicesAsync(work.Connection);
-        IReadOnlyList<MaintenanceRequest> requests = await new MaintenanceStore(work.Connection, null).ReadOpenAsync();
+        TickRows rows = await TickRows.ReadAsync(work.Connection);
+        if (rows.ConfigurationDigest != configuration.Current.Digest)
+        {
+            await new ConfigurationStore(work.Connection, null).RefreshAsync(configuration);
+        }
+
+        IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await new FenceStore(work.Connection, null).ReadOpenAsync() : [];
+        await ReadFenceDevicesAsync(work.Connection, rows);
+        IReadOnlyList<MaintenanceRequest> requests =
+            rows.MaintenanceRequests > 0 ? await new MaintenanceStore(work.Connection, null).ReadOpenAsync() : [];
         _hasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
             && await new LeaseStore(work.Connection, null, _beats.Dialect).HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
         Reading reading = new()
         {
             BeganAt = beganAt,
+            RenewedAt = view.Renewals.Values.ToImmutableDictionary(seen => seen.Silence, seen => time.GetElapsedTime(_begun, seen.SeenAt)),
             EndedAt = Monotonic,
             Arbiter = beaten with { IsTrusted = beaten.IsTrusted && !hasGoneBack },
-            Rows = [.. rows],
+            Rows = rows.Leases,
             Fences = [.. fences],
         };
         reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work.Connection);
         return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.ToMembership(), requests);
     }
 
-    private async Task ReadFenceDevicesAsync(DbConnection connection)
+    private async Task ReadFenceDevicesAsync(DbConnection connection, TickRows rows)
     {
         bool hasDevices = configuration.Current.Nodes.Any(node => node.HasFenceDevice);
-        view.Fencing = view.Fencing.Next(hasDevices ? [.. await new FenceStore(connection, null).ReadRunningAsync()] : [], Monotonic);
-        _fenceWarnings = hasDevices ? await new FenceWarningStore(connection, null).ReadAsync() : [];
+        bool mayBeFencing = hasDevices && rows.OpenFences > 0;
+        view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await new FenceStore(connection, null).ReadRunningAsync()] : [], Monotonic);
+        _fenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await new FenceWarningStore(connection, null).ReadAsync() : [];
     }
 
     private MembershipTransition? Evaluate(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>

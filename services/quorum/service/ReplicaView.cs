@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
@@ -48,6 +49,9 @@ internal sealed class ReplicaView : IDisposable
 
     /// <summary>The nodes for which a fence agent may be running, as of the last tick.</summary>
     public FenceActivity Fencing { get; set; } = FenceActivity.None;
+
+    /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>
+    public ConcurrentDictionary<NodeName, (Fact Silence, long SeenAt)> Renewals { get; } = new();
 
     /// <summary>Why the last beat failed; null when it did not.</summary>
     public string? BeatFailure { get; set; }

@@ -204,6 +204,18 @@ public sealed class When_a_node_falls_silent
         Assert.Equal(isDue, !TimeFencing.FindDue(watch, reading, Bare, Cluster.Noon).IsEmpty);
     }
 
+    [Fact]
+    public void The_replica_wakes_once_when_fencing_becomes_due()
+    {
+        QuorumTiming timing = QuorumTiming.For(TimeSpan.FromSeconds(1));
+        (Watch early, Reading before) = Watch.Nothing.Watching(250, 250, Cluster.Quorate, Row.As(LeaseState.Lost));
+        (Watch late, Reading after) = Watch.Nothing.Watching(250, 550, Cluster.Quorate, Row.As(LeaseState.Lost));
+
+        Assert.Equal(TimeSpan.FromMilliseconds(250 + 200), FencingDue.NextAt(early, before, Fenced, timing));
+        Assert.Null(FencingDue.NextAt(early, before, Bare, timing));
+        Assert.Null(FencingDue.NextAt(late, after, Fenced, timing));
+    }
+
     /// <summary>A replica looks again at that instant: up to two ticks, 2 s with the default ttl, are not added to each failover.</summary>
     [Fact]
     public void The_end_of_each_wait_is_known_beforehand()

@@ -30,6 +30,13 @@ public static class FencingDue
         return [.. toCutOff, .. ToSwitchOn(watch, reading)];
     }
 
+    /// <summary>When the delay between a loss and its fencing next ends; null if none is still running.</summary>
+    public static TimeSpan? NextAt(Watch watch, Reading reading, ClusterConfiguration configuration, QuorumTiming timing) => reading.Rows
+        .Where(row => row.State == LeaseState.Lost && configuration.FindNode(row.Node) is { HasFenceDevice: true })
+        .Select(row => watch.HeldAt(Fact.Lost(row), timing.HeartbeatInterval + configuration.Fencing.PostFailDelay))
+        .Where(due => due > reading.BeganAt)
+        .Min();
+
     /// <summary>
     /// What was switched off for an incarnation that has ended, and whoever was to switch it on again died before. Never while a later
     /// life of the node is lost or being fenced: a device that comes on then could hide that another one never went off.

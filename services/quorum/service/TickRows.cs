@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using Dapper;
+using Quorate.Quorum.Core;
+
+namespace Quorate.Quorum.Service;
+
+/// <summary>What every tick reads, in one round trip: the leases, and which of the other tables need to be read.</summary>
+internal sealed class TickRows
+{
+    private const string Query = $"""
+        {LeaseStore.SelectCurrent};
+        SELECT (SELECT digest FROM quorum_configuration ORDER BY version DESC LIMIT 1) AS configuration_digest,
+            (SELECT COUNT(*) FROM quorum_fence WHERE state <> 'done') AS open_fences,
+            (SELECT COUNT(*) FROM quorum_replica_beat WHERE fence_warnings <> '[]') AS fence_warnings,
+            (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests
+        """;
+
+    public ImmutableArray<LeaseRow> Leases { get; private set; }
+
+    public string? ConfigurationDigest { get; set; }
+
+    public long OpenFences { get; set; }
+
+    public long FenceWarnings { get; set; }
+
+    public long MaintenanceRequests { get; set; }
+
+    public static async Task<TickRows> ReadAsync(DbConnection connection)
+    {
+        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(Query);
+        IEnumerable<LeaseRecord> leases = await results.ReadAsync<LeaseRecord>();
+        TickRows rows = await results.ReadSingleAsync<TickRows>();
+        rows.Leases = [.. leases.Select(record => record.ToRow())];
+        return rows;
+    }
+}

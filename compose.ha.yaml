@@ -45,13 +45,18 @@ services:
 
   rabbitmq:
     dns_opt: *names
-    environment: {RABBITMQ_NODENAME: rabbit@rabbitmq, ERL_EPMD_ADDRESS: "", RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536 -kernel net_setuptime 2}
+    environment:
+      RABBITMQ_NODENAME: rabbit@rabbitmq
+      ERL_EPMD_ADDRESS: ""
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
     volumes: [./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z]
 
   rabbitmq2:
     <<: *broker
     hostname: rabbitmq2
-    environment: {RABBITMQ_NODENAME: rabbit@rabbitmq2, RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536 -kernel net_setuptime 2}
+    environment:
+      RABBITMQ_NODENAME: rabbit@rabbitmq2
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
@@ -61,7 +66,9 @@ services:
   rabbitmq3:
     <<: *broker
     hostname: rabbitmq3
-    environment: {RABBITMQ_NODENAME: rabbit@rabbitmq3, RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536 -kernel net_setuptime 2}
+    environment:
+      RABBITMQ_NODENAME: rabbit@rabbitmq3
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z

@@ -127,8 +127,9 @@ services:
       # Distribution and its name server are for rabbitmqctl in the container.
       RABBITMQ_NODENAME: rabbit@localhost
       ERL_EPMD_ADDRESS: 127.0.0.1
+      # Sized for Quorate alone; see docs/sizing.md.
       # +Q: Erlang makes a table for as many files as it may open. Where a host allows a billion, that is more than all memory.
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +Q 65536 -kernel inet_dist_use_interface {127,0,0,1}
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel inet_dist_use_interface {127,0,0,1}
     cap_add: &engine-capabilities [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]
     mem_limit: 1g
     cpus: ${QUORATE_CPUS:-1}
@@ -149,7 +150,7 @@ services:
   postgres:
     <<: *service
     image: postgres:17
-    command: [postgres, -c, max_connections=300]
+    command: [postgres, -c, max_connections=300, -c, shared_buffers=32MB, -c, jit=off]
     environment:
       POSTGRES_PASSWORD_FILE: /run/secrets/database.administrator
     cap_add: *engine-capabilities

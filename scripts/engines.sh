@@ -7,6 +7,9 @@ readonly DEBIAN_RABBITMQ_PROGRAMS=/usr/lib/rabbitmq/bin # what /usr/sbin has are
 readonly RABBITMQ_START_SECONDS_MAX=90
 readonly POSTGRES_START_SECONDS_MAX=30
 readonly POSTGRES_MOUNT=/var/lib/postgresql
+# Sized for Quorate alone; see docs/sizing.md. compose.yaml has the same values.
+readonly ERLANG_TUNING='+S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0'
+readonly POSTGRES_TUNING=(-c shared_buffers=32MB -c jit=off)
 readonly APT_LOCK_SECONDS_MAX=300
 
 # Installs Debian packages whose file is missing, and says so.
@@ -85,7 +88,7 @@ rabbitmq_environment() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
     "RABBITMQ_MNESIA_BASE=$1/mnesia" "RABBITMQ_LOG_BASE=$1/log" "RABBITMQ_CONFIG_FILE=$1/rabbitmq" \
     "RABBITMQ_ENABLED_PLUGINS_FILE=$1/plugins" "RABBITMQ_CONF_ENV_FILE=$1/no-such-file" "RABBITMQ_PID_FILE=$1/pid" \
     "RABBITMQ_FEATURE_FLAGS_FILE=$1/feature_flags" "RABBITMQ_GENERATED_CONFIG_DIR=$1/generated" "RABBITMQ_SCHEMA_DIR=$1/schema" \
-    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 2 \
+    "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$ERLANG_TUNING +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 2 \
 -kernel inet_dist_use_interface {127,0,0,1}"
 }
 
@@ -152,7 +155,7 @@ await_rabbitmq() { # DIR AMQP_PORT [NAME]
 # The server refuses to run as root, and the user postgres may be unable to reach DIR (a clone in /root). In a mount
 # namespace of its own it finds DIR at the place where its home is; with IN_MEMORY set, an empty place that is gone with it.
 start_postgres() { # DIR PORT [SETTING=VALUE...]
-  local dir=$1 port=$2 programs setting settings=()
+  local dir=$1 port=$2 programs setting settings=("${POSTGRES_TUNING[@]}")
   for setting in "${@:3}"; do settings+=(-c "$setting"); done
   mkdir -p "$dir"
   programs=$(server_programs "$dir" "${QUORATE_POSTGRES_PROGRAMS:-$(debian_postgres_programs)}")

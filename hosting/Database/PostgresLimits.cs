@@ -12,6 +12,13 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
     private const int IdleInTransactionMilliseconds = 8000;
 
+    /// <summary>Each session is a server process of several megabytes, so those that a burst opened are closed soon.</summary>
+    private const int SessionsKept = 3;
+    private const int SurplusIdleSeconds = 10;
+
+    /// <summary>Per session. Planning the periodic statements costs the server more than running them.</summary>
+    private const int PreparedStatementsMax = 64;
+
     public static PostgresLimits Default { get; } = new(ConnectionsMax: 30, ConnectSeconds: 5, CommandSeconds: 12);
 
     /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
@@ -47,7 +54,9 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
         Options = null,
         Pooling = ConnectionsMax > 0,
         MaxPoolSize = Math.Max(ConnectionsMax, 1),
-        MinPoolSize = 0,
+        MinPoolSize = Math.Min(ConnectionsMax, SessionsKept),
+        ConnectionIdleLifetime = SurplusIdleSeconds,
+        MaxAutoPrepare = PreparedStatementsMax,
         NoResetOnClose = true,
         Timeout = ConnectSeconds,
         CommandTimeout = CommandSeconds,

@@ -8,6 +8,7 @@ readonly SERVICE_START_SECONDS_MAX=60
 readonly CLUSTER_START_SECONDS_MAX=120
 readonly INIT_START_SECONDS_MAX=10
 readonly TTL_DEFAULT=10000     # milliseconds, of the lease; the stop deadline is half of it
+readonly TOKEN_GENERATED=3000  # without --ttl the stop deadline remains that of the default, as in an installation
 readonly STOP_DEADLINE_MIN=500 # milliseconds
 readonly SHARE_ADDRESS=200     # its last number, above those of all nodes
 CONTROL_PLANE=(quorum1 quorum2 scheduler1 scheduler2)
@@ -88,6 +89,7 @@ write_configuration() { # NODE...
   witness=$(xml_text "$DIR/witness")
   echo '<?xml version="1.0"?>'
   echo '<cluster name="lab" config_version="1">'
+  echo "  <totem token=\"${TTL:-$TOKEN_GENERATED}\"/>"
   (($# == 2)) && echo '  <cman two_node="1" expected_votes="1"/>'
   echo '  <clusternodes>'
   for node; do echo "    <clusternode name=\"$node\" nodeid=\"$((++id))\" votes=\"1\"${KEEP:+ on_lease_loss=\"keep\"}>$(fence_methods)</clusternode>"; done

@@ -8,5 +8,10 @@ if (args is ["--quick"])
     return 0;
 }
 
+if (args is ["--executors", var bus, var quorumUrls, .. var nodes])
+{
+    return await SimulatedNodes.RunAsync(bus, quorumUrls, nodes);
+}
+
 BenchmarkSwitcher.FromAssembly(typeof(PlannerBenchmark).Assembly).Run(args);
 return 0;

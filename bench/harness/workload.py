@@ -1,0 +1,64 @@
+"""The services of a benchmark, and the records that their agent writes."""
+
+import shutil
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from .processes import HARNESS, wait_for
+
+CHECK_SECONDS = 10
+MOVED = "moved"
+
+
+@dataclass(frozen=True)
+class Workload:
+    """The cluster runs `services` and one more, MOVED, for relocations."""
+
+    directory: Path
+    nodes: list[str]
+    services: list[str]
+    token: int
+
+    def starts(self) -> list[tuple[float, str, str]]:
+        """Time, node and service of every start."""
+        complete_lines = (self.directory / "starts").read_text().split("\n")[:-1]
+        return [(float(at), node, service) for at, node, service in map(str.split, complete_lines)]
+
+    def owners(self) -> dict[str, str]:
+        return {service: node for _, node, service in self.starts()}
+
+    def checks(self) -> int:
+        return (self.directory / "checks").stat().st_size
+
+    def time_starts(self, services: list[str], cause: Callable[[], object]) -> list[float]:
+        """Seconds from the cause to the start of each service."""
+        began = time.time()
+        cause()
+
+        def delays() -> dict[str, float]:
+            return {service: at - began for at, _, service in self.starts() if at > began}
+
+        wait_for(f"{len(services)} services to start", lambda: delays().keys() >= set(services), seconds=600, interval=0.5)
+        return [delay for service, delay in delays().items() if service in services]
+
+
+@contextmanager
+def workload(nodes: int, services: int, token: int, keep: bool) -> Iterator[Workload]:
+    """The directory is kept on request and after a failure. It is in /var/tmp, because /tmp may not be on a disk."""
+    directory = Path(tempfile.mkdtemp(prefix="quorate-bench-", dir="/var/tmp"))
+    directory.chmod(0o755)
+    print(f"Working in {directory}", flush=True)
+    (directory / "running").mkdir()
+    (directory / "starts").touch()
+    (directory / "checks").touch()
+    for source, target in ("resource-agent", directory / "ocf/bench/Idle"), ("fence-agent", directory / "fence/fence_bench"):
+        target.parent.mkdir(parents=True)
+        target.write_text((HARNESS / source).read_text().replace("@WORK@", str(directory)))
+        target.chmod(0o755)
+    yield Workload(directory, [f"n{n + 1}" for n in range(nodes)], [f"s{n}" for n in range(services)], token)
+    if not keep:
+        shutil.rmtree(directory)

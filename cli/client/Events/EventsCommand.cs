@@ -28,7 +28,7 @@ internal static class EventsCommand
         Option<int> last = new("--last") { Description = $"How many of the newest, 0 to {EventsMax}. Default: {EventsShown}.", HelpName = "N", DefaultValueFactory = _ => EventsShown };
         last.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is < 0 or > EventsMax)
+            if (OptionNumber.Of(result) is < 0 or > EventsMax)
             {
                 result.AddError($"--last takes 0 to {EventsMax}");
             }

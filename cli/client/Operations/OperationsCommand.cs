@@ -26,7 +26,7 @@ internal static class OperationsCommand
         Option<int> last = new("--last") { Description = $"How many of the newest, 1 to {OperationsMax}. Default: {OperationsShown}.", HelpName = "N", DefaultValueFactory = _ => OperationsShown };
         last.Validators.Add(given =>
         {
-            if (given.GetValueOrDefault<int>() is < 1 or > OperationsMax)
+            if (OptionNumber.Of(given) is < 1 or > OperationsMax)
             {
                 given.AddError($"--last takes 1 to {OperationsMax}");
             }

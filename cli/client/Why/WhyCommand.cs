@@ -40,7 +40,7 @@ internal static class WhyCommand
         Option<int> last = new("--last") { Description = $"How many of the newest transitions, 1 to {TransitionsMax}. Default: {TransitionsShown}.", HelpName = "N", DefaultValueFactory = _ => TransitionsShown };
         last.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<int>() is < 1 or > TransitionsMax)
+            if (OptionNumber.Of(result) is < 1 or > TransitionsMax)
             {
                 result.AddError($"--last takes 1 to {TransitionsMax}");
             }

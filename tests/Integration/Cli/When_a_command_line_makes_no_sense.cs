@@ -42,6 +42,10 @@ public sealed class When_a_command_line_makes_no_sense
     [InlineData("queues replay", "queues replay")]
     [InlineData("fence ack", "fence ack")]
     [InlineData("enable", "enable")]
+    [InlineData("history a --last x", "history")]
+    [InlineData("history a --last 0", "history")]
+    [InlineData("events --last 99999999999", "events")]
+    [InlineData("operations --last 1.5", "operations")]
     [InlineData("status --bogus", "status")]
     public async Task The_help_of_that_very_command_is_pointed_to(string words, string command)
     {

@@ -26,7 +26,7 @@ def relocate(cluster: Quorate) -> float:
     target = next(node for node in cluster.work.nodes if node != owner)
     began = time.monotonic()
     result = cluster.request(f"services/{MOVED}/relocate?wait=60", {"node": target})
-    if (result.get("result"), result.get("owner")) != ("success", target):
+    if (result.get("result"), result.get("owner")) != ("Success", target):
         raise SystemExit(f"bench: the relocation to {target} failed: {result}")
     return time.monotonic() - began
 

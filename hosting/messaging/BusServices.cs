@@ -84,6 +84,11 @@ public static class BusServices
     {
         // A line for each request (a heartbeat is one) would bury what an operator looks for.
         logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
+        if (Processes.Systemd.LogsToJournal())
+        {
+            return logging.AddSystemdConsole();
+        }
+
         logging.AddSimpleConsole(static console =>
         {
             console.SingleLine = true;

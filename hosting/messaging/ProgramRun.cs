@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
+using Quorate.Hosting.Processes;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 
@@ -41,6 +42,7 @@ public static class ProgramRun
             await TellAsync(host, component, failure);
             return ExitNotStarted;
         }
+        Systemd.NotifyReady(Console.Error.WriteLine);
         await host.WaitForShutdownAsync(cancellationToken);
         return 0;
     }

@@ -2,6 +2,7 @@ using System.Collections;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
+using Quorate.Hosting.Processes;
 
 namespace Quorate.Executor.Guard;
 
@@ -82,7 +83,8 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
         Volatile.Write(ref _child, started.Child);
         log.ExecutorStarted(started.Child.Id);
         Task incarnationOver = guard.Attach(started.Session);
-        await Task.WhenAny(started.Child.Exited, started.Session.Closed, AfterAsync(started.Session, incarnationOver));
+        await guard.Silence.WatchAsync(
+            Task.WhenAny(started.Child.Exited, started.Session.Closed, AfterAsync(started.Session, incarnationOver)));
         if (guard.Left.IsCompleted)
         {
             // It closes its line a moment before it exits.
@@ -127,7 +129,7 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
             List<string> environment = [containment.Mark(ContainedGroup.Executor)];
             foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
             {
-                if (variable.Key is not ProcessMark.Variable)
+                if (variable.Key is not (ProcessMark.Variable or Systemd.NotifyVariable))
                 {
                     environment.Add($"{variable.Key}={variable.Value}");
                 }
@@ -136,6 +138,7 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
             string[] arguments = containment.Open(ContainedGroup.Executor) is { } entrance
                 ? ["/bin/sh", "-c", "echo 0 >\"$1\" || exit 125; shift; exec \"$@\"", "quorate-run", entrance, .. options.Executor]
                 : [.. options.Executor];
+            arguments = GuardPriority.ForExecutor(arguments);
             Child child = children.Spawn(arguments, environment, toExecutor.ReadEnd, fromExecutor.WriteEnd, StandardError);
             return (child, new ExecutorSession(fromExecutor.ReadEnd, toExecutor.WriteEnd));
         }

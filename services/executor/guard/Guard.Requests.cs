@@ -21,6 +21,7 @@ internal sealed partial class Guard
 
     private void Take(ExecutorSession session, GuardRequest request)
     {
+        Silence.Heard();
         switch (request)
         {
             case GuardRequest.Lease lease:

@@ -35,7 +35,7 @@ internal sealed partial class Guard
     private readonly Runs _runs = new();
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TimeSpan _watchdogTimeout;
+    private WatchdogPromise _watchdog;
     private WatchdogFeeding? _feeding;
     private IncarnationRecord? _record;
     private readonly string? _machine;
@@ -73,7 +73,10 @@ internal sealed partial class Guard
         _machine = MachineIdentity.Read();
         _onLeaseLoss = state.ReadOnLeaseLoss();
         _lease = new LeaseTimer("lease", OnLeaseExpired);
+        Silence = new ExecutorSilence(options.ExecutorTimeout, () => Volatile.Read(ref _isServing) && !HasLease(), log);
     }
+
+    public ExecutorSilence Silence { get; }
 
     /// <summary>Called when an incarnation ended by a lease's end: the executor must not live on.</summary>
     public Action KillExecutor { get; set; } = () => { };
@@ -107,9 +110,10 @@ internal sealed partial class Guard
 
     /// <summary>Feeds a watchdog from now on; to be called before <see cref="Start"/>, so that each incarnation's promise holds its time.</summary>
     /// <param name="watchdog">Armed.</param>
-    public void Feed(IWatchdogDevice watchdog)
+    /// <param name="trust">Which failures it covers.</param>
+    public void Feed(IWatchdogDevice watchdog, WatchdogTrust trust)
     {
-        _watchdogTimeout = watchdog.Timeout;
+        _watchdog = WatchdogPromise.Of(trust, watchdog.Timeout);
         _feeding = new WatchdogFeeding(watchdog, () => _incarnationEnding.IsOverdue, _log);
         _feeding.Start();
     }
@@ -349,9 +353,9 @@ internal sealed partial class Guard
             Node = _options.Node,
             Incarnation = record.Current,
             ProvenEnded = record.Ended,
-            StopDeadlineMilliseconds = _options.StopDeadlineMilliseconds,
-            IsSelfFencing = _options.IsRebooting || _feeding is not null,
-            WatchdogMilliseconds = (long)_watchdogTimeout.TotalMilliseconds,
+            StopDeadlineMilliseconds = _options.StopDeadlineMilliseconds + _watchdog.ExtraStopMilliseconds,
+            IsSelfFencing = _options.IsRebooting || _watchdog.IsSelfFencing,
+            WatchdogMilliseconds = _watchdog.WatchdogMilliseconds,
             OnLeaseLoss = _onLeaseLoss,
             BootTimeMilliseconds = BootClock.NowMilliseconds(),
             LeaseDeadlineMilliseconds = _lease.DeadlineMilliseconds,

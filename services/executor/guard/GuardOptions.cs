@@ -17,6 +17,7 @@ internal sealed record GuardOptions
           --watchdog DEVICE     a watchdog that resets this machine when all else fails; none for none (default /dev/watchdog where it
                                 is there and free; with --serve none)
           --watchdog-timeout S  unfed for so many seconds it resets; 1 to 600, counted in every takeover by time (default 5)
+          --executor-timeout S  restart an executor that has no lease and is silent for this long; 1 to 600 (default 20)
           --containment WHAT    auto, cgroup or processes (default auto)
           --serve               the executor is at standard input and output
           --destroy             kill all that a dead guard of this state directory left, as a power loss would, and exit
@@ -28,6 +29,7 @@ internal sealed record GuardOptions
     private const string NoWatchdog = "none";
     private const int WatchdogTimeoutDefault = 5;
     private const int WatchdogTimeoutMax = 600;
+    private const int ExecutorTimeoutMax = 600;
 
     /// <summary>The watchdog that is used where it is there and none is named.</summary>
     public const string WatchdogDefault = "/dev/watchdog";
@@ -50,6 +52,8 @@ internal sealed record GuardOptions
     public bool UsesNoWatchdog => Watchdog == NoWatchdog || (Watchdog is null && IsServing);
 
     public int WatchdogTimeoutSeconds { get; private set; } = WatchdogTimeoutDefault;
+
+    public TimeSpan ExecutorTimeout { get; private set; } = TimeSpan.FromSeconds(20);
 
     public string Containment { get; private set; } = "auto";
 
@@ -129,6 +133,11 @@ internal sealed record GuardOptions
                 _namesWatchdogTimeout = true;
                 return isTimeout && seconds is >= 1 and <= WatchdogTimeoutMax
                     ? "" : $"--watchdog-timeout {value}: a number from 1 to {WatchdogTimeoutMax} (seconds) is needed";
+            case "--executor-timeout":
+                bool isValid = int.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out int timeout);
+                ExecutorTimeout = TimeSpan.FromSeconds(timeout);
+                return isValid && timeout is >= 1 and <= ExecutorTimeoutMax
+                    ? "" : $"--executor-timeout {value}: a number from 1 to {ExecutorTimeoutMax} (seconds) is needed";
             case "--containment":
                 Containment = value;
                 return value is "auto" or "cgroup" or "processes" ? "" : $"--containment {value}: auto, cgroup or processes is needed";

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Contracts;
 using Quorate.Executor.Guard.Native;
+using Quorate.Hosting.Processes;
 
 namespace Quorate.Executor.Guard;
 
@@ -21,6 +22,7 @@ internal sealed class Log : IDisposable
     private readonly BoundedQueue<string> _lines = new(LinesMax);
     private readonly string _node;
     private readonly Thread _writer;
+    private readonly bool _isJournal = Systemd.LogsToJournal();
     private long _dropped;
 
     public Log(string node)
@@ -90,6 +92,17 @@ internal sealed class Log : IDisposable
     public void WatchdogArmed(string path, TimeSpan timeout, TimeSpan asked) => Add(
         "info", 1420, $"watchdog {path} is armed: unfed for {timeout.TotalSeconds:F0} s it resets this machine{(timeout == asked ? "" : $" ({asked.TotalSeconds:F0} s were asked for)")}");
 
+    public void WatchdogLimited(string path, string reason) =>
+        Add("warn", 1429, $"watchdog {path} does not replace a fence device: {reason}. Give this node a fence device if it has none");
+
+    public void ExecutorHangs(TimeSpan waited) =>
+        Add("err", 1430, $"the executor has no lease and has not responded for {waited.TotalSeconds:F0} s; restarting it");
+
+    public void MemoryNotLocked(string problem) =>
+        Add("warn", 1431, $"cannot lock the guard's memory, so paging can delay it: {problem}. Grant it CAP_IPC_LOCK");
+
+    public void NotNotified(string problem) => Add("err", 1432, problem);
+
     public void NoWatchdog(string problem) => Add("warn", 1421, $"no watchdog is used, so nothing is promised of one: {problem}");
 
     public void WatchdogStarves(TimeSpan timeout) =>
@@ -123,6 +136,12 @@ internal sealed class Log : IDisposable
         string flat = text.ReplaceLineEndings(" ");
         string line = string.Create(CultureInfo.InvariantCulture,
             $"{DateTimeOffset.UtcNow:yyyy-MM-ddTHH:mm:ss.fffZ} {level} [{number}] {_node}: {flat[..Math.Min(flat.Length, TextMax)]}\n");
+        if (_isJournal)
+        {
+            string priority = level switch { "crit" => "<2>", "err" => "<3>", "warn" => "<4>", _ => "<6>" };
+            line = priority + line;
+        }
+
         if (!_lines.TryAdd(line))
         {
             Interlocked.Increment(ref _dropped);

@@ -6,6 +6,7 @@ using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
 using Quorate.Executor.Guard.Watchdogs;
+using Quorate.Hosting.Processes;
 
 const int Done = 0;
 const int BadUsage = 2;
@@ -114,6 +115,8 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     {
         ExecutorProcess executor = new(options, log, guard, containment, children);
         guard.KillExecutor = executor.Kill;
+        GuardPriority.LockMemory(log);
+        Systemd.NotifyReady(log.NotNotified);
         await executor.KeepAsync();
     }
 
@@ -134,7 +137,13 @@ void FeedWatchdog(Guard guard)
     {
         WatchdogDevice device = WatchdogDevice.Open(path, options.WatchdogTimeoutSeconds);
         log.WatchdogArmed(path, device.Timeout, TimeSpan.FromSeconds(options.WatchdogTimeoutSeconds));
-        guard.Feed(device);
+        WatchdogTrust trust = device.ReadTrust();
+        if (trust.Limitation is { } limitation)
+        {
+            log.WatchdogLimited(path, limitation);
+        }
+
+        guard.Feed(device, trust);
     }
     catch (WatchdogException failure) when (options.Watchdog is null)
     {

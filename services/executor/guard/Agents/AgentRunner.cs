@@ -140,7 +140,8 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         OutputSink errorSink = pump.Add(errors.ReadEnd);
         try
         {
-            Child child = children.Spawn(arguments, EnvironmentOf(group, agent[0], invocation), _noInput, output.WriteEnd, errors.WriteEnd);
+            Child child = GuardPriority.SpawnAgent(arguments, command =>
+                children.Spawn(command, EnvironmentOf(group, agent[0], invocation), _noInput, output.WriteEnd, errors.WriteEnd));
             return new Started(child, outputSink, errorSink);
         }
         finally

@@ -21,7 +21,7 @@ internal sealed class CgroupContainment : IContainment
     private CgroupContainment(string guardId, string hierarchy, string? ownMount)
     {
         _guardId = guardId;
-        _root = Path.Combine(hierarchy, $"quorate-{guardId}");
+        _root = CgroupLocation.Find(hierarchy, $"quorate-{guardId}", IsPopulated);
         _ownMount = ownMount;
         Directory.CreateDirectory(_root);
         if (!File.Exists(Path.Combine(_root, EventsFile)))

@@ -1,3 +1,4 @@
+using System.Text;
 using Quorate.Executor.Guard.Native;
 
 namespace Quorate.Executor.Guard.Watchdogs;
@@ -9,6 +10,10 @@ internal sealed unsafe class WatchdogDevice : IWatchdogDevice
 
     /// <summary>Closing after this byte disarms it ("magic close"); closing without it does not.</summary>
     private const byte MagicClose = (byte)'V';
+
+    /// <summary>WDIOC_GETSUPPORT, which fills a struct watchdog_info: flags, firmware version and identity.</summary>
+    private const nuint GetSupport = 0x80285700;
+    private const int IdentityBytes = 32;
 
     private int _descriptor;
 
@@ -46,6 +51,16 @@ internal sealed unsafe class WatchdogDevice : IWatchdogDevice
 
         Close(descriptor);
         throw new WatchdogException($"{path} is no watchdog that can be used: {(problem.Length == 0 ? "it does not say its timeout" : problem)}");
+    }
+
+    /// <summary>Classifies the device by its identity and flags.</summary>
+    public WatchdogTrust ReadTrust()
+    {
+        int* support = stackalloc int[2 + (IdentityBytes / sizeof(int))];
+        string? identity = Libc.DeviceControl(_descriptor, GetSupport, support) == 0
+            ? Encoding.UTF8.GetString((byte*)(support + 2), IdentityBytes).Split('\0')[0]
+            : null;
+        return WatchdogTrust.Of(identity, (uint)support[0], WatchdogTrust.ReadSystemFile);
     }
 
     /// <inheritdoc/>

@@ -18,6 +18,9 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     /// <summary>What it may take as long as nothing has: longer than a guard lets services stop slowly, and less than the host gives.</summary>
     private static readonly TimeSpan LeaveTimeMax = TimeSpan.FromSeconds(290);
 
+    /// <summary>Well below the guard's <c>--executor-timeout</c>.</summary>
+    private static readonly TimeSpan KeepaliveInterval = TimeSpan.FromSeconds(5);
+
     /// <summary>Hellos that may wait; the newest is the one that counts.</summary>
     private const int HellosMax = 4;
 
@@ -85,7 +88,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
             using CancellationTokenSource end = new();
             Task serving = session.RunAsync(end.Token);
             Task<bool> next = _hellos.Reader.WaitToReadAsync(stopping).AsTask();
-            Task first = await Task.WhenAny(serving, next, _guardLeft.Task);
+            Task first = await KeepAliveAsync(session, Task.WhenAny(serving, next, _guardLeft.Task));
             bool hasGuardLeft = first == _guardLeft.Task;
             if (hasGuardLeft)
             {
@@ -106,6 +109,17 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
 
             await next;
         }
+    }
+
+    /// <summary>The guard restarts an executor that is silent without a lease. A deadline of 0 does not change the lease.</summary>
+    private async Task<Task> KeepAliveAsync(ExecutorSession session, Task<Task> until)
+    {
+        while (await Task.WhenAny(until, Task.Delay(KeepaliveInterval)) != until)
+        {
+            parts.Guard.SetLease(0, session.Incarnation);
+        }
+
+        return await until;
     }
 
     /// <summary>

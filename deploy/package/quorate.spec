@@ -1,0 +1,39 @@
+# scripts/package defines package_version, glibc_version and tree. The programs are already built and must not be stripped.
+%global __os_install_post %{nil}
+%global debug_package %{nil}
+%global _build_id_links none
+%global _binary_payload w3.zstdio
+
+Name: quorate
+Version: %{package_version}
+Release: 1
+Summary: High-availability resource group manager
+License: Apache-2.0
+AutoReqProv: no
+Requires: glibc >= %{glibc_version}, libgcc, libstdc++, openssl-libs, krb5-libs, ca-certificates
+Requires: bash, iproute, kmod, perl-interpreter, procps-ng, psmisc, util-linux, resource-agents
+Requires(post): coreutils, grep, shadow-utils
+Recommends: rabbitmq-server >= 3.10, postgresql-server >= 15, patroni, patroni-etcd, etcd >= 3.4, fence-agents-all
+Conflicts: rgmanager
+
+%description
+Quorate keeps each service running on exactly one node of a cluster. It reads
+rgmanager's cluster.conf and provides clustat and clusvcadm.
+
+%install
+cp -al "%{tree}/usr" "%{buildroot}/"
+
+%posttrans
+/usr/lib/quorate/activate
+
+%preun
+if [ "$1" = 0 ]; then /usr/lib/quorate/deactivate; fi
+
+%files
+%defattr(-,root,root,-)
+/usr/bin/*
+/usr/lib/quorate
+/usr/lib/systemd/system/*
+/usr/share/bash-completion/completions/quorate
+/usr/share/man/man8/*
+%doc /usr/share/doc/quorate

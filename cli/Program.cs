@@ -2,6 +2,7 @@ using Quorate.Cli;
 using Quorate.Cli.Broker;
 using Quorate.Cli.Demo;
 using Quorate.Cli.Faces.Clurmtabd;
+using Quorate.Cli.Setup;
 
 if (CommandLine.IsClientCommand(args))
 {
@@ -14,6 +15,10 @@ return await CommandLine.RunAsync(args, Admin());
 
 static AdminCommands Admin() => new(
     [
+        ("init", InitCommand.Create),
+        ("join", JoinCommand.Create),
+        ("node", NodeCommand.Create),
+        ("certificates", CertificateRenewal.Create),
         ("broker", BrokerCommand.Create),
         ("demo", DemoCommand.Create),
     ],

@@ -27,6 +27,15 @@ public static class ProgramBuilder
         WebApplicationBuilder builder = WebApplication.CreateBuilder(
             new WebApplicationOptions { Args = [WithoutWatching, .. args], ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.ConfigureKestrel(static server => server.Limits.MaxConcurrentConnections = ConnectionsMax);
+        if (builder.Configuration["Quorate:CertificateFile"] is { Length: > 0 } file)
+        {
+            builder.WebHost.ConfigureKestrel(server => server.ConfigureHttpsDefaults(https =>
+            {
+                ReloadingCertificate certificate = new(file);
+                https.ServerCertificateSelector = (_, _) => certificate.Current();
+            }));
+        }
+
         return builder;
     }
 

@@ -46,7 +46,10 @@ internal sealed partial class ClusterApi : IDisposable
 
     /// <summary>The cluster that the environment points to.</summary>
     /// <exception cref="NoAnswerException">No address is known, or there is no token where one should be.</exception>
-    public static ClusterApi FromEnvironment() => new(
+    public static ClusterApi FromEnvironment() =>
+        InstalledCluster.IsSelected() ? InstalledCluster.Connect(ApiToken.Find(Environment.GetEnvironmentVariable)) : FromAddress();
+
+    private static ClusterApi FromAddress() => new(
         ApiAddress.Find(Environment.GetEnvironmentVariable, Environment.CurrentDirectory),
         new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false },
         ApiToken.Find(Environment.GetEnvironmentVariable));

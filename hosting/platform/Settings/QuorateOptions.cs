@@ -30,6 +30,9 @@ public sealed class QuorateOptions
     /// <summary>Where HTTP is served, as Kestrel takes it; several separated by semicolons.</summary>
     public string Urls { get; set; } = "";
 
+    /// <summary>A PEM file with the HTTPS certificate and its key, reloaded when it changes; empty leaves that to Kestrel.</summary>
+    public string CertificateFile { get; set; } = "";
+
     /// <summary>Quorum and scheduler: path of the file that says whose tokens count; empty leaves the API open to everybody who reaches it.</summary>
     public string TokensFile { get; set; } = "";
 

@@ -1,0 +1,116 @@
+using System.Text.RegularExpressions;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>The installation's layout and credentials, from which each machine generates its files. Every server has a full copy.</summary>
+internal sealed partial record ClusterRecord
+{
+    /// <summary>Each member has two lines in the tokens file, which is limited to 1000.</summary>
+    private const int MembersMax = 256;
+
+    public long Revision { get; init; }
+
+    public required string Name { get; init; }
+
+    /// <summary>The certificate authority, in PEM.</summary>
+    public required string Authority { get; init; }
+
+    /// <summary>The machines that run the control plane, or will. Clients know all of them, so their join restarts nothing.</summary>
+    public required IReadOnlyList<string> Servers { get; init; }
+
+    public required int ServersWanted { get; init; }
+
+    /// <summary>Removed servers. They stay in <see cref="Servers"/> until a machine takes their place.</summary>
+    public IReadOnlyList<string> Vacancies { get; init; } = [];
+
+    /// <summary>The node names that init was given.</summary>
+    public IReadOnlyList<string> PlannedNodes { get; init; } = [];
+
+    public IReadOnlyList<Member> Members { get; init; } = [];
+
+    public bool UsesExistingDatabase { get; init; }
+
+    /// <summary>The URL of an existing broker; null if the servers run one.</summary>
+    public string? Broker { get; init; }
+
+    public string? BrokerNodes { get; init; }
+
+    public required string RmtabPassword { get; init; }
+
+    /// <summary>Null in the copy of a machine that is not a server.</summary>
+    public Secrets? Secrets { get; init; }
+
+    /// <summary>Node names go into certificates, URLs and configuration files, so they must be host names or IPv4 addresses.</summary>
+    public static void CheckName(string name)
+    {
+        if (!HostName().IsMatch(name) || Uri.CheckHostName(name) == UriHostNameType.Unknown)
+        {
+            throw new SetupException($"'{name}' is not a valid node name: use a host name of up to 59 letters, digits, '-' and '.'");
+        }
+    }
+
+    /// <summary>The node name that a host name stands for, such as a.example.com for a; the host name if there is none.</summary>
+    public static string MatchHost(IReadOnlyList<string> nodes, string host) => nodes.Contains(host) ? host
+        : nodes.FirstOrDefault(node => node.Split('.')[0].Equals(host, StringComparison.OrdinalIgnoreCase)) ?? host;
+
+    public Secrets RequireSecrets() =>
+        Secrets ?? throw new SetupException($"this machine is not a server; run the command on one of {string.Join(", ", Servers)}");
+
+    public Member? Find(string node) => Members.FirstOrDefault(member => member.Name == node);
+
+    public Member Get(string node) => Find(node) ?? throw new SetupException($"{node} is not a member of cluster {Name}");
+
+    public bool IsServer(string node) => Servers.Contains(node);
+
+    public bool RunsDatabase(string node) => IsServer(node) && !UsesExistingDatabase;
+
+    public bool RunsBroker(string node) => IsServer(node) && Broker is null;
+
+    public string[] JoinedServers() => [.. Servers.Where(server => Find(server) is not null)];
+
+    /// <summary>The copy that a member may hold.</summary>
+    public ClusterRecord For(string node) => IsServer(node) ? this : this with { Secrets = null, Members = [Get(node)] };
+
+    /// <summary>Adds a machine, as a server if one is missing. Returns this instance if the machine was added before.</summary>
+    public ClusterRecord Admit(string node, string secret, string? sponsor)
+    {
+        CheckName(node);
+        if (Members.FirstOrDefault(member => member.Name.Equals(node, StringComparison.OrdinalIgnoreCase)) is { } known)
+        {
+            return Secrets.AreEqual(known.Secret, secret) && known.Name == node ? this
+                : throw new SetupException($"another machine has joined as {node}. To replace it, first run: quorate node remove {node}");
+        }
+
+        if (Members.Count >= MembersMax || Members.Any(member => member.Secret == secret))
+        {
+            throw new SetupException($"cannot add {node}: it has joined under another name, or the cluster has {MembersMax} machines");
+        }
+
+        IReadOnlyList<string> servers = IsServer(node) ? Servers
+            : Vacancies is [var vacant, ..] ? [.. Servers.Select(server => server == vacant ? node : server)]
+            : Servers.Count < ServersWanted ? [.. Servers, node]
+            : Servers;
+        if (Broker is null && servers.DistinctBy(server => server.Contains('.')).Count() > 1)
+        {
+            throw new SetupException($"RabbitMQ needs all server names short or all fully qualified: {string.Join(", ", servers)}");
+        }
+
+        return this with
+        {
+            Revision = Revision + 1,
+            Servers = servers,
+            Vacancies = [.. Vacancies.Where(name => name != node && servers.Contains(name))],
+            Members = [.. Members, new Member(node, secret, sponsor, !servers.SequenceEqual(Servers))],
+        };
+    }
+
+    public ClusterRecord Without(string node) => this with
+    {
+        Revision = Revision + 1,
+        Members = [.. Members.Where(member => member.Name != node)],
+        Vacancies = IsServer(node) ? [.. Vacancies.Union([node])] : Vacancies,
+    };
+
+    [GeneratedRegex(@"\A[A-Za-z0-9]([A-Za-z0-9.-]{0,57}[A-Za-z0-9])?\z")]
+    private static partial Regex HostName();
+}

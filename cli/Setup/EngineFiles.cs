@@ -1,0 +1,169 @@
+using Quorate.Cli.Api;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Generates the configuration of a server's private etcd, Patroni and RabbitMQ instances.</summary>
+internal static class EngineFiles
+{
+    private const string Authority = InstalledCluster.AuthorityFile;
+    private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
+    private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
+    private const string RabbitDirectory = "/etc/quorate/rabbitmq";
+    private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
+
+    // Strict mode is set when a standby joins, because it blocks every commit until then.
+    private const string Bootstrap = """
+        bootstrap:
+          dcs:
+            ttl: 20
+            loop_wait: 2
+            retry_timeout: 9
+            synchronous_mode: true
+            postgresql: {use_pg_rewind: true, parameters: {max_connections: 300, wal_sender_timeout: 10s, max_slot_wal_keep_size: 4GB}}
+          initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
+
+        """;
+
+    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate) =>
+    [
+        new(EtcdCertificate, certificate, "etcd"),
+        new("/etc/quorate/etcd/environment", Etcd(cluster, machine.Node)),
+        new(PostgresCertificate, certificate, "postgres"),
+        // Only init may create a database. A server that lost its data must copy it from the primary.
+        new(
+            "/etc/quorate/postgresql/patroni.yaml",
+            Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap : ""),
+            "postgres"),
+    ];
+
+    public static GeneratedFile[] Broker(ClusterRecord cluster, string node, string certificate)
+    {
+        const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
+        return
+        [
+            new(RabbitCertificate, certificate, "rabbitmq"),
+            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For("erlang cookie"), "rabbitmq"),
+            new($"{RabbitDirectory}/environment", RabbitEnvironment(node)),
+            new($"{RabbitDirectory}/distribution.config", $$"""
+                [{server, [{{Tls}}, {fail_if_no_peer_cert, true}]},
+                 {client, [{{Tls}}]}].
+
+                """),
+            new($"{RabbitDirectory}/rabbitmq.conf", $"""
+                {MachineFiles.Notice}
+                listeners.tcp = none
+                listeners.ssl.default = {Ports.Amqp}
+                ssl_options.cacertfile = {Authority}
+                ssl_options.certfile = {RabbitCertificate}
+                ssl_options.keyfile = {RabbitCertificate}
+                ssl_options.verify = verify_none
+                cluster_partition_handling = pause_minority
+                net_ticktime = 6
+                # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
+                log.channel.level = critical
+                log.file = false
+                log.console = true
+                log.console.level = warning
+                log.console.use_colors = off
+
+                """),
+        ];
+    }
+
+    private static string RabbitEnvironment(string node)
+    {
+        const string Distribution = $"-proto_dist inet_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
+        return $"""
+            {MachineFiles.Notice}
+            HOME={RabbitDirectory}
+            LC_ALL=C.UTF-8
+            ERL_EPMD_PORT={Ports.Epmd}
+            RABBITMQ_NODENAME={RabbitCluster.NameOf(node)}
+            RABBITMQ_USE_LONGNAME={(node.Contains('.') ? "true" : "false")}
+            RABBITMQ_DIST_PORT={Ports.Erlang}
+            RABBITMQ_CONF_ENV_FILE={RabbitDirectory}/rabbitmq-env.conf
+            RABBITMQ_CONFIG_FILE={RabbitDirectory}/rabbitmq.conf
+            RABBITMQ_CONFIG_FILES={RabbitDirectory}/conf.d
+            RABBITMQ_ADVANCED_CONFIG_FILE={RabbitDirectory}/advanced.config
+            RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
+            RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
+            RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2"
+            RABBITMQ_CTL_ERL_ARGS="{Distribution} -kernel net_ticktime 6 +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
+
+            """;
+    }
+
+    private static string Etcd(ClusterRecord cluster, string node) => $"""
+        {MachineFiles.Notice}
+        ETCD_NAME={node}
+        ETCD_DATA_DIR=/var/lib/quorate-etcd
+        ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().For("etcd cluster id")}
+        ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:{Ports.Etcd}
+        ETCD_ADVERTISE_CLIENT_URLS=https://{node}:{Ports.Etcd}
+        ETCD_LISTEN_PEER_URLS=https://0.0.0.0:{Ports.EtcdPeer}
+        ETCD_INITIAL_ADVERTISE_PEER_URLS={EtcdCluster.PeerUrl(node)}
+        ETCD_CLIENT_CERT_AUTH=true
+        ETCD_TRUSTED_CA_FILE={Authority}
+        ETCD_CERT_FILE={EtcdCertificate}
+        ETCD_KEY_FILE={EtcdCertificate}
+        ETCD_PEER_CLIENT_CERT_AUTH=true
+        ETCD_PEER_TRUSTED_CA_FILE={Authority}
+        ETCD_PEER_CERT_FILE={EtcdCertificate}
+        ETCD_PEER_KEY_FILE={EtcdCertificate}
+        ETCD_AUTO_COMPACTION_RETENTION=1
+        ETCD_HEARTBEAT_INTERVAL=200
+        ETCD_ELECTION_TIMEOUT=2000
+        ETCD_PRE_VOTE=true
+
+        """;
+
+    private static string Patroni(ClusterRecord cluster, string node)
+    {
+        const string Verified = $"sslmode: verify-ca, sslrootcert: {Authority}";
+        Secrets secrets = cluster.RequireSecrets();
+        return $$"""
+            {{MachineFiles.Notice}}
+            scope: quorate
+            name: "{{node}}"
+            log: {level: WARNING}
+            watchdog: {mode: "off"}
+            restapi:
+              listen: 0.0.0.0:{{Ports.Patroni}}
+              connect_address: "{{node}}:{{Ports.Patroni}}"
+              cafile: {{Authority}}
+              certfile: {{PostgresCertificate}}
+              verify_client: optional
+            ctl: {cacert: {{Authority}}, certfile: {{PostgresCertificate}}}
+            etcd3:
+              protocol: https
+              hosts: "{{string.Join(',', cluster.JoinedServers().Select(server => $"{server}:{Ports.Etcd}"))}}"
+              cacert: {{Authority}}
+              cert: {{PostgresCertificate}}
+              key: {{PostgresCertificate}}
+            postgresql:
+              listen: 0.0.0.0:{{Ports.Postgres}}
+              connect_address: "{{node}}:{{Ports.Postgres}}"
+              use_unix_socket: true
+              use_unix_socket_repl: true
+              data_dir: /var/lib/quorate-postgresql/data
+              bin_dir: {{PatroniCluster.ProgramsLink}}
+              pgpass: /var/lib/quorate-postgresql/pgpass
+              basebackup: {checkpoint: fast}
+              authentication:
+                superuser: {username: postgres, password: "{{secrets.For("postgres")}}", {{Verified}}}
+                replication: {username: replicator, password: "{{secrets.For("replicator")}}", {{Verified}}}
+              parameters:
+                unix_socket_directories: /run/quorate-postgresql
+                ssl: "on"
+                ssl_cert_file: {{PostgresCertificate}}
+                ssl_key_file: {{PostgresCertificate}}
+              pg_hba:
+                - local all postgres peer
+                - local replication replicator scram-sha-256
+                - hostssl all all all scram-sha-256
+                - hostssl replication replicator all scram-sha-256
+
+            """;
+    }
+}

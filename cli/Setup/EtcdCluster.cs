@@ -1,0 +1,76 @@
+using System.Text.Json.Nodes;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Changes the membership of the private etcd cluster through one of its members.</summary>
+internal sealed class EtcdCluster(string server, CancellationToken cancellation)
+{
+    private const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
+
+    public static string PeerUrl(string node) => $"https://{node}:{Ports.EtcdPeer}";
+
+    /// <summary>Starts the local member. It votes only after it has caught up, so a failed join does not cost etcd its quorum.</summary>
+    public async Task StartAsync(string node)
+    {
+        bool isFirst = node == server;
+        string[] peers = [PeerUrl(node)];
+        if (!isFirst)
+        {
+            await Retry.UntilAsync("etcd to accept a new member", () => TryAddAsync(node), cancellation);
+            peers = [.. (await ListAsync()).Select(UrlOf)];
+        }
+
+        string members = string.Join(',', peers.Select(url => $"{(url == PeerUrl(node) ? node : new Uri(url).Host)}={url}"));
+        await WriteBootstrapAsync(members, isFirst ? "new" : "existing");
+        await SystemProgram.EnableAsync(["quorate-etcd"], cancellation);
+        await Retry.UntilAsync("the local etcd member", () => TryPromoteAsync(node), cancellation);
+        // A member that later loses its data must not found a second cluster.
+        await WriteBootstrapAsync(members, "existing");
+    }
+
+    public async Task<bool> IsVoterAsync(string node) => await FindAsync(node) is { } member && !IsLearner(member);
+
+    public Task RemoveAsync(string node) => Retry.UntilAsync($"etcd to remove {node}", async () =>
+    {
+        if (await FindAsync(node) is { } member)
+        {
+            await CallAsync("remove", new() { ["ID"] = (string?)member["ID"] });
+        }
+
+        return true;
+    }, cancellation);
+
+    private static string UrlOf(JsonNode member) => (string?)member["peerURLs"]?[0] ?? "";
+
+    private static bool IsLearner(JsonNode member) => (bool?)member["isLearner"] == true;
+
+    private Task WriteBootstrapAsync(string members, string state) => MachineStore.WriteAsync(
+        [new(BootstrapFile, $"ETCD_INITIAL_CLUSTER={members}\nETCD_INITIAL_CLUSTER_STATE={state}\n")], cancellation);
+
+    private async Task<bool> TryAddAsync(string node)
+    {
+        if (await FindAsync(node) is null)
+        {
+            await CallAsync("add", new() { ["peerURLs"] = new JsonArray(PeerUrl(node)), ["isLearner"] = true });
+        }
+
+        return true;
+    }
+
+    private async Task<bool> TryPromoteAsync(string node)
+    {
+        if (await FindAsync(node) is { } member && IsLearner(member))
+        {
+            await CallAsync("promote", new() { ["ID"] = (string?)member["ID"] });
+        }
+
+        return await IsVoterAsync(node);
+    }
+
+    private async Task<JsonNode?> FindAsync(string node) => (await ListAsync()).FirstOrDefault(member => UrlOf(member) == PeerUrl(node));
+
+    private async Task<JsonNode[]> ListAsync() => EngineApi.Items((await CallAsync("list", []))["members"]);
+
+    private Task<JsonNode> CallAsync(string action, JsonObject body) =>
+        EngineApi.SendAsync(HttpMethod.Post, $"https://{server}:{Ports.Etcd}/v3/cluster/member/{action}", body, cancellation);
+}

@@ -1,0 +1,98 @@
+using System.Net;
+using System.Net.Security;
+using System.Text;
+using System.Text.Json.Nodes;
+using Dapper;
+using Npgsql;
+using Quorate.Contracts;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Access to a database or broker that the operator provides. The checks change nothing, and return a problem or null.</summary>
+internal static class ExistingEngines
+{
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
+
+    public static async Task<string?> CheckDatabaseAsync(string connectionString, CancellationToken cancellation)
+    {
+        try
+        {
+            await using NpgsqlConnection connection = new(connectionString + ";Pooling=false");
+            await connection.OpenAsync(cancellation);
+            (long tables, bool mayCreate, bool isDurable) = await connection.QuerySingleAsync<(long, bool, bool)>("""
+                SELECT (SELECT count(*) FROM pg_tables WHERE schemaname NOT IN ('pg_catalog', 'information_schema')),
+                    coalesce(has_schema_privilege(current_schema(), 'CREATE'), false),
+                    'off' NOT IN (current_setting('fsync'), current_setting('full_page_writes'), current_setting('synchronous_commit'))
+                """);
+            return connection.PostgreSqlVersion.Major < PatroniCluster.VersionMin
+                ? $"PostgreSQL {connection.PostgreSqlVersion} is too old; use {PatroniCluster.VersionMin} or later"
+                : tables > 0 ? $"database {connection.Database} is not empty; create a new database for this cluster"
+                : !mayCreate ? $"{connection.UserName} cannot create tables in database {connection.Database}; make that role its owner"
+                : !isDurable ? "PostgreSQL can lose commits; turn on fsync, full_page_writes and synchronous_commit"
+                : null;
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure))
+        {
+            return $"cannot use the database: {failure.Message}";
+        }
+    }
+
+    public static async Task<string?> CheckBrokerAsync(string url, string virtualHost, string? management, CancellationToken cancellation)
+    {
+        try
+        {
+            bool isUsed = management is null
+                ? await HasClusterQueueAsync(url, virtualHost, cancellation)
+                : await HasQueuesAsync(management, virtualHost, cancellation);
+            return isUsed ? $"the broker's virtual host '{virtualHost}' is in use; name another in --broker" : null;
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure) || failure is RabbitMQClientException)
+        {
+            return $"cannot use the broker: {failure.GetBaseException().Message}";
+        }
+    }
+
+    /// <summary>Calls RabbitMQ's management API; null if the object to read or delete does not exist.</summary>
+    public static async Task<string?> ManageAsync(string url, HttpMethod method, string path, byte[]? body, CancellationToken cancellation)
+    {
+        Uri address = new(url);
+        string plain = address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
+        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = ResponseTimeout };
+        using HttpRequestMessage request = new(method, $"{plain}/api/{path}");
+        request.Content = body is null ? null : new ByteArrayContent(body) { Headers = { ContentType = new("application/json") } };
+        string credentials = Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(address.UserInfo)));
+        request.Headers.Authorization = new("Basic", credentials);
+        using HttpResponseMessage response = await client.SendAsync(request, cancellation);
+        return response.IsSuccessStatusCode ? await response.Content.ReadAsStringAsync(cancellation)
+            : response.StatusCode == HttpStatusCode.NotFound && body is null ? null
+            : throw new SetupException($"{plain}/api/{path} returned {(int)response.StatusCode}; the user must be an administrator");
+    }
+
+    private static async Task<bool> HasQueuesAsync(string management, string virtualHost, CancellationToken cancellation)
+    {
+        _ = await ManageAsync(management, HttpMethod.Get, "users", null, cancellation)
+            ?? throw new SetupException("--management does not name a RabbitMQ management API");
+        string? queues = await ManageAsync(management, HttpMethod.Get, "queues?columns=vhost", null, cancellation);
+        return EngineApi.Items(JsonNode.Parse(queues ?? "[]")).Any(queue => (string?)queue["vhost"] == virtualHost);
+    }
+
+    private static async Task<bool> HasClusterQueueAsync(string url, string virtualHost, CancellationToken cancellation)
+    {
+        ConnectionFactory factory = new() { Uri = new Uri(url), VirtualHost = virtualHost, AutomaticRecoveryEnabled = false };
+        factory.Ssl.ServerName = factory.HostName;
+        factory.Ssl.AcceptablePolicyErrors = SslPolicyErrors.None;
+        await using IConnection connection = await factory.CreateConnectionAsync(cancellation);
+        await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: cancellation);
+        try
+        {
+            await channel.QueueDeclarePassiveAsync(QueueNames.Scheduler, cancellation);
+            return true;
+        }
+        catch (OperationInterruptedException failure) when (failure.ShutdownReason?.ReplyCode == Constants.NotFound)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using System.CommandLine;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary><c>quorate init</c>.</summary>
+internal static class InitCommand
+{
+    public static Command Create()
+    {
+        InitOptions options = new();
+        Command command = new("init", "Create a cluster on this machine, and print the command that joins the others.");
+        foreach (Option option in options.All)
+        {
+            command.Options.Add(option);
+        }
+
+        return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
+        {
+            MachineRole role = MachineStore.FindCluster() is { } cluster
+                ? Resume(cluster, options.Digest(parsed))
+                : await BeginAsync(options, parsed, steps, cancellation);
+            await new MachineSetup(role.Node, role, steps, cancellation).RunAsync(isJoining: false);
+            if (!steps.IsDryRun)
+            {
+                Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
+                Console.WriteLine($"  quorate join {NodeCommand.IssueToken(NodeCommand.TokenSecondsDefault)}");
+            }
+        });
+    }
+
+    private static MachineRole Resume(ClusterRecord cluster, string? digest)
+    {
+        MachineState machine = MachineStore.State();
+        return cluster.Get(machine.Node).Sponsor is null && (digest is null || digest == machine.OptionsDigest)
+            ? MachineRole.Of(cluster, machine.Node)
+            : throw new SetupException($"this machine belongs to cluster {cluster.Name}, set up by a different command. "
+                + $"Repeat that command, or start over with: quorate node remove {machine.Node}");
+    }
+
+    private static async Task<MachineRole> BeginAsync(
+        InitOptions options, ParseResult parsed, SetupSteps steps, CancellationToken cancellation)
+    {
+        (ClusterRecord cluster, string configuration) = options.Plan(parsed);
+        Member self = cluster.Members[0];
+        Secrets secrets = cluster.RequireSecrets();
+        MachineRole role = MachineRole.Of(cluster, self.Name);
+        Preflight.Require(
+        [
+            .. await Preflight.CheckAsync(role, cancellation),
+            secrets.Database is null ? null : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cancellation),
+            cluster.Broker is null ? null : await ExistingEngines.CheckBrokerAsync(
+                cluster.Broker, BrokerAccounts.VirtualHost(cluster), secrets.Management, cancellation),
+        ]);
+        await steps.RunAsync($"create cluster {cluster.Name} with the control plane on {string.Join(", ", cluster.Servers)}", async () =>
+        {
+            MachineStore.Save(new MachineState(self.Name, self.Secret) { OptionsDigest = options.Digest(parsed) });
+            await MachineStore.WriteClusterConfAsync(configuration, cancellation);
+            await MachineStore.UpdateAsync(() => Task.FromResult(cluster), cancellation);
+        });
+        return role;
+    }
+}

@@ -1,0 +1,126 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>The steps that init and join share, once the machine has its copy of the cluster record.</summary>
+internal sealed class MachineSetup(string node, MachineRole role, SetupSteps steps, CancellationToken cancellation)
+{
+    private Member Member => MachineStore.Cluster().Get(node);
+
+    public async Task RunAsync(bool isJoining)
+    {
+        await steps.RunAsync("write settings and credentials to /etc/quorate", WriteFilesAsync);
+        if (MachineStore.FindState() is { IsComplete: true })
+        {
+            await steps.RunAsync($"start any stopped units; {node} is already set up", StartAllAsync);
+            return;
+        }
+
+        if (role.RunsDatabase)
+        {
+            await steps.RunAsync("start etcd", () => new EtcdCluster(Member.Sponsor ?? node, cancellation).StartAsync(node));
+            await steps.RunAsync("start PostgreSQL", () => new PatroniCluster(MachineStore.Cluster(), node, cancellation).StartAsync());
+        }
+
+        if (role.RunsBroker)
+        {
+            await steps.RunAsync("start RabbitMQ", () => new RabbitCluster(cancellation).StartAsync(Member));
+        }
+
+        await (isJoining
+            ? steps.RunAsync($"fetch cluster.conf, adding {node} if it is missing", FetchConfigurationAsync)
+            : steps.RunAsync("set up access to the broker", () => BrokerAccounts.ImportAsync(MachineStore.Cluster(), cancellation)));
+        if (role.IsServer)
+        {
+            await steps.RunAsync("start the quorum replica and the scheduler", () => Daemons.StartReplicasAsync(cancellation));
+        }
+
+        await steps.RunAsync("start the node", StartNodeAsync);
+        if (!steps.IsDryRun)
+        {
+            await CompleteAsync();
+        }
+    }
+
+    private async Task WriteFilesAsync()
+    {
+        await MachineStore.RegenerateAsync(cancellation);
+        if (role.IsServer)
+        {
+            await SystemProgram.EnableAsync(["quorate-setup.socket"], cancellation);
+        }
+    }
+
+    private Task StartAllAsync()
+    {
+        (bool IsNeeded, string[] Names)[] units =
+        [
+            (role.RunsDatabase, ["quorate-etcd", "quorate-postgresql"]),
+            (role.RunsBroker, ["quorate-rabbitmq"]),
+            (role.IsServer, ["quorate-quorum", "quorate-scheduler"]),
+            (true, ["quorate-rmtab", "quorate-node", "quorate-refresh.timer"]),
+        ];
+        return SystemProgram.EnableAsync([.. units.Where(entry => entry.IsNeeded).SelectMany(entry => entry.Names)], cancellation);
+    }
+
+    private async Task FetchConfigurationAsync()
+    {
+        using RunningCluster running = new(cancellation);
+        if (!NodeList.Contains(await running.ReadConfigurationAsync(), node))
+        {
+            MachineStore.Save(MachineStore.State() with { AwaitsVote = true });
+            await running.EditAsync(text => NodeList.Add(text, node));
+        }
+
+        await MachineStore.WriteClusterConfAsync(await running.ReadConfigurationAsync(), cancellation);
+    }
+
+    private async Task StartNodeAsync()
+    {
+        await StartAllAsync();
+        using RunningCluster running = new(cancellation);
+        await running.AwaitOnlineAsync(node);
+        if (MachineStore.State().AwaitsVote)
+        {
+            await running.EditAsync(text => NodeList.GiveVote(text, node));
+        }
+    }
+
+    private async Task CompleteAsync()
+    {
+        using RunningCluster running = new(cancellation);
+        ClusterRecord cluster = MachineStore.Cluster();
+        if (Member.ChangedServers)
+        {
+            await AnnounceServerAsync(cluster, await running.ReadAsync());
+        }
+
+        MachineStore.Save(MachineStore.State() with { IsComplete = true, AwaitsVote = false });
+        await MachineStore.RegenerateAsync(cancellation);
+        Console.WriteLine($"{node} is online in cluster {cluster.Name}.");
+        if ((role.RunsDatabase || role.RunsBroker) && cluster.JoinedServers() is { Length: < 3 } servers)
+        {
+            Console.WriteLine($"With fewer than three servers, nothing fails over while {string.Join(" or ", servers)} is down.");
+        }
+    }
+
+    /// <summary>Processes read the list of servers at startup. A restart moves services, so it is automatic only if none runs.</summary>
+    private async Task AnnounceServerAsync(ClusterRecord cluster, ClusterView view)
+    {
+        ServerPeers peers = new(cancellation);
+        List<string> outdated = [.. cluster.Members.Select(member => member.Name).TakeWhile(name => name != node)];
+        bool isIdle = view.Services.All(service => service.State is ServiceState.Stopped or ServiceState.Disabled);
+        foreach (string server in isIdle ? outdated.Where(cluster.IsServer).ToArray() : [])
+        {
+            await steps.RunAsync($"restart Quorate on {server} to use the new server", () => peers.SendAsync(server, SetupRequest.Restart));
+            outdated.Remove(server);
+        }
+
+        if (outdated.Count > 0)
+        {
+            Console.WriteLine($"Action required: the processes on {string.Join(", ", outdated)} cannot fail over to this server yet.");
+            Console.WriteLine("Run there, one machine at a time (it moves that machine's services): quorate node refresh --restart");
+        }
+    }
+}

@@ -1,0 +1,15 @@
+namespace Quorate.Cli.Setup;
+
+/// <summary>This machine's identity and progress. It is saved before the first change, so that a repeated command resumes.</summary>
+/// <param name="Node">Its node name.</param>
+/// <param name="Secret">See <see cref="Member.Secret"/>.</param>
+internal sealed record MachineState(string Node, string Secret)
+{
+    /// <summary>The join added it to cluster.conf without a vote, and has yet to give it one.</summary>
+    public bool AwaitsVote { get; init; }
+
+    /// <summary>See <see cref="InitOptions.Digest"/>.</summary>
+    public string? OptionsDigest { get; init; }
+
+    public bool IsComplete { get; init; }
+}

@@ -1,0 +1,15 @@
+namespace Quorate.Cli.Setup;
+
+/// <summary>A machine that was admitted to the cluster.</summary>
+/// <param name="Name">Its node name.</param>
+/// <param name="Secret">Chosen by the machine; authenticates its setup requests and makes a repeated join recognizable.</param>
+/// <param name="Sponsor">The server that admitted it; null for the machine that ran init.</param>
+/// <param name="ChangedServers">It became a server that running processes did not know.</param>
+internal sealed record Member(string Name, string Secret, string? Sponsor, bool ChangedServers)
+{
+    public string NodeToken() => Secrets.Derive(Secret, "node token");
+
+    public string OperatorToken() => Secrets.Derive(Secret, "operator token");
+
+    public string BrokerPassword() => Secrets.Derive(Secret, "broker");
+}

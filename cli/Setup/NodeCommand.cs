@@ -1,0 +1,96 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary><c>quorate node</c>.</summary>
+internal static class NodeCommand
+{
+    public const int TokenSecondsDefault = 3600;
+
+    private const int TokenSecondsMax = 7 * 24 * 3600;
+
+    public static Command Create() =>
+        new("node", "Manage the machines of a cluster that quorate init created.") { Token(), Remove(), Refresh(), Serve(), Maintain() };
+
+    public static JoinToken IssueToken(int seconds)
+    {
+        Secrets secrets = MachineStore.Cluster().RequireSecrets();
+        MachineState machine = MachineStore.State();
+        using X509Certificate2 certificate = MachineStore.Certificate();
+        return machine.IsComplete
+            ? JoinToken.Issue(secrets, machine.Node, Certificates.Fingerprint(certificate), DateTimeOffset.UtcNow.AddSeconds(seconds))
+            : throw new SetupException("the setup of this machine is incomplete; repeat quorate init or quorate join first");
+    }
+
+    private static Command Token()
+    {
+        Option<int> ttl = new("--ttl")
+        {
+            Description = "How long the token is valid.", HelpName = "SECONDS", DefaultValueFactory = _ => TokenSecondsDefault,
+        };
+        Command command = new("token", "Print a token for quorate join. Run it on a server.") { ttl };
+        command.SetAction((parsed, _) => SetupSteps.ReportAsync(() => parsed.GetValue(ttl) is >= 1 and <= TokenSecondsMax and var seconds
+            ? Console.Out.WriteLineAsync(IssueToken(seconds).ToString())
+            : throw new SetupException($"--ttl must be 1 to {TokenSecondsMax} seconds")));
+        return command;
+    }
+
+    private static Command Remove()
+    {
+        Argument<string> node = new("NODE") { Description = "The node's name." };
+        return SetupSteps.Define(
+            new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.") { node },
+            (parsed, steps, cancellation) => new NodeRemoval(parsed.GetRequiredValue(node), cancellation).RunAsync(steps));
+    }
+
+    private static Command Refresh()
+    {
+        Option<bool> restart = new("--restart") { Description = "Also restart Quorate's daemons here. This moves the node's services." };
+        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart };
+        return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
+        {
+            if (parsed.GetValue(restart))
+            {
+                await Daemons.CheckRestartAsync(cancellation);
+            }
+
+            await steps.RunAsync("update settings and credentials", new ServerPeers(cancellation).RefreshAsync);
+            if (MachineStore.Cluster() is { Secrets: not null } cluster)
+            {
+                await steps.RunAsync("update the broker's permissions", () => BrokerAccounts.ImportAsync(cluster, cancellation));
+            }
+
+            if (parsed.GetValue(restart))
+            {
+                await steps.RunAsync("restart the daemons", () => Daemons.RestartAsync(cancellation));
+            }
+        });
+    }
+
+    private static Command Serve()
+    {
+        Command command = new("serve", "For quorate-setup@.service: handle the connection on standard input.") { Hidden = true };
+        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
+        {
+            using X509Certificate2 certificate = MachineStore.Certificate();
+            using Socket connection = new(new SafeSocketHandle(0, ownsHandle: false));
+            await SetupChannel.ServeAsync(connection, certificate, request => SetupServer.HandleAsync(request, cancellation), cancellation);
+        }));
+        return command;
+    }
+
+    private static Command Maintain()
+    {
+        Command command = new("maintain", "For quorate-refresh.service: fetch missed changes, and renew if due.") { Hidden = true };
+        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
+        {
+            if ((await new ServerPeers(cancellation).RefreshAsync()).Secrets is not null && CertificateRenewal.IsDue())
+            {
+                await CertificateRenewal.RenewLocalAsync(cancellation);
+            }
+        }));
+        return command;
+    }
+}

@@ -1,0 +1,77 @@
+using System.Xml.Linq;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Edits the nodes of a cluster.conf. An edit that changes nothing returns the same text.</summary>
+internal static class NodeList
+{
+    private const int TokenMilliseconds = 3000;
+
+    public static string Create(string name, IReadOnlyList<string> nodes) => new XElement(
+        "cluster", new XAttribute("name", name), new XAttribute("config_version", 1),
+        new XElement("totem", new XAttribute("token", TokenMilliseconds)),
+        nodes.Count == 2 ? new XElement("cman", new XAttribute("two_node", 1), new XAttribute("expected_votes", 1)) : null,
+        new XElement("clusternodes", nodes.Select((node, index) => Element(node, index + 1))),
+        new XElement("rm", "\n  ")) + "\n";
+
+    public static bool Contains(string text, string node) => Read(text).Nodes.Any(known => known.Name.Value == node);
+
+    /// <summary>Adds a node without a vote, so that quorum does not depend on it before it is online.</summary>
+    public static string Add(string text, string node) => Contains(text, node) ? text : Edit(text, cluster =>
+    {
+        XElement added = Element(node, Read(text).Nodes.Max(known => known.Id) + 1);
+        added.SetAttributeValue("votes", 0);
+        XElement last = Nodes(cluster).Last();
+        last.AddAfterSelf((last.PreviousNode as XText)?.Value, added);
+    });
+
+    public static string GiveVote(string text, string node) =>
+        !Read(text).Nodes.Any(known => known.Name.Value == node && known.Votes == 0) ? text
+            : Edit(text, cluster => Nodes(cluster).Where(element => IsNamed(element, node)).Attributes("votes").Remove());
+
+    public static string Remove(string text, string node) => !Contains(text, node) ? text : Edit(text, cluster =>
+    {
+        XElement[] named = [.. Nodes(cluster).Concat(cluster.Descendants("failoverdomainnode")).Where(element => IsNamed(element, node))];
+        foreach (XElement element in named)
+        {
+            if (element.Parent is { Name.LocalName: "failoverdomain" } domain && domain.Elements().Count() == 1)
+            {
+                throw new SetupException(
+                    $"{node} is the only member of failover domain {domain.Attribute("name")?.Value}; change that first");
+            }
+
+            (element.PreviousNode as XText)?.Remove();
+            element.Remove();
+        }
+    });
+
+    private static string Edit(string text, Action<XElement> edit)
+    {
+        XDocument document = XDocument.Parse(text, LoadOptions.PreserveWhitespace);
+        XElement cluster = document.Elements().Single();
+        edit(cluster);
+        cluster.SetAttributeValue("config_version", Read(text).Version + 1);
+        bool isTwoNode = Nodes(cluster).Count() == 2 && cluster.Element("quorumd") is null
+            && Nodes(cluster).All(element => element.Attribute("votes")?.Value is null or "1");
+        if (isTwoNode && cluster.Element("cman") is null)
+        {
+            cluster.AddFirst((cluster.FirstNode as XText)?.Value, new XElement("cman"));
+        }
+
+        cluster.Element("cman")?.SetAttributeValue("two_node", isTwoNode ? "1" : null);
+        cluster.Element("cman")?.SetAttributeValue("expected_votes", isTwoNode ? "1" : null);
+        return document.Declaration + document.ToString(SaveOptions.DisableFormatting);
+    }
+
+    private static ClusterConfiguration Read(string text) =>
+        ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration
+        ?? throw new SetupException("cannot read the active cluster.conf; check it with quorate validate");
+
+    private static XElement Element(string node, int id) => new("clusternode", new XAttribute("name", node), new XAttribute("nodeid", id));
+
+    private static IEnumerable<XElement> Nodes(XElement cluster) => cluster.Elements("clusternodes").Elements("clusternode");
+
+    private static bool IsNamed(XElement element, string node) => element.Attribute("name")?.Value == node;
+}

@@ -1,0 +1,142 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Removes a machine from cluster.conf, from the engines and from the cluster record, in that order.</summary>
+internal sealed class NodeRemoval(string node, CancellationToken cancellation)
+{
+    private readonly ServerPeers _peers = new(cancellation);
+    private readonly MachineState _machine = MachineStore.State();
+
+    private bool IsSelf => node == _machine.Node;
+
+    public async Task RunAsync(SetupSteps steps)
+    {
+        (ClusterRecord? cluster, string[] responders) = await _peers.FetchAsync();
+        if (!IsSelf)
+        {
+            (cluster ?? throw new SetupException("this machine was removed; run the command on a server")).RequireSecrets();
+            await CheckServersAsync(cluster, responders);
+            await RemoveFromConfigurationAsync(cluster, steps);
+            await steps.RunAsync($"revoke the access of {node}", ForgetAsync);
+            return;
+        }
+
+        bool isLast = cluster is { Secrets: not null, Members.Count: 1 };
+        if (isLast)
+        {
+            await CheckIdleAsync();
+        }
+        else if (cluster is not null)
+        {
+            await CheckServersAsync(cluster, responders);
+            await RemoveFromConfigurationAsync(cluster, steps);
+        }
+
+        await steps.RunAsync("stop and disable all units", () => MachineCleanup.StopAsync(cancellation));
+        if (cluster is not null && !isLast)
+        {
+            await steps.RunAsync($"revoke the access of {node}", () => _peers.SendAsync(responders[0], SetupRequest.Leave));
+        }
+
+        string archive = $"/var/lib/quorate-removed-{DateTime.UtcNow:yyyyMMddHHmmss}";
+        await steps.RunAsync($"move data and secrets to {archive}", () => MachineCleanup.ArchiveAsync(archive, cancellation));
+    }
+
+    /// <summary>The part that runs on a remaining server, after the machine has stopped.</summary>
+    public async Task ForgetAsync()
+    {
+        ClusterRecord cluster = await _peers.RefreshAsync();
+        if (cluster.RunsBroker(node))
+        {
+            await new RabbitCluster(cancellation).RemoveAsync(node);
+        }
+
+        if (cluster.RunsDatabase(node))
+        {
+            await new EtcdCluster(_machine.Node, cancellation).RemoveAsync(node);
+        }
+
+        await BrokerAccounts.DeleteAsync(cluster, node, cancellation);
+        await _peers.ChangeAsync(newest => newest.Without(node));
+    }
+
+    private async Task CheckServersAsync(ClusterRecord cluster, string[] responders)
+    {
+        string[] servers = cluster.JoinedServers();
+        bool isServer = servers.Contains(node);
+        string[] silent = [.. servers.Except([node, _machine.Node, .. responders])];
+        bool isNeeded = isServer && servers.Except([node]).ToArray() switch
+        {
+            [] => true,
+            [var other] when cluster.RunsDatabase(node) => await new EtcdCluster(other, cancellation).IsVoterAsync(node),
+            [_] => cluster.RunsBroker(node),
+            _ => false,
+        };
+        Preflight.Require(
+        [
+            responders.Contains(node) ? $"{node} is running; run this command on {node}" : null,
+            IsSelf && !isServer && responders.Length == 0 ? "no server responds" : null,
+            isServer && silent.Length > 0 ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
+            isNeeded ? $"the control plane cannot work without {node}; a server can be removed only from three" : null,
+        ]);
+    }
+
+    private async Task CheckIdleAsync()
+    {
+        string state = await SystemProgram.RunAsync(["systemctl", "show", "--value", "-p", "ActiveState", "quorate-node"], cancellation);
+        if (state.Trim() == "active" && _machine.IsComplete)
+        {
+            using RunningCluster running = new(cancellation);
+            Preflight.Require((await running.ReadAsync()).Services
+                .Where(service => service.State is not (ServiceState.Stopped or ServiceState.Disabled))
+                .Select(service => $"{service.Name} has no other node to move to; disable it first"));
+        }
+    }
+
+    private async Task RemoveFromConfigurationAsync(ClusterRecord cluster, SetupSteps steps)
+    {
+        using RunningCluster running = new(cancellation);
+        ClusterView view = await running.ReadAsync();
+        if (view.Nodes.FirstOrDefault(known => known.Name.Value == node) is not { } configured)
+        {
+            bool isKnown = cluster.Find(node) is not null || cluster.IsServer(node);
+            Preflight.Require([isKnown ? null : $"there is no node {node}; quorate status lists the nodes"]);
+            return;
+        }
+
+        // A trial, so that an impossible edit is refused before any service moves.
+        NodeList.Remove(await running.ReadConfigurationAsync(), node);
+        bool isOnline = configured.State == NodeState.Online;
+        Preflight.Require(
+        [
+            isOnline && !IsSelf ? $"{node} is running; run this command on {node}" : null,
+            configured.State == NodeState.Lost ? $"{node} is lost and may still run services; fence it first" : null,
+            isOnline && view.IsQuorate && view.Votes - configured.Votes < view.VotesNeeded
+                ? $"the cluster would lose quorum without {node}; start or remove the offline nodes first" : null,
+        ]);
+        if (isOnline)
+        {
+            await steps.RunAsync($"move the services off {node} and stop it", () => StopNodeAsync(running, view.IsQuorate));
+        }
+
+        await steps.RunAsync($"remove {node} from cluster.conf", () => running.EditAsync(text => NodeList.Remove(text, node)));
+    }
+
+    private async Task StopNodeAsync(RunningCluster running, bool isQuorate)
+    {
+        if (isQuorate)
+        {
+            await running.SetDrainAsync(node, isOn: true);
+        }
+
+        await SystemProgram.RunAsync(["systemctl", "disable", "--now", "quorate-node"], cancellation);
+        await running.AwaitAsync(node, "leave", state => state is NodeState.Left or NodeState.Fenced);
+        if (isQuorate)
+        {
+            // A later machine of this name would inherit the drain.
+            await running.SetDrainAsync(node, isOn: false);
+        }
+    }
+}

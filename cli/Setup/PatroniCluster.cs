@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Dapper;
+using Npgsql;
+using Quorate.Cli.Api;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Sets up the private PostgreSQL cluster.</summary>
+internal sealed class PatroniCluster(ClusterRecord cluster, string node, CancellationToken cancellation)
+{
+    public const int VersionMin = 15;
+
+    /// <summary>Links to the version that created the data, so that installing a newer PostgreSQL changes nothing.</summary>
+    public const string ProgramsLink = "/etc/quorate/postgresql/bin";
+
+    private const string Writer = "quorate_writer";
+    private const int VersionsSearched = 30;
+
+    public static string WriterConnection(ClusterRecord cluster) =>
+        cluster.RequireSecrets().Database ?? Connection(cluster, string.Join(',', cluster.Servers), "quorate", Writer);
+
+    /// <summary>The program directory of the newest supported PostgreSQL, in Debian's, PGDG's or Red Hat's layout.</summary>
+    public static async Task<string?> FindProgramsAsync(CancellationToken cancellation)
+    {
+        string? directory = Enumerable.Range(VersionMin, VersionsSearched).Reverse()
+            .SelectMany(version => new[] { $"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin" }).Append("/usr/bin")
+            .FirstOrDefault(candidate => File.Exists($"{candidate}/postgres"));
+        return directory is not null
+            && (await SystemProgram.RunAsync([$"{directory}/postgres", "--version"], cancellation)).Split(' ', '.') is [_, _, var major, ..]
+            && int.TryParse(major, CultureInfo.InvariantCulture, out int number) && number >= VersionMin ? directory : null;
+    }
+
+    public async Task StartAsync()
+    {
+        if (!Directory.Exists(ProgramsLink))
+        {
+            Directory.CreateSymbolicLink(
+                ProgramsLink, await FindProgramsAsync(cancellation) ?? throw new SetupException("PostgreSQL is not installed"));
+        }
+
+        await SystemProgram.EnableAsync(["quorate-postgresql"], cancellation);
+        if (cluster.Get(node).Sponsor is null)
+        {
+            await Retry.UntilAsync("PostgreSQL to start", TryCreateDatabaseAsync, cancellation);
+        }
+        else
+        {
+            await Retry.UntilAsync("PostgreSQL to replicate", TryRequireStandbyAsync, cancellation);
+        }
+    }
+
+    private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
+        $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={cluster.RequireSecrets().For(user)};"
+        + $"SSL Mode=VerifyFull;Root Certificate={InstalledCluster.AuthorityFile};GSS Encryption Mode=Disable";
+
+    private async Task<bool> TryCreateDatabaseAsync()
+    {
+        await CallAsync(HttpMethod.Get, "primary", null);
+        await using NpgsqlConnection connection = new(Connection(cluster, node, "postgres", "postgres") + ";Pooling=false");
+        await connection.OpenAsync(cancellation);
+        string[] existing =
+            [.. await connection.QueryAsync<string>("SELECT rolname::text FROM pg_roles UNION SELECT datname::text FROM pg_database")];
+        // CREATE ROLE takes no parameters. The password consists of hexadecimal digits.
+        (string Name, string Statement)[] wanted =
+        [
+            ("quorate_reader", "CREATE ROLE quorate_reader NOLOGIN"),
+            (Writer, $"CREATE ROLE {Writer} LOGIN PASSWORD '{cluster.RequireSecrets().For(Writer)}'"),
+            ("quorate", $"CREATE DATABASE quorate OWNER {Writer}"),
+        ];
+        foreach ((_, string statement) in wanted.Where(entry => !existing.Contains(entry.Name)))
+        {
+            await connection.ExecuteAsync(statement);
+        }
+
+        await connection.ExecuteAsync("REVOKE ALL ON DATABASE quorate FROM PUBLIC; GRANT CONNECT ON DATABASE quorate TO quorate_reader");
+        return true;
+    }
+
+    private async Task<bool> TryRequireStandbyAsync()
+    {
+        await CallAsync(HttpMethod.Get, "health", null);
+        JsonNode[] members = EngineApi.Items((await CallAsync(HttpMethod.Get, "cluster", null))["members"]);
+        if (!members.Any(member => (string?)member["role"] == "sync_standby"))
+        {
+            return false;
+        }
+
+        await CallAsync(HttpMethod.Patch, "config", new() { ["synchronous_mode_strict"] = true });
+        return true;
+    }
+
+    private Task<JsonNode> CallAsync(HttpMethod method, string path, JsonObject? body) =>
+        EngineApi.SendAsync(method, $"https://{node}:{Ports.Patroni}/{path}", body, cancellation);
+}

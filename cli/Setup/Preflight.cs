@@ -1,0 +1,71 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Checks a machine before its first change, and reports all problems together.</summary>
+internal static class Preflight
+{
+    public static readonly string[] StateDirectories =
+        [.. "node rmtab quorum etcd postgresql rabbitmq".Split(' ').Select(name => $"/var/lib/quorate-{name}")];
+
+    public static async Task<List<string>> CheckAsync(MachineRole role, CancellationToken cancellation)
+    {
+        List<string> problems = [.. BusyPorts(role).Select(port => $"TCP port {port} is in use; see ss -ltnp 'sport = {port}'")];
+        if (!Directory.Exists("/run/systemd/system"))
+        {
+            problems.Add("systemd is not running on this machine");
+        }
+
+        problems.AddRange(StateDirectories.Append(MachineFiles.SecretsDirectory)
+            .Where(directory => Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
+            .Select(directory => $"{directory} has files of another installation; move it away if that is no longer used"));
+        (bool IsMissing, string Package)[] packages =
+        [
+            (!File.Exists(RabbitCluster.Control), "quorate"),
+            (!Directory.Exists("/usr/lib/ocf"), "resource-agents"),
+            (role.RunsDatabase && SystemProgram.Find("etcd") is null, "etcd-server"),
+            (role.RunsDatabase && SystemProgram.Find("patroni") is null, "patroni and python3-etcd"),
+            (role.RunsDatabase && await PatroniCluster.FindProgramsAsync(cancellation) is null, "postgresql (15 or later)"),
+            (role.RunsBroker && !File.Exists("/usr/lib/rabbitmq/bin/rabbitmq-server"), "rabbitmq-server"),
+        ];
+        problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
+        problems.AddRange((await Task.WhenAll(role.Servers.Select(server => CheckNameAsync(server, cancellation)))).OfType<string>());
+        return problems;
+    }
+
+    public static async Task<string?> CheckNameAsync(string server, CancellationToken cancellation)
+    {
+        try
+        {
+            await Dns.GetHostAddressesAsync(server, AddressFamily.InterNetwork, cancellation);
+            return null;
+        }
+        catch (SocketException failure)
+        {
+            return $"{server} has no IPv4 address ({failure.Message}); add it to /etc/hosts on every machine";
+        }
+    }
+
+    public static void Require(IEnumerable<string?> problems)
+    {
+        if (problems.OfType<string>().ToArray() is { Length: > 0 } found)
+        {
+            throw new SetupException($"checks failed, and nothing was changed:\n  {string.Join("\n  ", found)}");
+        }
+    }
+
+    private static IEnumerable<int> BusyPorts(MachineRole role)
+    {
+        (bool IsNeeded, int[] Numbers)[] ports =
+        [
+            (true, [Ports.Executor, Ports.Rmtab]),
+            (role.IsServer, [Ports.Scheduler, Ports.Quorum, Ports.Setup, Ports.SchedulerLocal, Ports.QuorumLocal]),
+            (role.RunsDatabase, [Ports.Etcd, Ports.EtcdPeer, Ports.Postgres, Ports.Patroni]),
+            (role.RunsBroker, [Ports.Amqp, Ports.Erlang, Ports.Epmd]),
+        ];
+        return ports.Where(entry => entry.IsNeeded).SelectMany(entry => entry.Numbers)
+            .Intersect(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port));
+    }
+}

@@ -1,0 +1,17 @@
+namespace Quorate.Cli.Setup;
+
+/// <summary>The result of a <see cref="SetupRequest"/>.</summary>
+internal sealed record SetupResponse
+{
+    public string? Error { get; init; }
+
+    public bool IsTransient { get; init; }
+
+    public MachineRole? Role { get; init; }
+
+    /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
+    public ClusterRecord? Cluster { get; init; }
+
+    /// <summary>After a fetch, the revision of the server's record.</summary>
+    public long Revision { get; init; }
+}

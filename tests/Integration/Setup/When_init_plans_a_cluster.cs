@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Quorate.Cli.Setup;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+
+namespace Quorate.Tests.Integration.Setup;
+
+/// <summary>Options and cluster.conf edits. Nothing here changes the machine.</summary>
+public sealed class When_init_plans_a_cluster : IDisposable
+{
+    private readonly string _file = Path.GetTempFileName();
+
+    public void Dispose() => File.Delete(_file);
+
+    [Theory]
+    [InlineData("a,b,c,d", "--node d", "d,a,b")]
+    [InlineData("a,b,c", "--node a --servers 1", "a")]
+    [InlineData("a,b", "--node b", "b")]
+    [InlineData("a,b", "--node a --database Host=db --broker amqps://u:p@mq/v", "a,b")]
+    public void This_machine_is_the_first_server(string nodes, string arguments, string servers) =>
+        Assert.Equal(servers.Split(','), Plan(nodes, arguments).Servers);
+
+    [Theory]
+    [InlineData("--node z", "not among the nodes")]
+    [InlineData("--node a --nodes a,z", "already defines the cluster")]
+    [InlineData("--node a --database postgres://u:secret@db/q", "--database takes")]
+    [InlineData("--node a --broker mq:5672", "--broker takes")]
+    [InlineData("--node a --broker amqps://mq/", "either USER:PASSWORD")]
+    [InlineData("--node a --management https://u:secret@mq", "need --broker")]
+    [InlineData("--node a --broker amqps://u:secret@mq/ --broker-nodes b/c", "--broker-nodes takes")]
+    public void Bad_options_are_refused_without_repeating_passwords(string arguments, string reason)
+    {
+        SetupException refusal = Assert.Throws<SetupException>(() => Plan("a,b,c", arguments));
+
+        Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Quorum_never_needs_a_node_that_is_still_joining()
+    {
+        List<string> versions = [NodeList.Create("test", ["a"])];
+
+        foreach (string node in (string[])["b", "c"])
+        {
+            versions.Add(NodeList.Add(versions[^1], node));
+            versions.Add(NodeList.GiveVote(versions[^1], node));
+        }
+
+        versions.Add(NodeList.Remove(versions[^1], "a"));
+
+        Assert.Equal([1, 1, 1, 2, 2, 1], versions.Select(text => Read(text).Quorum.VotesNeeded));
+        Assert.Equal((6, TimeSpan.FromSeconds(3)), (Read(versions[^1]).Version, Read(versions[^1]).Quorum.Token));
+    }
+
+    [Fact]
+    public void Removal_keeps_comments_and_never_empties_a_failover_domain()
+    {
+        string text = NodeList.Create("test", ["a", "b", "c"]).Replace("<rm>", """
+            <rm><!-- ours --><failoverdomains><failoverdomain name="d" restricted="1">
+            <failoverdomainnode name="b"/><failoverdomainnode name="c"/></failoverdomain></failoverdomains>
+            """, StringComparison.Ordinal);
+
+        string edited = NodeList.Remove(text, "c");
+
+        Assert.Contains("<!-- ours -->", edited, StringComparison.Ordinal);
+        Assert.DoesNotContain("\"c\"", edited, StringComparison.Ordinal);
+        Assert.Throws<SetupException>(() => NodeList.Remove(edited, "b"));
+    }
+
+    private static ClusterConfiguration Read(string text) =>
+        Assert.IsType<ClusterConfiguration>(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration);
+
+    private ClusterRecord Plan(string nodes, string arguments)
+    {
+        File.WriteAllText(_file, NodeList.Create("test", nodes.Split(',')));
+        InitOptions options = new();
+        Command command = new("init");
+        options.All.ToList().ForEach(command.Options.Add);
+        return options.Plan(command.Parse(["--config", _file, .. arguments.Split(' ')])).Cluster;
+    }
+}

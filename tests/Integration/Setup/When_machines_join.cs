@@ -1,0 +1,153 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Quorate.Cli.Setup;
+using Quorate.Hosting.Access;
+
+namespace Quorate.Tests.Integration.Setup;
+
+/// <summary>The rules of init and join that need no machine. tests/Install runs the commands under systemd.</summary>
+public sealed class When_machines_join
+{
+    private static readonly DateTimeOffset Now = DateTimeOffset.UtcNow;
+
+    [Fact]
+    public void The_first_three_become_servers_and_a_later_one_fills_a_vacancy()
+    {
+        ClusterRecord four = Cluster("a", "b", "c", "d");
+
+        ClusterRecord replaced = Admit(four.Without("b"), "e");
+        ClusterRecord returned = Admit(four.Without("b"), "b");
+
+        Assert.Equal(["a", "b", "c"], four.Servers);
+        Assert.Equal(["a", "e", "c"], Admit(replaced, "f").Servers);
+        Assert.Equal((true, false), (replaced.Get("e").ChangedServers, returned.Get("b").ChangedServers));
+    }
+
+    [Fact]
+    public void A_repeated_join_changes_nothing_and_another_machine_cannot_take_the_name()
+    {
+        ClusterRecord cluster = Cluster("a", "b");
+
+        Assert.Same(cluster, Admit(cluster, "b"));
+        Assert.Throws<SetupException>(() => cluster.Admit("b", SecretOf("other"), "a"));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("-b")]
+    [InlineData("b c")]
+    [InlineData("b\n")]
+    [InlineData("b.example.com")]
+    public void A_name_that_the_engines_cannot_use_is_refused(string name) => Assert.Throws<SetupException>(() => Cluster("a", name));
+
+    [Fact]
+    public void A_plain_node_gets_only_its_own_secrets()
+    {
+        ClusterRecord cluster = Cluster("a", "b", "c", "d");
+
+        string copy = JsonSerializer.Serialize(cluster.For("d"));
+        IEnumerable<GeneratedFile> files = MachineFiles.Of(cluster.For("d"), new("d", SecretOf("d")), _ => "");
+
+        Assert.DoesNotMatch($"PRIVATE KEY|{cluster.RequireSecrets().Seed}|{SecretOf("a")}", copy);
+        Assert.Equal(
+            ["token.operator", "token", "executor", "rmtab"],
+            files.Where(file => file.Owner is not null).Select(file => Path.GetFileName(file.Path)));
+    }
+
+    [Fact]
+    public void A_removed_machine_loses_its_tokens_and_those_of_users_are_kept()
+    {
+        ClusterRecord cluster = Cluster("a", "b");
+        string before = Tokens(cluster, "") + new AccessToken(ApiRole.Observer, "grafana", AccessToken.HashOf("mine")).Line;
+
+        TokenTable after = TokenTable.Parse(Tokens(cluster.Without("b"), before), "tokens");
+
+        string[] secrets = ["mine", cluster.Get("a").NodeToken(), cluster.Get("b").NodeToken(), cluster.Get("b").OperatorToken()];
+        Assert.Equal(["grafana", "a", null, null], secrets.Select(secret => after.Find(secret)?.Name));
+    }
+
+    [Fact]
+    public void A_token_works_only_unchanged_in_its_cluster_until_it_expires()
+    {
+        ClusterRecord cluster = Cluster("a");
+        JoinToken token = JoinToken.Issue(cluster.RequireSecrets(), "a", new string('f', 43), Now.AddHours(1));
+        SetupRequest join = new(SetupRequest.Join, "b", SecretOf("b")) { Token = $"{token}" };
+        JoinToken extended = token with { Expires = token.Expires + 1 };
+
+        SetupServer.Authorize(cluster, join, Now);
+
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join, Now.AddHours(1)));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster("a"), join, Now));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = $"{extended}" }, Now));
+        Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = join.Token[..^1] }, Now));
+    }
+
+    [Theory]
+    [InlineData(SetupRequest.Store, "b", "b", true)]
+    [InlineData(SetupRequest.Store, "d", "d", false)]
+    [InlineData(SetupRequest.Restart, "d", "d", false)]
+    [InlineData(SetupRequest.Leave, "d", "d", true)]
+    [InlineData(SetupRequest.Leave, "b", "d", false)]
+    public void Only_servers_administer_other_machines(string action, string node, string secretOf, bool isAllowed)
+    {
+        ClusterRecord cluster = Cluster("a", "b", "c", "d");
+
+        Exception? refusal = Record.Exception(() => SetupServer.Authorize(cluster, new(action, node, SecretOf(secretOf)), Now));
+
+        Assert.Equal(isAllowed, refusal is null);
+    }
+
+    [Fact]
+    public async Task A_request_is_sent_only_to_a_verified_server()
+    {
+        ClusterRecord cluster = Cluster("a");
+        string pem = Certificates.Issue(cluster, "a", Now);
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem, pem);
+        JoinToken token = new("a", 0, Certificates.Fingerprint(certificate), "");
+
+        Assert.True(await ArrivesAsync(certificate, SetupChannel.Trusting(token)));
+        Assert.True(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster, "a")));
+        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(token with { Fingerprint = "other" })));
+        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster, "b")));
+        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(Cluster("a"), "a")));
+    }
+
+    private static async Task<bool> ArrivesAsync(X509Certificate2 certificate, SslClientAuthenticationOptions trust)
+    {
+        using TcpListener listener = new(IPAddress.Loopback, 0);
+        listener.Start();
+        DnsEndPoint server = new("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        bool hasArrived = false;
+        Task sending = SetupChannel.SendAsync(server, trust, new(SetupRequest.Fetch, "b", ""), CancellationToken.None);
+        Task serving = SetupChannel.ServeAsync(await listener.AcceptSocketAsync(), certificate, _ =>
+        {
+            hasArrived = true;
+            return Task.FromResult(new SetupResponse());
+        }, CancellationToken.None);
+
+        Exception? failure = await Record.ExceptionAsync(() => Task.WhenAll(sending, serving));
+        Assert.Equal(hasArrived, failure is null);
+        return hasArrived;
+    }
+
+    private static string Tokens(ClusterRecord cluster, string existing) =>
+        MachineFiles.Of(cluster, new("a", SecretOf("a")), _ => existing).Single(file => file.Path == MachineFiles.TokensFile).Text;
+
+    private static string SecretOf(string node) => Secrets.Derive("test", node);
+
+    private static ClusterRecord Admit(ClusterRecord cluster, string node) => cluster.Admit(node, SecretOf(node), "a");
+
+    private static ClusterRecord Cluster(params string[] nodes)
+    {
+        (string authority, string key) = Certificates.CreateAuthority(Now);
+        ClusterRecord empty = new()
+        {
+            Name = "test", Authority = authority, Servers = [nodes[0]], ServersWanted = 3, RmtabPassword = "rmtab",
+            Secrets = new(key, AccessToken.NewSecret(), null, null),
+        };
+        return nodes.Aggregate(empty, Admit);
+    }
+}

@@ -9,6 +9,8 @@ public static class ClusterSchema
     private const string NoCorosync = "Quorate does not use corosync or cman; nodes connect to the message bus and the quorum service";
     private const string Logging = "each Quorate process takes its log level from the setting Logging:LogLevel:Default";
     private const string OtherDaemon = "it configures a daemon that is not part of Quorate";
+    private const string EventScripts = "event scripts are not run; use <dependencies> for placement, and for notifications use alerts "
+        + "(a webhook or script, docs/alerts.md) or the events on the message bus (docs/automation.md)";
 
     /// <summary>The attributes that any resource in a service may have.</summary>
     public static ImmutableArray<string> TreeAttributes { get; } =
@@ -31,7 +33,7 @@ public static class ClusterSchema
             Open(Element("resources", "")),
             Open(Element("resource-defaults", "")),
             Open(Element("dependencies", "", Open(Element("dependency", "name", Element("target", "name require colocate"))))),
-            Unused("events", "event scripts are not run; use <dependencies>, or subscribe to the event stream")))
+            Unused("events", EventScripts)))
         .Ignoring("log_level log_facility", Logging)
         .Ignoring("central_processing", "placement is always central, and depend_mode, priority and exclusive priorities always apply")
         .Ignoring("transition_throttling", "the scheduler processes events as they arrive")

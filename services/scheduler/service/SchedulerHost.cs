@@ -9,6 +9,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Scheduler.Service.Alerts;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Consumers;
@@ -75,6 +76,7 @@ public static class SchedulerHost
         services.AddHostedService<HistoryCleaning>();
         services.AddSingleton<EventBell>();
         services.AddHostedService(static provider => provider.GetRequiredService<EventBell>());
+        services.AddAlerts(builder.Configuration);
         services.AddHostedService<MembershipRequest>();
         AddStatus(services);
     }

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorate.Hosting.Settings;
+using Quorate.Scheduler.Service;
 
 namespace Quorate.Tests.Unit.House;
 
@@ -12,11 +13,14 @@ public sealed partial class When_settings_are_shipped
         string[] files = [.. Repository.Files(".yaml"), .. Repository.Files(".service"), .. Repository.Files(".md")];
 
         var unknown = files.SelectMany(file => Setting().Matches(File.ReadAllText(file)).Select(match => match.Groups["name"].Value)
-            .Where(name => typeof(QuorateOptions).GetProperty(name) is null)
+            .Where(name => typeof(QuorateOptions).GetProperty(name) is null && !IsOfAlertTarget(name))
             .Select(name => $"{Repository.Relative(file)}: Quorate__{name}"));
 
         Findings.AssertNone("Correct these names.", unknown);
     }
+
+    private static bool IsOfAlertTarget(string name) => name.Split("__") is ["Alerts", _, var setting]
+        && typeof(SchedulerHost).Assembly.GetType("Quorate.Scheduler.Service.Alerts.AlertTarget")?.GetProperty(setting) is not null;
 
     [GeneratedRegex(@"\bQuorate__(?<name>\w+)")]
     private static partial Regex Setting();

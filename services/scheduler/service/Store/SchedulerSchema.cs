@@ -160,5 +160,10 @@ internal static class SchedulerSchema
         "CREATE TABLE scheduler_inspection (id TEXT, node TEXT, at BIGINT NOT NULL, document TEXT NOT NULL, PRIMARY KEY (id, node))",
         "CREATE INDEX scheduler_service_held ON scheduler_service (held_on) WHERE held_on IS NOT NULL",
         "CREATE INDEX scheduler_service_parked ON scheduler_service (name) WHERE parked IS NOT NULL",
+        """
+        CREATE TABLE scheduler_alert (
+            target TEXT PRIMARY KEY, version BIGINT NOT NULL DEFAULT 0, last_event TEXT NOT NULL, next_alert BIGINT NOT NULL DEFAULT 0,
+            wait_seconds BIGINT NOT NULL DEFAULT 0, failures BIGINT NOT NULL DEFAULT 0, error TEXT, dropped_at BIGINT)
+        """,
     ];
 }

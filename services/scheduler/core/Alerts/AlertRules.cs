@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.Catalogue;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Scheduler.Core.Alerts;
+
+/// <summary>Decides which alerts a stored event raises. Each method takes the details of one kind of event.</summary>
+/// <param name="cluster">The cluster's name.</param>
+/// <param name="source">The event.</param>
+public sealed class AlertRules(string cluster, EventView source)
+{
+    private const string Info = "info";
+    private const string Warning = "warning";
+    private const string Critical = "critical";
+
+    /// <summary>In ascending order.</summary>
+    public static ImmutableArray<string> Severities { get; } = [Info, Warning, Critical];
+
+    public static ImmutableArray<string> Kinds { get; } = ["service", "node", "fencing", "cluster"];
+
+    /// <summary>Transitional states and the initial state of a new service raise no alert.</summary>
+    public IEnumerable<AlertView> Of(ServiceTransitioned transition) => (transition.From, transition.To) switch
+    {
+        (_, ServiceState.Started) => [Alert("service", "started", Info)],
+        (_, ServiceState.Failed) => [Alert("service", "failed", Critical)],
+        (ServiceState.Uninitialized, _) or (ServiceState.Recoverable, ServiceState.Recovering) => [],
+        (_, ServiceState.Recoverable or ServiceState.Recovering) => [Alert("service", "recovering", Warning)],
+        (_, ServiceState.Stopped) => [Alert("service", "stopped", Warning)],
+        (_, ServiceState.Disabled) => [Alert("service", "disabled", Warning)],
+        _ => [],
+    };
+
+    /// <summary>Every failed action, and each successful <c>off</c>.</summary>
+    public IEnumerable<AlertView> Of(FenceAttempted attempt) => (attempt.Action, attempt.Outcome) switch
+    {
+        ("off", "done") => [Alert("fencing", "off", Info)],
+        ("on", "failed" or "timedOut" or "unstartable") => [Alert("fencing", "failed", Warning)],
+        (_, "failed" or "timedOut" or "unstartable") or ("status", "isOn") => [Alert("fencing", "failed", Critical)],
+        _ => [],
+    };
+
+    /// <summary>Numbered messages that require an operator's action.</summary>
+    public IEnumerable<AlertView> Of(MessageRaised message) =>
+        MessageCatalogue.Find(message.Number) is [{ Severity: <= MessageSeverity.Critical }, ..]
+            ? [Alert(message.Service is null ? "cluster" : "service", "message", Critical)]
+            : [];
+
+    /// <summary>One alert for each node that changed, and one if quorum was lost or formed.</summary>
+    public IEnumerable<AlertView> Of(MembershipChanged? before, MembershipChanged after)
+    {
+        List<AlertView> alerts = [.. after.Nodes.SelectMany(node => Of(before?.Nodes.FirstOrDefault(old => old.Name == node.Name), node))];
+        if ((before?.IsQuorate ?? false) != after.IsQuorate)
+        {
+            AlertView alert = after.IsQuorate ? Alert("cluster", "quorate", Info) : Alert("cluster", "inquorate", Critical);
+            alerts.Add(alert with { Text = $"Cluster {cluster} is {alert.Event}: {after.Votes} votes, {after.VotesNeeded} needed" });
+        }
+
+        return alerts.Select((alert, index) => alert with { Id = $"{source.Id}-{index}" });
+    }
+
+    private IEnumerable<AlertView> Of(MemberNode? before, MemberNode node)
+    {
+        bool isChanged = before is null || before.State != node.State || before.Incarnation != node.Incarnation;
+        if (isChanged && node.State != NodeState.Absent)
+        {
+            string severity = node.State switch { NodeState.Lost => Critical, NodeState.Fenced => Warning, _ => Info };
+            yield return About(node, node.State.ToString().ToLowerInvariant(), severity, node.Reason);
+        }
+
+        if (node.State == NodeState.Online && Problems(node) is var problems && problems != Problems(isChanged ? null : before))
+        {
+            yield return problems.Length > 0 ? About(node, "unhealthy", Warning, problems) : About(node, "healthy", Info, "");
+        }
+    }
+
+    private static string Problems(MemberNode? node) => string.Join("; ", (node?.Problems ?? []).Select(problem => problem.Reason));
+
+    private AlertView About(MemberNode node, string state, string severity, string reason) => Alert("node", state, severity) with
+    {
+        Node = node.Name,
+        Text = $"Node {node.Name} {(node.State == NodeState.Left ? "has" : "is")} {state}{(reason.Length > 0 ? ": " : "")}{reason}",
+    };
+
+    private AlertView Alert(string kind, string name, string severity) => new()
+    {
+        Id = $"{source.Id}-0",
+        At = source.At,
+        Cluster = cluster,
+        Kind = kind,
+        Event = name,
+        Severity = severity,
+        Service = source.Service,
+        Node = source.Node,
+        Text = source.Text,
+    };
+}

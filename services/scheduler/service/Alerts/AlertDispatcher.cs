@@ -1,0 +1,150 @@
+using Quorate.Contracts.Views;
+using Quorate.Hosting.Database;
+using Quorate.Scheduler.Service.Events;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Alerts;
+
+/// <summary>Delivers the alerts of one target, in order and at least once.</summary>
+/// <remarks>
+/// <para>The event table is the queue, so recovery does no extra work for alerts. No lock or connection is held during a delivery.</para>
+/// <para>
+/// Before each delivery, a scheduler claims the target by writing a wait time to its cursor. If the scheduler dies or hangs, the others
+/// see the cursor unchanged for that time, each on its own clock, and one of them repeats the delivery.
+/// </para>
+/// </remarks>
+internal sealed class AlertDispatcher(
+    AlertTarget target, EventAlerts alerts, IDatabase database, EventBell bell, TimeProvider time, ILogger<AlertDispatcher> logger)
+    : BackgroundService
+{
+    private const int ClaimMarginSeconds = 5;
+    private const int RetryDelaySecondsMax = 60;
+
+    private static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Covers a lost notification.</summary>
+    private static readonly TimeSpan IdleInterval = TimeSpan.FromMinutes(1);
+
+    private (long Version, long Timestamp) _seen = (-1, 0);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        bool isPaused = false;
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            TimeSpan pause = WatchInterval;
+            try
+            {
+                pause = await StepAsync(stoppingToken);
+                isPaused = false;
+            }
+            catch (Exception failure)
+            {
+                // No failure of alerting may stop the scheduler.
+                if (!isPaused && !stoppingToken.IsCancellationRequested)
+                {
+                    logger.AlertsPaused(target.Name, failure.Message);
+                }
+
+                isPaused = true;
+            }
+
+            await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <returns>The pause before the next step.</returns>
+    private async Task<TimeSpan> StepAsync(CancellationToken ct)
+    {
+        Task newEvent = bell.Next;
+        AlertCursor cursor = await AlertCursor.ReadAsync(database, target.Name, ct);
+        if (_seen.Version != cursor.Version)
+        {
+            _seen = (cursor.Version, time.GetTimestamp());
+        }
+
+        if (time.GetElapsedTime(_seen.Timestamp).TotalSeconds < cursor.WaitSeconds)
+        {
+            return WatchInterval;
+        }
+
+        EventPosition position = EventPosition.Parse(cursor.LastEvent) ?? EventPosition.Start;
+        IReadOnlyList<EventView> events = await EventStore.AfterAsync(database, position, null, ct);
+        if (events.Count == 0)
+        {
+            await newEvent.WaitAsync(IdleInterval, time, ct).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return BatchDelay;
+        }
+
+        if (position != EventPosition.Start && !await EventStore.KnowsAsync(database, position, ct))
+        {
+            cursor = Drop(cursor, "older events", "the event log no longer contains them") with { NextAlert = 0 };
+        }
+
+        // The longer pause gives the retry to another scheduler, in case the fault is on this machine.
+        return await DeliverAsync(cursor, events, ct) ? BatchDelay : 2 * WatchInterval;
+    }
+
+    /// <returns>False if a delivery must be retried, or another scheduler has the target.</returns>
+    private async Task<bool> DeliverAsync(AlertCursor cursor, IReadOnlyList<EventView> events, CancellationToken ct)
+    {
+        foreach (EventView source in events)
+        {
+            TimeSpan age = time.GetUtcNow() - source.At;
+            var pending = (await alerts.OfAsync(source, ct)).Index().Skip((int)cursor.NextAlert);
+            foreach ((int index, AlertView alert) in pending.Where(entry => target.Accepts(entry.Item)))
+            {
+                AlertCursor claim = cursor with { NextAlert = index, WaitSeconds = target.TimeoutSeconds + ClaimMarginSeconds };
+                if (await claim.TrySaveAsync(database, ct) is not { } claimed)
+                {
+                    return false;
+                }
+
+                AlertFailure? failure = age.TotalSeconds > AlertTarget.AgeSecondsMax
+                    ? new("the alert is more than a day old", IsPermanent: true)
+                    : await SendAsync(alert, ct);
+                if (failure is { IsPermanent: false } && age.TotalSeconds < target.RetrySeconds)
+                {
+                    await Postpone(claimed, alert, failure.Reason).TrySaveAsync(database, ct);
+                    return false;
+                }
+
+                cursor = (failure is null ? claimed : Drop(claimed, alert.Text, failure.Reason)) with { Failures = 0 };
+            }
+
+            cursor = cursor with { LastEvent = source.Id, NextAlert = 0 };
+        }
+
+        return await (cursor with { WaitSeconds = 0, Failures = 0 }).TrySaveAsync(database, ct) is not null;
+    }
+
+    private async Task<AlertFailure?> SendAsync(AlertView alert, CancellationToken ct)
+    {
+        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(target.TimeoutSeconds), time);
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
+        try
+        {
+            return target.Script.Length > 0
+                ? await AlertScript.RunAsync(target.Script, alert, limit.Token)
+                : await AlertWebhook.PostAsync(target, alert, limit.Token);
+        }
+        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
+        {
+            return new($"timed out after {target.TimeoutSeconds} s");
+        }
+    }
+
+    private AlertCursor Postpone(AlertCursor cursor, AlertView alert, string reason)
+    {
+        long delay = (long)Math.Min(Math.Pow(2, cursor.Failures), RetryDelaySecondsMax);
+        logger.AlertRetried(alert.Id, target.Name, reason, delay);
+        return cursor with { WaitSeconds = delay, Failures = cursor.Failures + 1, Error = SchedulerJson.Storable(reason) };
+    }
+
+    private AlertCursor Drop(AlertCursor cursor, string alert, string reason)
+    {
+        logger.AlertDropped(target.Name, reason, alert);
+        return cursor with { Error = SchedulerJson.Storable(reason), DroppedAt = time.GetUtcNow().ToUnixTimeMilliseconds() };
+    }
+}

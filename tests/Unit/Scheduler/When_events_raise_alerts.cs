@@ -1,0 +1,60 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Alerts;
+
+namespace Quorate.Tests.Unit.Scheduler;
+
+public sealed class When_events_raise_alerts
+{
+    private static readonly AlertRules Rules = new("c", new() { Id = "1-1", At = default, Kind = "", Text = "" });
+
+    [Theory]
+    [InlineData(ServiceState.Started, ServiceState.Recoverable, "warning service recovering")]
+    [InlineData(ServiceState.Recoverable, ServiceState.Recovering, "")]
+    [InlineData(ServiceState.Stopping, ServiceState.Failed, "critical service failed")]
+    [InlineData(ServiceState.Starting, ServiceState.Stopped, "warning service stopped")]
+    [InlineData(ServiceState.Uninitialized, ServiceState.Disabled, "")]
+    [InlineData(ServiceState.Stopped, ServiceState.Starting, "")]
+    public void A_service_raises_one_for_each_outcome(ServiceState from, ServiceState to, string expected) => Assert.Equal(
+        expected,
+        Describe(Rules.Of(new ServiceTransitioned { Service = default, From = from, To = to, Epoch = 1, Reason = "", At = default })));
+
+    [Theory]
+    [InlineData("off", "done", "info fencing off")]
+    [InlineData("off", "timedOut", "critical fencing failed")]
+    [InlineData("status", "isOn", "critical fencing failed")]
+    [InlineData("status", "isOff", "")]
+    [InlineData("on", "failed", "warning fencing failed")]
+    public void A_fence_action_is_critical_if_it_blocks_recovery(string action, string outcome, string expected)
+    {
+        FenceAttempted attempt = Activator.CreateInstance<FenceAttempted>() with { Action = action, Outcome = outcome };
+
+        Assert.Equal(expected, Describe(Rules.Of(attempt)));
+    }
+
+    [Theory]
+    [InlineData(1, "critical cluster message")]
+    [InlineData(68, "")]
+    [InlineData(9999, "")]
+    public void Only_urgent_messages_raise_one(int number, string expected) =>
+        Assert.Equal(expected, Describe(Rules.Of(new MessageRaised { Number = number, Text = "", At = default, Component = "quorum" })));
+
+    [Fact]
+    public void A_membership_raises_alerts_for_its_differences()
+    {
+        MemberNode node = new() { Name = new("n1"), Id = 1, State = NodeState.Online, Votes = 1, Since = default };
+        MembershipChanged healthy = new() { Generation = 1, IsQuorate = true, Votes = 1, VotesNeeded = 1, Nodes = [node] };
+        NodeProblem problem = Activator.CreateInstance<NodeProblem>() with { Reason = "disk full" };
+        MembershipChanged unhealthy = healthy with { Nodes = [node with { Problems = [problem] }] };
+        MembershipChanged lost = healthy with { IsQuorate = false, Nodes = [node with { State = NodeState.Lost }] };
+
+        Assert.Empty(Rules.Of(unhealthy, unhealthy));
+        Assert.Equal("warning node unhealthy", Describe(Rules.Of(healthy, unhealthy)));
+        Assert.Equal("info node healthy", Describe(Rules.Of(unhealthy, healthy)));
+        Assert.Equal("critical node lost, critical cluster inquorate", Describe(Rules.Of(unhealthy, lost)));
+    }
+
+    private static string Describe(IEnumerable<AlertView> alerts) =>
+        string.Join(", ", alerts.Select(alert => $"{alert.Severity} {alert.Kind} {alert.Event}"));
+}

@@ -791,6 +791,7 @@ components:
           requestId: relocate-web-1
           expiresAt: 2026-01-31T12:01:00+00:00
           text: <cluster name="alpha" config_version="42">...</cluster>
+          baseVersion: 3
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
       summary: "An operator's word that a service whose stop was never proven does not run on Node: it may start anywhere again. Answered by CommandAnswered."
@@ -1473,6 +1474,11 @@ components:
         text:
           type: string
           description: The whole file; its config_version must be above the one in force.
+        baseVersion:
+          type:
+          - integer
+          - "null"
+          description: The version that was edited. If set, the scheduler sets config_version to the next number, and refuses the command with code -6 if another version is active.
         contractVersion:
           const: 1
           description: The version of the contracts; another one is refused (#38). May be left out.

@@ -2,10 +2,12 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 
+using Quorate.Cli.Agents;
 using Quorate.Cli.Api;
 using Quorate.Cli.Arbiter;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Config;
+using Quorate.Cli.Editing;
 using Quorate.Cli.Events;
 using Quorate.Cli.Faces;
 using Quorate.Cli.Fence;
@@ -41,7 +43,7 @@ internal static class CommandLine
     private static readonly TimeSpan InterruptTimeMax = TimeSpan.FromSeconds(30);
 
     /// <summary>In the order in which help lists them.</summary>
-    private static readonly (string Word, Func<Command> Create)[] Subcommands =
+    internal static readonly (string Word, Func<Command> Create)[] Subcommands =
     [
         ("status", StatusCommand.Create),
         ("why", WhyCommand.Why),
@@ -72,6 +74,10 @@ internal static class CommandLine
         ("token", TokenCommand.Create),
         ("validate", ValidateCommand.Create),
         ("config", ConfigCommand.Create),
+        ("service", ServiceEditCommands.Create),
+        ("resource", ResourceEditCommands.Create),
+        ("domain", DomainEditCommands.Create),
+        ("agents", AgentsCommand.Create),
         ("messages", MessagesCommand.Messages),
         ("explain", MessagesCommand.Explain),
         ("simulate", SimulateCommand.Create),

@@ -15,4 +15,10 @@ public sealed record ApplyConfiguration : ICommand
 
     /// <summary>The whole file; its <c>config_version</c> must be above the one in force.</summary>
     public required string Text { get; init; }
+
+    /// <summary>
+    /// The version that was edited. If set, the scheduler sets <c>config_version</c> to the next number, and refuses the command with
+    /// code -6 if another version is active.
+    /// </summary>
+    public int? BaseVersion { get; init; }
 }

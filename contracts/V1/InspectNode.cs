@@ -11,4 +11,7 @@ public sealed record InspectNode
 
     /// <summary>Requests a check that the agents, programs and scripts of this configuration are installed.</summary>
     public string? ConfigurationDigest { get; init; }
+
+    /// <summary>Requests the metadata of the OCF agent <c>PROVIDER:TYPE</c>, or with <c>*</c> the names of all.</summary>
+    public string? Agent { get; init; }
 }

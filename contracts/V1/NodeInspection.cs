@@ -14,6 +14,12 @@ public sealed record NodeInspection
 
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }
 
+    /// <summary>Those of the requested OCF agents that are installed.</summary>
+    public IReadOnlyList<string>? Agents { get; init; }
+
+    /// <summary>The output of the requested agent's <c>meta-data</c> action.</summary>
+    public string? AgentMetadata { get; init; }
+
     /// <summary>Why some resources were not checked; null if all were.</summary>
     public string? Incomplete { get; init; }
 }

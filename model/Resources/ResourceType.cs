@@ -33,6 +33,10 @@ public sealed record ResourceType
     /// <summary>How an executor runs it; null when this type is only described.</summary>
     public AgentBinding? Agent { get; init; }
 
+    /// <summary>A short description for operators.</summary>
+    [JsonIgnore]
+    public string Summary { get; init; } = "";
+
     /// <summary>The real software that the tests run this type against; null if there is none.</summary>
     [JsonIgnore]
     public string? TestedWith { get; init; }

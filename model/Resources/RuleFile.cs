@@ -56,6 +56,7 @@ internal static class RuleFile
             IsInitializedOnAdd = Yes(root, "initialize-on-add", ifAbsent: true, file),
             IsStoppedOnDelete = Yes(root, "stop-on-delete", ifAbsent: true, file),
             Agent = root.Element("run") is { } run ? Binding(run, file) : null,
+            Summary = root.Elements("summary").Select(OneLine).FirstOrDefault(""),
             TestedWith = root.Elements("tested").Select(OneLine).FirstOrDefault(),
             Notes = [.. root.Elements("note").Select(OneLine)],
         };

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Quorate.Cli.Api;
+using Quorate.Cli.Editing;
 using Quorate.Cli.Files;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
@@ -16,9 +17,9 @@ internal static class ConfigCommand
     private const int Unreadable = 3;
 
     /// <summary>Makes the command with its subcommands.</summary>
-    public static Command Create() => new("config", "Put a cluster.conf into force, show the one in force and those before it, compare two.")
+    public static Command Create() => new("config", "Show, edit, compare, apply or roll back the configuration.")
     {
-        LiveConfiguration.Apply(), LiveConfiguration.Show(), LiveConfiguration.History(), Diff(),
+        LiveConfiguration.Apply(), LiveConfiguration.Show(), LiveConfiguration.History(), Diff(), EditorCommand.Create(), RollbackCommand.Create(),
     };
 
     /// <summary>Compares two files and prints what lies between them.</summary>

@@ -362,6 +362,7 @@ internal sealed partial class Guard
             Containment = _containment.Name,
             StateDirectory = _state.Location,
             ChecksInstallation = true,
+            AgentDirectories = _options.AgentDirectories,
             IsFirst = _incarnations == 1,
             Entries = entries.Length,
         });

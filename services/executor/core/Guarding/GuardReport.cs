@@ -62,6 +62,9 @@ public abstract record GuardReport
         /// <summary>True if the guard knows the action <c>check-installed</c>. An older one might pass it to a script.</summary>
         public bool ChecksInstallation { get; init; }
 
+        /// <summary>The directories given with <c>--agents</c>; null from an older guard.</summary>
+        public IReadOnlyList<string>? AgentDirectories { get; init; }
+
         /// <summary>The guard's state directory, whose disk the executor monitors; null from an older guard.</summary>
         public string? StateDirectory { get; init; }
 

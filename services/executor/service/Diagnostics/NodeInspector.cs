@@ -63,6 +63,11 @@ internal sealed class NodeInspector(
             HasWatchdog = greeting.WatchdogMilliseconds > 0,
             Resources = query.Service is { } service ? reports.Of(service).States() : null,
         };
+        if (query.Agent is { } agent && greeting.AgentDirectories is { } paths)
+        {
+            response = await AgentInventory.AddAsync(response, agent, paths, run => parts.Guard.RunAsync(CheckGroup, run, cancellation));
+        }
+
         return query.ConfigurationDigest is { } digest ? await CheckAsync(response, digest, cancellation) : response;
     }
 

@@ -26,6 +26,8 @@ internal static class ConfigurationApi
         api.MapPost("/config", PostAsync)
             .WithSummary("Put a cluster.conf into force: the file itself as the body (?requestId=ID), or JSON {\"requestId\", \"text\"}. Answered at once.")
             .AnswersCommand().HasBody<ConfigurationRequest>("The file itself, or this.");
+        ConfigurationPreviewApi.Map(api);
+        AgentsApi.Map(api);
     }
 
     /// <summary>Why a command cannot be one; null where it can.</summary>
@@ -102,7 +104,12 @@ internal static class ConfigurationApi
             {
                 ConfigurationRequest? body = await JsonSerializer.DeserializeAsync<ConfigurationRequest>(http.Body, ApiInput.Reading, ct);
                 return body is { Text: { } given, ExpiresAt: null } && ApiInput.IsOurVersion(body.ContractVersion)
-                    ? new ApplyConfiguration { RequestId = body.RequestId ?? requestId ?? CommandIntake.NewRequestId(), Text = given }
+                    ? new ApplyConfiguration
+                    {
+                        RequestId = body.RequestId ?? requestId ?? CommandIntake.NewRequestId(),
+                        Text = given,
+                        BaseVersion = body.BaseVersion,
+                    }
                     : null;
             }
             using MemoryStream content = new();
@@ -116,5 +123,6 @@ internal static class ConfigurationApi
         }
     }
 
-    private sealed record ConfigurationRequest(string? RequestId, string? Text, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null);
+    private sealed record ConfigurationRequest(
+        string? RequestId, string? Text, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null, int? BaseVersion = null);
 }

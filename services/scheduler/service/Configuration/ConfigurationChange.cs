@@ -5,6 +5,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
+using Quorate.Model.Editing;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
@@ -31,7 +32,7 @@ internal sealed class ConfigurationChange(
     private const int ReasonsMax = 50;
 
     /// <summary>How many findings an answer lists; <c>quorate validate</c> shows all.</summary>
-    private const int FindingsMax = 500;
+    public const int FindingsMax = 500;
 
     /// <summary>Carries out one command, once for each request id.</summary>
     /// <returns>The operation with its answer, or that of another command that had the same id; and whether it was there before.</returns>
@@ -41,6 +42,10 @@ internal sealed class ConfigurationChange(
         await ConfigurationStore.TakeTurnAsync(work, ct);
         DateTimeOffset now = time.GetUtcNow();
         command = command with { Text = ConfigurationText.Normalize(command.Text) };
+        if (command.BaseVersion is { } edited)
+        {
+            command = command with { Text = ConfigurationVersion.Set(command.Text, edited + 1L) };
+        }
         ConfigurationResult read = ClusterConfigurationReader.Read(command.Text, ResourceTypeCatalog.BuiltIn);
         OperationRow wanted = new()
         {
@@ -114,9 +119,14 @@ internal sealed class ConfigurationChange(
         }
         StoredConfiguration? newest = await ConfigurationStore.NewestAsync(work, ct);
         ClusterConfiguration current = newest?.Digest == holder.Current.Digest ? holder.Current : newest?.Read() ?? holder.Current;
-        if (offered.Digest == current.Digest)
+        if (offered.Digest == current.Digest
+            || (command.BaseVersion is not null && ConfigurationVersion.IsOnlyDifference(command.Text, newest?.Text ?? "")))
         {
             return (ResultCode.Success, [$"version {current.Version} is in force already"]);
+        }
+        if (ConflictOf(command.BaseVersion, current) is { } conflict)
+        {
+            return (ResultCode.Again, [conflict]);
         }
         if (await ObjectionAsync(work, current, offered, ct) is { } objection)
         {
@@ -132,6 +142,11 @@ internal sealed class ConfigurationChange(
         string applied = $"version {offered.Version} is in force, after version {current.Version}";
         return (ResultCode.Success, [.. Bounded([applied, .. ChangesOf(current, offered)], ReasonsMax), .. FindingsOf(read)]);
     }
+
+    /// <summary>The refusal of an edit whose base version is not active; otherwise null.</summary>
+    public static string? ConflictOf(int? baseVersion, ClusterConfiguration current) =>
+        baseVersion is null || baseVersion == current.Version ? null
+            : $"concurrent change: this edit is based on version {baseVersion}, but version {current.Version} is active; repeat the edit";
 
     /// <summary>What lies between two configurations, a sentence each.</summary>
     public static IEnumerable<string> ChangesOf(ClusterConfiguration current, ClusterConfiguration offered)

@@ -1,0 +1,74 @@
+using System.CommandLine;
+using Quorate.Cli.Api;
+using Quorate.Contracts.Views;
+using Quorate.Model.Editing;
+
+namespace Quorate.Cli.Editing;
+
+/// <summary>A command that edits the active configuration, with the arguments and options that such commands share.</summary>
+internal sealed class EditCommand(string name, string description, bool acceptsWarnings = false) : Command(name, description)
+{
+    private readonly Argument<string[]> _values = new("NAME=VALUE") { Description = "Attributes; see `quorate agents describe TYPE`." };
+    private readonly Option<string[]> _unset = new("--unset") { Description = "Remove an attribute. Can be repeated.", HelpName = "NAME" };
+
+    /// <summary>Adds the attribute arguments, after the command's own.</summary>
+    public EditCommand WithAttributes(bool canUnset, string? help = null)
+    {
+        _values.Description = help ?? _values.Description;
+        Add(_values);
+        if (canUnset)
+        {
+            Add(_unset);
+        }
+
+        return this;
+    }
+
+    /// <summary>Sets the action to an edit of the text.</summary>
+    /// <param name="edit">Receives the command line, the active text and the attributes.</param>
+    /// <param name="firstValue">Returns an attribute that the parser assigned to another argument, or null.</param>
+    public Command Edits(Func<ParseResult, string, Assignment[], EditResult> edit, Func<ParseResult, string?>? firstValue = null) =>
+        Runs(async (parsed, session, cancellation) =>
+        {
+            string[] words = [.. (parsed.GetValue(_values) ?? []).Prepend(firstValue?.Invoke(parsed)).OfType<string>()];
+            string[] unset = parsed.GetValue(_unset) ?? [];
+            if ((words.FirstOrDefault(word => word.IndexOf('=') < 1) ?? unset.FirstOrDefault(string.IsNullOrEmpty)) is { } invalid)
+            {
+                await Console.Error.WriteLineAsync($"quorate: expected NAME=VALUE or --unset NAME, found '{invalid}'");
+                return ExitCode.Usage;
+            }
+
+            EditResult result = edit(parsed, session.Text,
+            [
+                .. words.Select(word => word.Split('=', 2)).Select(pair => new Assignment(pair[0], pair[1])),
+                .. unset.Select(attribute => new Assignment(attribute, null)),
+            ]);
+            return result.Refusal is { } refusal ? session.Refuse(refusal) : await session.SubmitAsync(result.Text, cancellation);
+        });
+
+    /// <summary>Sets an action that runs once the active configuration is loaded.</summary>
+    public Command Runs(Func<ParseResult, EditSession, CancellationToken, Task<int>> run)
+    {
+        Option<bool> dryRun = new("--dry-run") { Description = "Show the effect and change nothing." };
+        Option<bool> force = new("--force") { Description = "Apply the change despite new warnings.", Hidden = acceptsWarnings };
+        Option<int?> version = new("--if-version") { Description = "Refuse the change unless this version is active.", HelpName = "N" };
+        Option<bool> json = new("--json") { Description = "Print the result as JSON." };
+        Array.ForEach<Option>([dryRun, force, version, json], Add);
+        SetAction(async (parsed, cancellation) =>
+        {
+            using ClusterApi api = ClusterApi.FromEnvironment();
+            ConfigurationView active = await api.GetConfigurationAsync(version: null, cancellation)
+                ?? throw new NoAnswerException("the scheduler returned no configuration; check QUORATE_API");
+            EditSession session = new(api, active.Version, active.Text ?? "")
+            {
+                IsDryRun = parsed.GetValue(dryRun),
+                IsForced = acceptsWarnings || parsed.GetValue(force),
+                IsJson = parsed.GetValue(json),
+            };
+            return parsed.GetValue(version) is { } expected && expected != active.Version
+                ? session.Refuse($"concurrent change: version {active.Version} is active, not {expected}", Contracts.ResultCode.Again)
+                : await run(parsed, session, cancellation);
+        });
+        return this;
+    }
+}

@@ -1,0 +1,127 @@
+using System.Net;
+using System.Text.Json;
+using Quorate.Cli.Agents;
+using Quorate.Cli.Api;
+using Quorate.Cli.Files;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Deltas;
+using Quorate.Model.Editing;
+using Quorate.Model.Resources;
+
+namespace Quorate.Cli.Editing;
+
+/// <summary>Checks an edit of one configuration version, and then previews or applies it. Methods return exit codes.</summary>
+internal sealed record EditSession(ClusterApi Api, int Version, string Text)
+{
+    private static readonly TimeSpan PreviewTimeout = TimeSpan.FromSeconds(60);
+
+    public bool IsDryRun { get; init; }
+
+    public bool IsForced { get; init; }
+
+    public bool IsJson { get; init; }
+
+    /// <summary>The file that the operator edits; null if line numbers would refer to a text that nobody sees.</summary>
+    public string? EditedFile { get; init; }
+
+    public int Refuse(string reason, ResultCode code = ResultCode.Invalid) => Report(new() { Code = (int)code, Reasons = [reason] });
+
+    public async Task<int> SubmitAsync(string edited, CancellationToken cancellation)
+    {
+        if (!IsDryRun && ConfigurationVersion.IsOnlyDifference(Text, edited))
+        {
+            return Report(new() { Code = 0, Reasons = [$"No change: version {Version} remains active."] });
+        }
+
+        // Numbered here as well, because a scheduler of release 0.1.0 ignores the base version.
+        edited = ConfigurationVersion.Set(edited, Version + 1L);
+        ConfigurationResult before = ClusterConfigurationReader.Read(Text, ResourceTypeCatalog.BuiltIn);
+        ConfigurationResult after = ClusterConfigurationReader.Read(edited, ResourceTypeCatalog.BuiltIn);
+        if (await CheckAsync(before, after, cancellation) is { } refusal)
+        {
+            return Refuse(refusal);
+        }
+
+        string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
+            ? [.. EditText.Changes(ConfigurationDelta.Between(old, next))]
+            : [];
+        if (IsDryRun)
+        {
+            return await PreviewAsync(edited, changes, cancellation);
+        }
+
+        ApplyConfiguration command = new() { RequestId = Guid.NewGuid().ToString("N"), Text = edited, BaseVersion = Version };
+        CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
+        return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
+    }
+
+    /// <summary>Prints the new findings, and returns a refusal or null.</summary>
+    private async Task<string?> CheckAsync(ConfigurationResult before, ConfigurationResult after, CancellationToken cancellation)
+    {
+        List<AgentView> agents = [];
+        bool isAgentMissing = false;
+        foreach (string name in EditFindings.ChangedAgents(before, after))
+        {
+            AgentsView found = await AgentLookup.FindAsync(Api, name, cancellation);
+            agents.AddRange(found.Agents);
+            isAgentMissing |= found is { Agents: [], Nodes.Count: > 0 };
+            if (AgentLookup.Warning(name, found) is { } warning)
+            {
+                await Console.Error.WriteLineAsync($"warning: {warning}");
+            }
+        }
+
+        ConfigProblem[] findings = [.. EditFindings.Between(before, after, agents)];
+        foreach (ConfigProblem finding in findings)
+        {
+            await Console.Error.WriteLineAsync(EditedFile is null ? EditText.Of(finding) : ConfigurationFile.Format(EditedFile, finding));
+        }
+
+        return findings.Any(finding => finding.Severity == ConfigSeverity.Error) ? "the new configuration has errors"
+            : IsForced || (!isAgentMissing && findings.All(EditFindings.IsAdvice)) ? null
+            : "the change causes new warnings; correct it, or use --force";
+    }
+
+    private async Task<int> PreviewAsync(string edited, string[] changes, CancellationToken cancellation)
+    {
+        byte[] request = JsonSerializer.SerializeToUtf8Bytes(
+            new ConfigurationEditRequest { Text = edited, BaseVersion = Version }, EditingJson.Default.ConfigurationEditRequest);
+        using HttpResponseMessage response =
+            await Api.SendAsync(HttpMethod.Post, "api/config/preview", request, PreviewTimeout, cancellation);
+        string body = await response.Content.ReadAsStringAsync(cancellation);
+        ConfigurationPreview preview = response.StatusCode switch
+        {
+            HttpStatusCode.OK => ClusterApi.Read(body, EditingJson.Default.ConfigurationPreview, response),
+            HttpStatusCode.NotFound => new() { Version = Version, Refusal = "this scheduler does not support --dry-run; upgrade it" },
+            _ => throw ClusterApi.Unexpected(response, body),
+        };
+        if (preview.Refusal is { } refusal)
+        {
+            return Refuse(refusal, preview.IsConflict ? ResultCode.Again : ResultCode.Invalid);
+        }
+
+        await Console.Out.WriteLineAsync(IsJson
+            ? JsonSerializer.Serialize(preview, EditingJson.Default.ConfigurationPreview)
+            : EditText.Join([$"Dry run: version {Version} remains active.", .. changes, .. EditText.Placement(preview.Simulation)]));
+        return ExitCode.Done;
+    }
+
+    private int Report(CommandReply reply)
+    {
+        bool isDone = reply.Result == ResultCode.Success;
+        string text = EditText.Join(reply.Reasons ?? []);
+        if (IsJson || isDone)
+        {
+            Console.WriteLine(IsJson ? JsonSerializer.Serialize(reply, ApiJson.Default.CommandReply) : text);
+        }
+        else
+        {
+            Console.Error.WriteLine($"quorate: configuration not changed: {text}");
+        }
+
+        return isDone ? ExitCode.Done : ExitCode.Refused;
+    }
+}

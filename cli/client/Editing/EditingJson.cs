@@ -1,0 +1,12 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Editing;
+
+/// <summary>The JSON types of the editing and agent commands.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
+[JsonSerializable(typeof(ConfigurationEditRequest))]
+[JsonSerializable(typeof(ConfigurationPreview))]
+[JsonSerializable(typeof(AgentsView))]
+internal sealed partial class EditingJson : JsonSerializerContext;

@@ -1,0 +1,69 @@
+using Quorate.Contracts;
+using Quorate.Tests.Integration.Cli;
+using Quorate.Tests.Integration.Scheduler;
+
+namespace Quorate.Tests.Integration.Editing;
+
+public sealed class When_the_command_line_edits() : A_scheduler(null)
+{
+    private const string Web = "<!-- keep --><service name='web' domain='order'/>";
+
+    [Fact]
+    public async Task A_service_is_built_and_rolled_back()
+    {
+        await StartAsync(Web);
+        await Cluster.FormAsync();
+
+        await ExpectAsync(0, "Applied version 2", "domain add rear --nodes n3,n2 ordered=1");
+        await ExpectAsync(0, "service:shop would start on n3", "service add shop domain=rear --dry-run");
+        await ExpectAsync(0, "Applied version 3", "service add shop domain=rear --if-version 2");
+        await Cluster.UntilAsync("shop", ServiceState.Started, "n3");
+        await ExpectAsync(0, "Applied version 4", "resource add --shared script name=s file=/s");
+        await ExpectAsync(0, "start script:s", "resource add shop script ref=s");
+        await ExpectAsync(0, "stop script:s", "resource remove shop s");
+        await ExpectAsync(0, "start script:s", "config rollback");
+        await ExpectAsync(0, "\"code\": 0", "config rollback 1 --json");
+
+        Assert.Equal(Configurations.Text(8, Web), (await Cluster.First.ConfigurationAsync()).Text);
+    }
+
+    [Fact]
+    public async Task Mistakes_change_nothing_unless_forced()
+    {
+        await StartAsync(Web);
+
+        await ExpectAsync(1, "\"recovery\"", "service set web recovry=relocate");
+        await ExpectAsync(1, "Q1040", "resource add web script --force");
+        await ExpectAsync(2, "NAME=VALUE", "resource add web ip 192.0.2.1");
+        await ExpectAsync(1, "concurrent change", "service remove web --if-version 3");
+        await ExpectAsync(1, "no earlier version", "config rollback");
+        await ExpectAsync(0, "Applied version 2", "service set web recovry=relocate --force");
+    }
+
+    [Fact]
+    public async Task An_editor_session_is_refused_and_saved_if_another_edit_came_first()
+    {
+        await StartAsync(Web);
+        string other = $"'{Path.Combine(AppContext.BaseDirectory, "quorate")}' service add other";
+
+        await ExpectAsync(0, "No change", "config edit", editor: "true");
+        string refusal = await ExpectAsync(1, "concurrent change", "config edit", editor: $"{other}; sed -i s/keep/mine/");
+        await ExpectAsync(0, "Applied version 3", "config edit", editor: "sed -i s/keep/kept/");
+
+        FileInfo saved = new(refusal.Split("saved in ")[1].Trim());
+        string text = await File.ReadAllTextAsync(saved.FullName);
+        saved.Delete();
+        saved.Directory!.Delete();
+        Assert.Contains("<!-- mine -->", text, StringComparison.Ordinal);
+        Assert.Matches("(?s)kept.*other", (await Cluster.First.ConfigurationAsync()).Text);
+    }
+
+    private async Task<string> ExpectAsync(int code, string expected, string command, string editor = "false")
+    {
+        Dictionary<string, string> environment = new() { ["QUORATE_API"] = $"{Cluster.First.Http.BaseAddress}", ["VISUAL"] = editor };
+        CommandEnd end = await CommandProcess.RunAsync(environment, command.Split(' '));
+        string printed = end.Output + end.Error;
+        Assert.True(end.Code == code && printed.Contains(expected, StringComparison.Ordinal), $"{command}: {end}");
+        return printed;
+    }
+}

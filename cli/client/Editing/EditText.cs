@@ -27,5 +27,11 @@ internal static class EditText
     private static IEnumerable<string> Changes(ServiceDelta service) =>
         (service.WaitsForEnable ? [] : service.Down.Concat(service.Up))
             .Select(operation => $"  {operation.Kind.ToString().ToLowerInvariant()} {operation.Node.Label}: {operation.Reason}")
-            .Prepend($"{service.Name}: {service.Reason}");
+            .Prepend(Heading(service));
+
+    /// <summary>The delta's own reason assumes that the service is running.</summary>
+    private static string Heading(ServiceDelta service) =>
+        service.Kind == ServiceDeltaKind.Adjusted && service.Down.Length + service.Up.Length > 0
+            ? $"{service.Name} changes. If it is running:"
+            : $"{service.Name}: {service.Reason}";
 }

@@ -34,7 +34,8 @@ internal sealed class ReplyDispatcher(
     private readonly DispatchTurn _turn = new(database, bus, tables.ReplyOutbox, "1 = 1");
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        new DispatchLoop(_turn, signal.Replies, BatchMax, time, logger).RunAsync(DispatchAsync, static _ => Task.CompletedTask, stoppingToken);
+        new DispatchLoop(_turn, signal.Replies, BatchMax, time, logger)
+            .RunAsync(DispatchAsync, static _ => Task.CompletedTask, stoppingToken);
 
     /// <summary>Sends one batch. Returns how many rows are done with; null when something waits and another replica has the turn.</summary>
     internal async Task<int?> DispatchAsync(CancellationToken cancellationToken)

@@ -23,7 +23,8 @@ public sealed class When_transitions_are_batched(RealEngines servers) : A_schedu
         Assert.Equal(0, await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_event WHERE transaction_id = 0"));
 
         Task UntilStartedOnAsync(string node) => Eventually.HoldsAsync($"all run on {node}", async () => Services
-            == await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_service WHERE state = 'started' AND owner = @node", new { node }));
+            == await Cluster.ScalarAsync<int>(
+                "SELECT COUNT(*) FROM scheduler_service WHERE state = 'started' AND owner = @node", new { node }));
     }
 
     [Fact]

@@ -88,7 +88,8 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         if (message is RequestMembership request && _world.Breaks(Mutation.SchedulerForgets))
         {
             ArbiterPoint start = new() { Era = 0, Sequence = 0, Generation = 0 };
-            _looks.Hear(new() { Replica = "", Era = 0, Sequence = 0, Generation = 0, Stored = start, IsTrusted = true, Look = request.Look });
+            _looks.Hear(
+                new() { Replica = "", Era = 0, Sequence = 0, Generation = 0, Stored = start, IsTrusted = true, Look = request.Look });
         }
         return Task.FromResult(_cluster.Bus.Publish(Life.Host, new Envelope("quorum", message)));
     }

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
@@ -11,10 +13,13 @@ internal sealed class HeartbeatIntake(SimulatedCluster cluster, QuorumReplica re
     private const int WaitingMax = 64;
 
     private readonly Queue<(NodeHeartbeat Heartbeat, Action<HeartbeatAnswer> Answer)> _waiting = [];
+    private readonly Dictionary<NodeName, (Fact Silence, TimeSpan At)> _renewals = [];
     private readonly World _world = cluster.World;
     private Hearing _hearing = Hearing.Nothing;
     private long? _busWorksSince;
     private bool _isBusy;
+
+    public ImmutableDictionary<Fact, TimeSpan> RenewedAt => _renewals.Values.ToImmutableDictionary(seen => seen.Silence, seen => seen.At);
 
     public void Add(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> answer)
     {
@@ -61,6 +66,7 @@ internal sealed class HeartbeatIntake(SimulatedCluster cluster, QuorumReplica re
         string? deafness = Judge(heartbeat);
         if (deafness is null && !heartbeat.Leaving && await RenewAsync(heartbeat) is { } renewed)
         {
+            _renewals[renewed.Node] = (Fact.Silent(renewed), replica.Monotonic);
             return AnswerOf(heartbeat, renewed) with { StoredFailsafeReplicas = StoredIn(renewed) };
         }
 

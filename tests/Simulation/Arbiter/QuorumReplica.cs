@@ -334,9 +334,8 @@ internal sealed class QuorumReplica
         ImmutableArray<FenceRow> fences = await FencingTasks.ReadOpenAsync(reading, leases);
         bool hasFailed = RenewalsFailed;
         RenewalsFailed = false;
-        return (
-            new Reading { BeganAt = beganAt, EndedAt = Monotonic, Arbiter = state.State, Rows = rows, Fences = fences, RenewalsFailed = hasFailed },
-            state.Membership);
+        Reading read = new() { BeganAt = beganAt, EndedAt = Monotonic, Arbiter = state.State, Rows = rows, Fences = fences };
+        return (read with { RenewalsFailed = hasFailed, RenewedAt = _intake.RenewedAt }, state.Membership);
     }
 
     private async Task<ImmutableArray<NodeLeases>> LeasesAsync(Transaction work) =>

@@ -98,7 +98,11 @@ internal sealed class ExecutorProcess
 
     private void Send(NodeHeartbeat heartbeat)
     {
-        _cluster.Bus.Publish(_machine.Host, new Envelope("quorum", heartbeat));
+        if (heartbeat.Leaving || HeartbeatRhythm.UsesBus(_lease, heartbeat.Sequence))
+        {
+            _cluster.Bus.Publish(_machine.Host, new Envelope("quorum", heartbeat));
+        }
+
         foreach (Arbiter.QuorumReplica replica in _cluster.QuorumReplicas)
         {
             Life life = replica.Life;

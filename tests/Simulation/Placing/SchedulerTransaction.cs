@@ -95,7 +95,6 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public async Task<bool> HasDeadlinesAsync() => (await SelectAsync(record => record.Pending is not null)).Count > 0;
 
     public Task<IReadOnlyList<StoredService>> ReadOverdueAsync(DateTimeOffset now) => SelectAsync(record => record.Pending?.Deadline <= now
-        && !_world.Breaks(Mutation.DeadlineDoneWhenPublished)
         && !cluster.Store.Outbox.Any(waiting => waiting.Message is OperateService order && order.Service == record.Name));
 
     public async Task<IReadOnlyList<StoredService>> LockAsync(IEnumerable<ServiceName> names, bool skipsLocked = false)
@@ -243,6 +242,9 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     {
         switch (effect)
         {
+            // Both a deadline and an inventory can cause a resend.
+            case Effect.Operate { Command.Attempt: > 1 } when _world.Breaks(Mutation.DeadlineDoneWhenPublished):
+                break;
             case Effect.Operate { Command: var order }:
                 work.Send(cluster.QueueOf(order.Node, order.Incarnation), order);
                 break;

@@ -20,11 +20,13 @@ internal sealed class Judge
     private readonly World _world;
     private readonly HashSet<(Incarnation, FenceTarget)> _cutOff = [];
     private long _quorateAt;
+    private bool _isRestoreUnchecked;
 
     public Judge(SimulatedCluster cluster)
     {
         (_cluster, _world) = (cluster, cluster.World);
         cluster.Store.Committing += OnCommitting;
+        cluster.Store.Restored += () => _isRestoreUnchecked = true;
     }
 
     /// <summary>To be called whenever something began to run: never two owners (rules S7 to S9).</summary>
@@ -79,6 +81,7 @@ internal sealed class Judge
             _world.Violate($"{transaction.Life} applied a plan under token {token}, which is not the newest");
         }
 
+        _isRestoreUnchecked &= after is not ArbiterRow;
         switch (before, after)
         {
             case (ServiceRow old, ServiceRow next):
@@ -102,6 +105,7 @@ internal sealed class Judge
 
     private void CheckService(Transaction transaction, ServiceRecord old, ServiceRecord next)
     {
+        Require(!_isRestoreUnchecked, $"{next.Name} is changed in a restored database that no quorum replica has checked");
         Require(next.Epoch >= old.Epoch, $"the epoch of {next.Name} goes back from {old.Epoch} to {next.Epoch}");
         Require(!(old.IsFrozen && next.IsFrozen && next.Epoch > old.Epoch) || next.Pending is null or { Action: NodeAction.Probe },
             $"{next.Name} is frozen and gets a {next.Pending?.Action}");

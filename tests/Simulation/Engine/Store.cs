@@ -44,6 +44,9 @@ internal sealed class Store
     /// <summary>Called before each row is replaced: transaction, key, the row before and the row after.</summary>
     public event Action<Transaction, string, object?, object>? Committing;
 
+    /// <summary>Called when the database loses committed data.</summary>
+    public event Action? Restored;
+
     /// <summary>What was committed and is not known to be sent, in order.</summary>
     public IReadOnlyList<Envelope> Outbox => _outbox;
 
@@ -61,6 +64,7 @@ internal sealed class Store
     {
         EndEverySession();
         WasRestored = true;
+        Restored?.Invoke();
         _rows.Clear();
         foreach ((string key, object row) in kept.Rows)
         {

@@ -198,9 +198,8 @@ internal sealed class HeartbeatIntake : BackgroundService
             return;
         }
 
-        ArbiterState arbiter = (await store.ReadStateAsync()).ToState();
-        Dictionary<NodeName, LeaseRow> rows =
-            (await store.ReadCurrentAsync([.. copies.Select(copy => copy.Heartbeat.Node).Distinct()])).ToDictionary(row => row.Node);
+        (ArbiterState arbiter, Dictionary<NodeName, LeaseRow> rows) =
+            await store.ReadStateAndCurrentAsync(copies.Select(copy => copy.Heartbeat.Node).Distinct());
         // These rows may come from a commit that the standby did not confirm. A failover would lose the grant (rule S14).
         await _database.AwaitReplicationAsync();
         foreach (PendingHeartbeat copy in copies)

@@ -25,13 +25,19 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
     public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync() =>
         Rows(await connection.QueryAsync<LeaseRecord>(SelectCurrent, transaction: transaction));
 
-    public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync(IReadOnlyCollection<NodeName> nodes)
+    public async Task<(ArbiterState State, Dictionary<NodeName, LeaseRow> Rows)> ReadStateAndCurrentAsync(IEnumerable<NodeName> nodes)
     {
         string[] names = [.. nodes.Select(node => node.Value)];
         // Dapper hands a list to PostgreSQL as one array and spells it out for SQLite.
         string among = dialect.IsPostgreSql ? "= ANY (@names)" : "IN @names";
-        return Rows(await connection.QueryAsync<LeaseRecord>(
-            $"SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 AND node {among}", new { names }, transaction));
+        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(
+            $"""
+            SELECT {StateRecord.ColumnsWithoutMembership} FROM quorum_state WHERE id = 1;
+            SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 AND node {among}
+            """,
+            new { names }, transaction);
+        ArbiterState state = (await results.ReadSingleAsync<StateRecord>()).ToState();
+        return (state, Rows(await results.ReadAsync<LeaseRecord>()).ToDictionary(row => row.Node));
     }
 
     public async Task<LeaseRow?> FindAsync(NodeName node, Incarnation incarnation) =>

@@ -9,7 +9,10 @@ namespace Quorate.Quorum.Service;
 /// <summary>The row of <c>quorum_state</c> as Dapper reads it.</summary>
 internal sealed class StateRecord
 {
-    public const string Columns = "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained, membership";
+    public const string ColumnsWithoutMembership =
+        "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained";
+
+    public const string Columns = $"{ColumnsWithoutMembership}, membership";
 
     public int Era { get; set; }
 

@@ -23,8 +23,9 @@ internal static class CauseText
             return Terminal.Fit(placement, width);
         }
 
-        string when =
-            diagnosis.NextAt is { } at ? $" Due {(at > now ? $"in {Terminal.Span(at - now)}" : "now")} ({Terminal.Time(at)})." : "";
+        string when = diagnosis.NextAt is { } at
+            ? $" Due {(at >= now.AddSeconds(1) ? $"in {Terminal.Span(at - now)}" : "now")} ({Terminal.Time(at)})."
+            : "";
         List<string> lines = [];
         if (diagnosis.Failure is { } run && (diagnosis.IsCurrent || now - run.At < RecentFor))
         {

@@ -45,6 +45,7 @@ public sealed class When_an_operator_looks_for_the_cause : IDisposable
             await lab.RunAsync("kill", process);
         }
 
+        Assert.DoesNotContain("hunter2", await File.ReadAllTextAsync(lab.FileCalled("log/n1.log")), StringComparison.Ordinal);
         await lab.RunAsync("start", "scheduler1");
         await ExpectAsync(
             lab, "why bind", @"(?s)^Failure: on n1, start of script:bind returned exit code 1.*password=\*\*\*.*\| bind: address already");
@@ -68,7 +69,7 @@ public sealed class When_an_operator_looks_for_the_cause : IDisposable
             case $1.$2 in
               bind.start) seq 30000 >&2; printf 'password=hunter2\n\033[31mbind: address already in use\n' >&2; exit 1 ;;
               slow.start) echo waiting for a lock; sleep 60 ;;
-              busy.stop) echo device busy >&2; exit 1 ;;
+              busy.stop) echo device busy, password=hunter2 >&2; exit 1 ;;
               *.start) touch "$running"; echo listening ;;
               *.stop) rm -f "$running" ;;
               *.status) [ -e "$running" ] && exit; echo no process; exit 3 ;;

@@ -78,7 +78,12 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
                 }
             }
 
-            return !isGood && !result.IsSuccess && result.Reason.Length == 0 ? result with { Reason = entry.Output.LastLine } : result;
+            // Standard error goes to the node's log, which is often forwarded.
+            return isGood || result.IsSuccess ? result : result with
+            {
+                Reason = result.Reason.Length > 0 ? result.Reason : entry.Output.LastLine,
+                Errors = SecretText.Mask(PlainText.Lines(result.Errors), _secrets),
+            };
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 
+using Quorate.Cli.Display;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Queues;
@@ -12,12 +13,9 @@ internal static class QueuesText
     /// <summary>The queues, then what is parked.</summary>
     public static IEnumerable<string> Lines(QueuesView view)
     {
-        int width = view.Queues.Select(queue => queue.Name.Length).Append("Queue".Length).Max();
-        yield return $"{"Queue".PadRight(width)}  {"Ready",7}  {"Unacked",7}  {"Consumers",9}  {"Parked",7}";
-        foreach (QueueView queue in view.Queues)
+        foreach (string line in Terminal.Width == Terminal.Unlimited ? WideTable(view) : NarrowTable(view))
         {
-            yield return $"{queue.Name.PadRight(width)}  {Number(queue.Ready),7}  {Number(queue.Unacknowledged),7}  {Number(queue.Consumers),9}  {Number(queue.Parked),7}"
-                + (queue.Note.Length > 0 ? $"  {queue.Note}" : "");
+            yield return line;
         }
 
         if (view.Unavailable.Length > 0)
@@ -62,4 +60,23 @@ internal static class QueuesText
         message.At?.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) ?? Unknown;
 
     private static string Number(long? number) => number?.ToString(CultureInfo.InvariantCulture) ?? Unknown;
+
+    private static IEnumerable<string> WideTable(QueuesView view)
+    {
+        int width = view.Queues.Select(queue => queue.Name.Length).Append("Queue".Length).Max();
+        yield return $"{"Queue".PadRight(width)}  {"Ready",7}  {"Unacked",7}  {"Consumers",9}  {"Parked",7}";
+        foreach (QueueView queue in view.Queues)
+        {
+            yield return $"{queue.Name.PadRight(width)}  {Number(queue.Ready),7}  {Number(queue.Unacknowledged),7}  {Number(queue.Consumers),9}  {Number(queue.Parked),7}"
+                + (queue.Note.Length > 0 ? $"  {queue.Note}" : "");
+        }
+    }
+
+    /// <summary>The name comes last, because an executor's queue name alone takes more than half of a terminal.</summary>
+    private static IEnumerable<string> NarrowTable(QueuesView view) => TextTable.Lines(
+        view.Queues.Select(queue => new[]
+        {
+            Number(queue.Ready), Number(queue.Unacknowledged), Number(queue.Consumers), Number(queue.Parked), $"{queue.Name}  {queue.Note}",
+        }).Prepend(["Ready", "Unacked", "Consumers", "Parked", "Queue"]),
+        Terminal.Width);
 }

@@ -336,10 +336,18 @@ channels:
         $ref: '#/components/messages/CommandAnswered'
       ClusterView:
         $ref: '#/components/messages/ClusterView'
+      DoctorView:
+        $ref: '#/components/messages/DoctorView'
       NotFound:
         $ref: '#/components/messages/NotFound'
+      PlacementView:
+        $ref: '#/components/messages/PlacementView'
       ServiceHistory:
         $ref: '#/components/messages/ServiceHistory'
+      ServiceLogsView:
+        $ref: '#/components/messages/ServiceLogsView'
+      ServiceResourcesView:
+        $ref: '#/components/messages/ServiceResourcesView'
       ServiceView:
         $ref: '#/components/messages/ServiceView'
   CommandAnsweredEvent:
@@ -693,6 +701,7 @@ operations:
         $ref: '#/channels/answers'
       messages:
       - $ref: '#/channels/answers/messages/ClusterView'
+      - $ref: '#/channels/answers/messages/DoctorView'
       - $ref: '#/channels/answers/messages/NotFound'
   GetHistory:
     action: receive
@@ -719,6 +728,9 @@ operations:
         $ref: '#/channels/answers'
       messages:
       - $ref: '#/channels/answers/messages/ServiceView'
+      - $ref: '#/channels/answers/messages/PlacementView'
+      - $ref: '#/channels/answers/messages/ServiceResourcesView'
+      - $ref: '#/channels/answers/messages/ServiceLogsView'
       - $ref: '#/channels/answers/messages/NotFound'
   CommandAnsweredEvent:
     action: send
@@ -1000,6 +1012,7 @@ components:
       examples:
       - payload:
           includeControlPlane: true
+          view: view in words
     GetHistory:
       name: GetHistory
       summary: Asks for the transitions of one service. Answered by ServiceHistory, or by NotFound for a name that is not configured.
@@ -1111,6 +1124,22 @@ components:
             failsafe: failsafe in words
             failsafeNodes:
             - n2
+    DoctorView:
+      name: DoctorView
+      summary: Whether a failover would work now.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/DoctorView'
+      examples:
+      - payload:
+          status: status in words
+          findings:
+          - severity: severity in words
+            check: check in words
+            node: n2
+            service: service:web
+            text: <cluster name="alpha" config_version="42">...</cluster>
+            remedy: remedy in words
     NotFound:
       name: NotFound
       summary: The answer to a query about something that does not exist, or that cannot be answered now.
@@ -1122,6 +1151,83 @@ components:
           result: success
           code: 0
           reason: started on n2 (best)
+    PlacementView:
+      name: PlacementView
+      summary: 'Why a service is where it is, or runs nowhere: what is stored of it, and what the planner would do with it now.'
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/PlacementView'
+      examples:
+      - payload:
+          service:
+            name: service:web
+            state: started
+            owner: n2
+            lastOwner: n2
+            epoch: 7
+            flags:
+            - 'n1: it runs there already'
+            restarts: 3
+            since: 2026-01-31T12:00:00+00:00
+            reason: started on n2 (best)
+            freshness: fresh
+          action: action in words
+          node: n2
+          reason: started on n2 (best)
+          nodes:
+          - node: n2
+            score: score in words
+            objection: objection in words
+          last:
+            at: 2026-01-31T12:00:00+00:00
+            action: action in words
+            node: n2
+            reason: started on n2 (best)
+            nodes:
+            - node: n2
+              score: score in words
+              objection: objection in words
+          diagnosis:
+            failure:
+              id: id in words
+              service: service:web
+              resource: ip:10.0.0.1
+              action: action in words
+              node: n2
+              epoch: 7
+              at: 2026-01-31T12:00:00+00:00
+              durationMilliseconds: 7
+              failures: 3
+              exitCode: 3
+              summary: summary in words
+              stdout:
+              - 'n1: it runs there already'
+              stderr:
+              - 'n1: it runs there already'
+              isTruncated: true
+            isCurrent: true
+            related:
+            - id: id in words
+              service: service:web
+              resource: ip:10.0.0.1
+              action: action in words
+              node: n2
+              epoch: 7
+              at: 2026-01-31T12:00:00+00:00
+              durationMilliseconds: 7
+              failures: 3
+              exitCode: 3
+              summary: summary in words
+              stdout:
+              - 'n1: it runs there already'
+              stderr:
+              - 'n1: it runs there already'
+              isTruncated: true
+            next: next in words
+            nextAt: 2026-01-31T12:00:00+00:00
+            remedies:
+            - command: command in words
+              purpose: purpose in words
     ServiceHistory:
       name: ServiceHistory
       summary: The answer to GetHistory.
@@ -1140,6 +1246,78 @@ components:
             epoch: 7
             reason: started on n2 (best)
             cause: cause in words
+    ServiceLogsView:
+      name: ServiceLogsView
+      summary: Recent agent output of a service from all nodes.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/ServiceLogsView'
+      examples:
+      - payload:
+          service: service:web
+          runs:
+          - id: id in words
+            service: service:web
+            resource: ip:10.0.0.1
+            action: action in words
+            node: n2
+            epoch: 7
+            at: 2026-01-31T12:00:00+00:00
+            durationMilliseconds: 7
+            failures: 3
+            exitCode: 3
+            summary: summary in words
+            stdout:
+            - 'n1: it runs there already'
+            stderr:
+            - 'n1: it runs there already'
+            isTruncated: true
+    ServiceResourcesView:
+      name: ServiceResourcesView
+      summary: A service with the state of each resource.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/ServiceResourcesView'
+      examples:
+      - payload:
+          service:
+            name: service:web
+            state: started
+            owner: n2
+            lastOwner: n2
+            epoch: 7
+            flags:
+            - 'n1: it runs there already'
+            restarts: 3
+            since: 2026-01-31T12:00:00+00:00
+            reason: started on n2 (best)
+            freshness: fresh
+          resources:
+          - resource: ip:10.0.0.1
+            depth: 3
+            state: state in words
+            lastCheckAt: 2026-01-31T12:00:00+00:00
+            startFailures: 7
+            stopFailures: 7
+            checkFailures: 7
+            lastFailure:
+              id: id in words
+              service: service:web
+              resource: ip:10.0.0.1
+              action: action in words
+              node: n2
+              epoch: 7
+              at: 2026-01-31T12:00:00+00:00
+              durationMilliseconds: 7
+              failures: 3
+              exitCode: 3
+              summary: summary in words
+              stdout:
+              - 'n1: it runs there already'
+              stderr:
+              - 'n1: it runs there already'
+              isTruncated: true
+          warning: warning in words
     ServiceView:
       name: ServiceView
       summary: 'A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").'
@@ -1954,6 +2132,11 @@ components:
           - boolean
           - "null"
           description: 'True requests the response of GET /api/status: with the control plane, and also without the database.'
+        view:
+          type:
+          - string
+          - "null"
+          description: doctor selects DoctorView as the response, which can take 30 s.
       description: Asks for the cluster at a glance. Answered by ClusterView, as GET /api/cluster and quorate status --json.
     GetHistory:
       type: object
@@ -2332,6 +2515,50 @@ components:
       - nodes
       - services
       description: The cluster at a glance.
+    DoctorView:
+      type: object
+      properties:
+        status:
+          type: string
+          description: 'The worst severity among the findings: ok, warning or critical.'
+        findings:
+          type: array
+          items:
+            type: object
+            properties:
+              severity:
+                type: string
+                description: critical, warning, note or ok.
+              check:
+                type: string
+                description: cluster, service, installation, fencing or node-loss.
+              node:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              service:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              text:
+                type: string
+              remedy:
+                type:
+                - string
+                - "null"
+                description: Null if no action is needed, or if Text includes the remedy.
+            required:
+            - severity
+            - check
+            - text
+            description: One result of quorate doctor.
+          description: The most severe first.
+      required:
+      - status
+      - findings
+      description: Whether a failover would work now.
     NotFound:
       type: object
       properties:
@@ -2367,6 +2594,303 @@ components:
       - code
       - reason
       description: The answer to a query about something that does not exist, or that cannot be answered now.
+    PlacementView:
+      type: object
+      properties:
+        service:
+          type: object
+          properties:
+            name:
+              type: string
+              minLength: 1
+            state:
+              enum:
+              - uninitialized
+              - stopped
+              - starting
+              - started
+              - stopping
+              - recoverable
+              - recovering
+              - failed
+              - disabled
+              - migrating
+            owner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            lastOwner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            epoch:
+              type: integer
+            flags:
+              type: array
+              items:
+                type: string
+              description: frozen, partial, held.
+            restarts:
+              type: integer
+            since:
+              type: string
+              format: date-time
+            reason:
+              type: string
+            freshness:
+              enum:
+              - unknown
+              - stale
+              - fresh
+              - 
+              description: Whether a quorum replica confirms this state; null from an older scheduler.
+          required:
+          - name
+          - state
+          - epoch
+          - flags
+          - restarts
+          - since
+          - reason
+        action:
+          type: string
+          description: 'What the planner wants: leavealone start takeover relocate migrate stay stop condstop condstart replace release markremoved awaitfencing markdisabled giveup; none for a service that is not planned.'
+        node:
+          type:
+          - string
+          - "null"
+          minLength: 1
+          description: 'Where it would run: the target, or the owner of one that stays; null for nowhere.'
+        reason:
+          type: string
+          description: Why, in a sentence.
+        nodes:
+          type: array
+          items:
+            type: object
+            properties:
+              node:
+                type: string
+                minLength: 1
+              score:
+                type: string
+                description: 'best better good by its failover domain, or illegal: it must not run there now.'
+              objection:
+                type:
+                - string
+                - "null"
+                description: Why it cannot take the service; null when it can.
+            required:
+            - node
+            - score
+            description: One node as the planner sees it for one service.
+          description: Every configured node, in the configured order.
+        last:
+          type:
+          - object
+          - "null"
+          properties:
+            at:
+              type: string
+              format: date-time
+            action:
+              type: string
+              description: start takeover relocate migrate, or giveup when no node could take it.
+            node:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node that was chosen; null for none.
+            reason:
+              type: string
+              description: Why, in a sentence.
+            nodes:
+              type: array
+              items:
+                $ref: '#/components/schemas/PlacementView/properties/nodes/items'
+                description: One node as the planner sees it for one service.
+              description: Every node configured then, in the configured order.
+          required:
+          - at
+          - action
+          - reason
+          - nodes
+          description: The last time it was decided where it should run; null for a service that was never placed.
+        diagnosis:
+          type:
+          - object
+          - "null"
+          properties:
+            failure:
+              type:
+              - object
+              - "null"
+              properties:
+                id:
+                  type: string
+                  description: Identifies the run, so that a duplicate report is stored once.
+                service:
+                  type: string
+                  minLength: 1
+                resource:
+                  type: string
+                  description: As type:name.
+                action:
+                  type: string
+                  description: start, stop, status (also for OCF's monitor), or another action of the agent.
+                node:
+                  type: string
+                  minLength: 1
+                epoch:
+                  type: integer
+                  description: The epoch of the node's latest operation on the service.
+                at:
+                  type: string
+                  format: date-time
+                  description: When the action ended, by the node's clock.
+                durationMilliseconds:
+                  type: integer
+                failures:
+                  type: integer
+                  description: 0 for a success and 1 for a failure; more if the report covers repetitions of a failed check.
+                exitCode:
+                  type:
+                  - integer
+                  - "null"
+                  description: Null if the agent did not exit by itself, or if the failure is a stop that could not be verified.
+                summary:
+                  type: string
+                  description: The result in one line, such as start of script:app returned 1 (generic error).
+                stdout:
+                  type: array
+                  items:
+                    type: string
+                  description: The last lines of standard output.
+                stderr:
+                  type: array
+                  items:
+                    type: string
+                  description: The last lines of standard error.
+                isTruncated:
+                  type: boolean
+                  description: True if earlier lines were omitted.
+              required:
+              - id
+              - service
+              - resource
+              - action
+              - node
+              - epoch
+              - at
+              - failures
+              - summary
+              - stdout
+              - stderr
+              description: The most relevant recent failure; null if none is stored.
+            isCurrent:
+              type: boolean
+              description: True if the service has not recovered from Failure.
+            related:
+              type: array
+              items:
+                type: object
+                properties:
+                  id:
+                    type: string
+                    description: Identifies the run, so that a duplicate report is stored once.
+                  service:
+                    type: string
+                    minLength: 1
+                  resource:
+                    type: string
+                    description: As type:name.
+                  action:
+                    type: string
+                    description: start, stop, status (also for OCF's monitor), or another action of the agent.
+                  node:
+                    type: string
+                    minLength: 1
+                  epoch:
+                    type: integer
+                    description: The epoch of the node's latest operation on the service.
+                  at:
+                    type: string
+                    format: date-time
+                    description: When the action ended, by the node's clock.
+                  durationMilliseconds:
+                    type: integer
+                  failures:
+                    type: integer
+                    description: 0 for a success and 1 for a failure; more if the report covers repetitions of a failed check.
+                  exitCode:
+                    type:
+                    - integer
+                    - "null"
+                    description: Null if the agent did not exit by itself, or if the failure is a stop that could not be verified.
+                  summary:
+                    type: string
+                    description: The result in one line, such as start of script:app returned 1 (generic error).
+                  stdout:
+                    $ref: '#/components/schemas/PlacementView/properties/diagnosis/properties/failure/properties/stdout'
+                    description: The last lines of standard output.
+                  stderr:
+                    $ref: '#/components/schemas/PlacementView/properties/diagnosis/properties/failure/properties/stderr'
+                    description: The last lines of standard error.
+                  isTruncated:
+                    type: boolean
+                    description: True if earlier lines were omitted.
+                required:
+                - id
+                - service
+                - resource
+                - action
+                - node
+                - epoch
+                - at
+                - failures
+                - summary
+                - stdout
+                - stderr
+                description: One action of a resource agent. The node has masked secrets and removed control characters from the output.
+              description: 'Other failures of the same incident: the latest for each node, resource and action.'
+            next:
+              type: string
+              description: What the cluster does next, as a sentence.
+            nextAt:
+              type:
+              - string
+              - "null"
+              format: date-time
+              description: The earliest time of that step; null if it is not scheduled.
+            remedies:
+              type: array
+              items:
+                type: object
+                properties:
+                  command:
+                    type: string
+                    description: Quoted for a POSIX shell.
+                  purpose:
+                    type: string
+                required:
+                - command
+                - purpose
+                description: A suggested command.
+              description: Commands that help, the most useful first.
+          required:
+          - related
+          - next
+          - remedies
+          description: The root cause and the next step; null from an older scheduler.
+      required:
+      - service
+      - action
+      - reason
+      - nodes
+      description: 'Why a service is where it is, or runs nowhere: what is stored of it, and what the planner would do with it now.'
     ServiceHistory:
       type: object
       properties:
@@ -2433,6 +2957,253 @@ components:
       - service
       - transitions
       description: The answer to GetHistory.
+    ServiceLogsView:
+      type: object
+      properties:
+        service:
+          type: string
+          minLength: 1
+        runs:
+          type: array
+          items:
+            type: object
+            properties:
+              id:
+                type: string
+                description: Identifies the run, so that a duplicate report is stored once.
+              service:
+                type: string
+                minLength: 1
+              resource:
+                type: string
+                description: As type:name.
+              action:
+                type: string
+                description: start, stop, status (also for OCF's monitor), or another action of the agent.
+              node:
+                type: string
+                minLength: 1
+              epoch:
+                type: integer
+                description: The epoch of the node's latest operation on the service.
+              at:
+                type: string
+                format: date-time
+                description: When the action ended, by the node's clock.
+              durationMilliseconds:
+                type: integer
+              failures:
+                type: integer
+                description: 0 for a success and 1 for a failure; more if the report covers repetitions of a failed check.
+              exitCode:
+                type:
+                - integer
+                - "null"
+                description: Null if the agent did not exit by itself, or if the failure is a stop that could not be verified.
+              summary:
+                type: string
+                description: The result in one line, such as start of script:app returned 1 (generic error).
+              stdout:
+                type: array
+                items:
+                  type: string
+                description: The last lines of standard output.
+              stderr:
+                type: array
+                items:
+                  type: string
+                description: The last lines of standard error.
+              isTruncated:
+                type: boolean
+                description: True if earlier lines were omitted.
+            required:
+            - id
+            - service
+            - resource
+            - action
+            - node
+            - epoch
+            - at
+            - failures
+            - summary
+            - stdout
+            - stderr
+            description: One action of a resource agent. The node has masked secrets and removed control characters from the output.
+          description: Oldest first.
+      required:
+      - service
+      - runs
+      description: Recent agent output of a service from all nodes.
+    ServiceResourcesView:
+      type: object
+      properties:
+        service:
+          type: object
+          properties:
+            name:
+              type: string
+              minLength: 1
+            state:
+              enum:
+              - uninitialized
+              - stopped
+              - starting
+              - started
+              - stopping
+              - recoverable
+              - recovering
+              - failed
+              - disabled
+              - migrating
+            owner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            lastOwner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            epoch:
+              type: integer
+            flags:
+              type: array
+              items:
+                type: string
+              description: frozen, partial, held.
+            restarts:
+              type: integer
+            since:
+              type: string
+              format: date-time
+            reason:
+              type: string
+            freshness:
+              enum:
+              - unknown
+              - stale
+              - fresh
+              - 
+              description: Whether a quorum replica confirms this state; null from an older scheduler.
+          required:
+          - name
+          - state
+          - epoch
+          - flags
+          - restarts
+          - since
+          - reason
+        resources:
+          type: array
+          items:
+            type: object
+            properties:
+              resource:
+                type: string
+                description: As type:name.
+              depth:
+                type: integer
+                description: 0 for the root. The parent is the nearest preceding resource with a smaller depth.
+              state:
+                type: string
+                description: A value of State, unknown, or group if the resource has no agent.
+              lastCheckAt:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When the owner last checked the resource.
+              startFailures:
+                type: integer
+                description: The total on all nodes, as are the other counts. Includes migrations and reloads.
+              stopFailures:
+                type: integer
+              checkFailures:
+                type: integer
+              lastFailure:
+                type:
+                - object
+                - "null"
+                properties:
+                  id:
+                    type: string
+                    description: Identifies the run, so that a duplicate report is stored once.
+                  service:
+                    type: string
+                    minLength: 1
+                  resource:
+                    type: string
+                    description: As type:name.
+                  action:
+                    type: string
+                    description: start, stop, status (also for OCF's monitor), or another action of the agent.
+                  node:
+                    type: string
+                    minLength: 1
+                  epoch:
+                    type: integer
+                    description: The epoch of the node's latest operation on the service.
+                  at:
+                    type: string
+                    format: date-time
+                    description: When the action ended, by the node's clock.
+                  durationMilliseconds:
+                    type: integer
+                  failures:
+                    type: integer
+                    description: 0 for a success and 1 for a failure; more if the report covers repetitions of a failed check.
+                  exitCode:
+                    type:
+                    - integer
+                    - "null"
+                    description: Null if the agent did not exit by itself, or if the failure is a stop that could not be verified.
+                  summary:
+                    type: string
+                    description: The result in one line, such as start of script:app returned 1 (generic error).
+                  stdout:
+                    type: array
+                    items:
+                      type: string
+                    description: The last lines of standard output.
+                  stderr:
+                    type: array
+                    items:
+                      type: string
+                    description: The last lines of standard error.
+                  isTruncated:
+                    type: boolean
+                    description: True if earlier lines were omitted.
+                required:
+                - id
+                - service
+                - resource
+                - action
+                - node
+                - epoch
+                - at
+                - failures
+                - summary
+                - stdout
+                - stderr
+            required:
+            - resource
+            - depth
+            - state
+            - startFailures
+            - stopFailures
+            - checkFailures
+            description: One resource in the tree of a service.
+          description: The tree, depth first, in start order.
+        warning:
+          type:
+          - string
+          - "null"
+          description: Why the states are unknown; null if they are known.
+      required:
+      - service
+      - resources
+      description: A service with the state of each resource.
     ServiceView:
       type: object
       properties:

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.Http.Json;
+using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
@@ -44,6 +45,21 @@ public sealed class When_agent_failures_are_reported(RealEngines servers) : An_o
         Assert.Equal([1, 1, 1, 1, 1, 45], runs.Select(run => run.Failures));
         Assert.Equal(50, (await GetAsync<ServiceResourcesView>("services/web/resources"))?.Resources[0].CheckFailures);
         Assert.Equal(runs.Count + AgentRunStore.RunsMax, (await GetAsync<ServiceLogsView>("services/web/logs?last=1000"))?.Runs.Count);
+    }
+
+    [Fact]
+    public async Task The_bus_returns_the_views_of_HTTP()
+    {
+        await BeginAsync();
+
+        foreach (string view in (string[])["why", "resources", "logs"])
+        {
+            OutsiderReply reply = await Outside.AskAsync("GetService", $$"""{"service": "web", "view": "{{view}}"}""");
+            Assert.True(JsonElement.DeepEquals(await GetAsync<JsonElement>($"services/web/{view}"), reply.Body), $"{reply.Body}");
+        }
+
+        Assert.Equal(nameof(DoctorView), (await Outside.AskAsync("GetCluster", """{"view": "doctor"}""")).Type);
+        Assert.Equal(nameof(NotFound), (await Outside.AskAsync("GetCluster", """{"view": "other"}""")).Type);
     }
 
     private Task<T?> GetAsync<T>(string path) => Cluster.First.Http.GetFromJsonAsync<T>($"/api/{path}");

@@ -135,9 +135,10 @@ public static class Doctor
         null => new(Warning, $"{node.Node.Name} has no fence device, and its self-fencing is unknown.", "Add a fence device."),
         { IsSelfFencing: false } => new(
             Critical, $"{node.Node.Name} has no fence device and does not fence itself, so a takeover waits for an operator.",
-            "Add a fence device or a watchdog."),
+            "Add a fence device or a hardware watchdog."),
         { HasWatchdog: false } => new(
-            Note, $"{node.Node.Name} fences itself in software, which fails if the node hangs.", "Add a fence device or a watchdog."),
+            Note, $"{node.Node.Name} fences itself in software, which can fail if the machine hangs.",
+            "Add a fence device or a hardware watchdog."),
         _ => new(Ok, $"{node.Node.Name} fences itself with a watchdog."),
     };
 

@@ -40,7 +40,10 @@ internal sealed class DoctorQuery(
         NodeView[] online = [.. cluster.Nodes.Where(node => node.State == NodeState.Online)];
         InspectNode query = new() { Id = NodeInspections.NewId(), ConfigurationDigest = current.Digest };
         Task<NodeInspection?[]> inspections = Task.WhenAll(online.Select(node => nodes.AskAsync(node, query, CheckTimeout, ct)));
-        Task<IReadOnlyList<FenceDeviceStatus>?> devices = current.Nodes.Any(node => node.HasFenceDevice)
+
+        // An unconfirmed state means that no quorum replica would respond, and is itself a critical finding.
+        bool checksDevices = cluster.Freshness == Freshness.Fresh && current.Nodes.Any(node => node.HasFenceDevice);
+        Task<IReadOnlyList<FenceDeviceStatus>?> devices = checksDevices
             ? fencing.RunAsync(CheckTimeout, ct)
             : Task.FromResult<IReadOnlyList<FenceDeviceStatus>?>([]);
         List<SimulationView?> losses = [];

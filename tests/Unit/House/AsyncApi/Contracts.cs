@@ -20,8 +20,9 @@ internal static class Contracts
     /// <summary>What is answered to a query.</summary>
     public static IReadOnlyList<Type> AnswersTo(Type query) => query.Name switch
     {
-        nameof(GetCluster) => [typeof(ClusterView), typeof(NotFound)],
-        nameof(GetService) => [typeof(ServiceView), typeof(NotFound)],
+        nameof(GetCluster) => [typeof(ClusterView), typeof(DoctorView), typeof(NotFound)],
+        nameof(GetService) =>
+            [typeof(ServiceView), typeof(PlacementView), typeof(ServiceResourcesView), typeof(ServiceLogsView), typeof(NotFound)],
         nameof(GetHistory) => [typeof(ServiceHistory), typeof(NotFound)],
         _ => throw new ArgumentOutOfRangeException(nameof(query), query.Name, "say here what this query is answered with"),
     };

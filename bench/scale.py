@@ -32,7 +32,7 @@ def relocate(cluster: Quorate) -> float:
 
 
 def measure(cluster: Quorate, simulator: subprocess.Popen[str]) -> Figures:
-    wait_for("all services to run", lambda: all(s["state"] == "started" for s in cluster.request("cluster")["services"]), interval=2)
+    wait_for("all services to run", lambda: all(s["state"] == "started" for s in cluster.request("cluster")["services"]), 600, 2)
     used, began = sum(cpu_seconds(cluster.pids()).values()), time.monotonic()
     time.sleep(IDLE_SECONDS)
     figures = {"idle CPU (% of a core)": 100 * (sum(cpu_seconds(cluster.pids()).values()) - used) / (time.monotonic() - began)}

@@ -139,6 +139,7 @@ public static class SchedulerHost
     private static void AddQueues(IServiceCollection services)
     {
         services.AddQuorateEndpoint(Queue, endpoint => endpoint
+            .Bounds(prefetch: 32, concurrency: 6) // each further session is a server process, and needs a verification (rule S14)
             .Saga<ServiceStateMachine, ServiceSaga, ServiceSagaStore>()
             .Consumer<ConfigurationConsumer, RequestConfiguration>()
             .Consumer<ApplyConfigurationConsumer, ApplyConfiguration>()

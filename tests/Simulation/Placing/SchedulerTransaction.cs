@@ -92,6 +92,8 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node) =>
         SelectAsync(record => record.Owner == node || record.Hold?.Node == node);
 
+    public Task<bool> HasUnsentOperationsAsync() => Task.FromResult(cluster.Store.Outbox.Any(row => row.Message is OperateService));
+
     public async Task<bool> HasDeadlinesAsync() => (await SelectAsync(record => record.Pending is not null)).Count > 0;
 
     public Task<IReadOnlyList<StoredService>> ReadOverdueAsync(DateTimeOffset now) => SelectAsync(record => record.Pending?.Deadline <= now

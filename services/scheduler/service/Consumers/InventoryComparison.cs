@@ -13,6 +13,9 @@ namespace Quorate.Scheduler.Service.Consumers;
 internal sealed class InventoryComparison(
     ServiceTransitions transitions, ArbiterLooks looks, OperationProgress progress, TimeProvider time, ILogger<InventoryComparison> logger)
 {
+    /// <summary>So few operations are cheaper to resend than to look up in the outbox.</summary>
+    private const int UncheckedResendsMax = 8;
+
     /// <returns>False for an outdated or duplicate inventory.</returns>
     public async Task<bool> CompareAsync(ISchedulerTransaction work, NodeInventory inventory)
     {
@@ -31,6 +34,12 @@ internal sealed class InventoryComparison(
             .. inventory.Services.Where(entry => (entry.IsRunning && !recorded.Contains(entry.Service)) || entry.StopWaitReason is not null)
                 .Select(entry => entry.Service),
         ];
+        List<ServiceName> missed = [.. here.Where(row => MayBeMissed(row, entries, inventory)).Select(row => row.Name)];
+        if (missed.Count > UncheckedResendsMax && await work.HasUnsentOperationsAsync())
+        {
+            // They are probably queued. Resending them with every inventory would fill the outbox faster than it drains.
+            concerned.ExceptWith(missed);
+        }
         if (concerned.Count > 0 && await work.LockAsync(concerned) is { Count: > 0 } rows)
         {
             MembershipView membership = await looks.ReadVerifiedAsync(work);

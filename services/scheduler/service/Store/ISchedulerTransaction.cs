@@ -59,6 +59,9 @@ internal interface ISchedulerTransaction
     /// <summary>True if a service that is not parked has a pending operation.</summary>
     Task<bool> HasDeadlinesAsync();
 
+    /// <summary>True while an operation for any node waits in the outbox.</summary>
+    Task<bool> HasUnsentOperationsAsync();
+
     /// <summary>The services whose deadline has passed, unless they are parked or have a message in the outbox.</summary>
     Task<IReadOnlyList<StoredService>> ReadOverdueAsync(DateTimeOffset now);
 

@@ -95,6 +95,9 @@ internal sealed class SqlSchedulerTransaction(
     public async Task<bool> HasDeadlinesAsync() => await SingleAsync<long?>(
         "SELECT deadline FROM scheduler_service WHERE deadline IS NOT NULL AND parked IS NULL ORDER BY deadline LIMIT 1") is not null;
 
+    public async Task<bool> HasUnsentOperationsAsync() => await SingleAsync<long?>(
+        $"SELECT id FROM scheduler_outbox WHERE is_parked = 0 AND message_type LIKE '%.{nameof(OperateService)},%' LIMIT 1") is not null;
+
     // A deadline beyond the longest timeout was set by a clock that was ahead.
     public Task<IReadOnlyList<StoredService>> ReadOverdueAsync(DateTimeOffset now) => services.ReadAsync(
         work,

@@ -9,7 +9,7 @@ public sealed class When_transitions_are_batched(RealEngines servers) : A_schedu
     [Fact]
     public async Task All_services_of_a_fenced_node_move_in_one_transaction()
     {
-        const int Services = 50;
+        const int Services = 260; // more than one statement takes
         await StartAsync([.. Enumerable.Range(0, Services).Select(index => $"""<service name="s{index}" domain="order"/>""")]);
         await Cluster.FormAsync();
         await UntilStartedOnAsync("n1");

@@ -22,6 +22,9 @@ internal sealed class DeadlineTicker(
 {
     private const int BatchMax = 1000;
 
+    /// <summary>Resends per tick while results keep arriving. More would only lengthen the queue that delays them.</summary>
+    private const int BusyBatchMax = 10;
+
     /// <summary>Services whose deadline could not be looked at, so that it is said once and not at every tick.</summary>
     private HashSet<ServiceName> _skipped = [];
 
@@ -60,7 +63,8 @@ internal sealed class DeadlineTicker(
         }
         List<ServiceName> due = [.. (await work.ReadOverdueAsync(time.GetUtcNow())).Select(service => service.Record)
             .Where(record => !progress.IsInProgress(record))
-            .OrderBy(record => record.Pending?.Deadline).Take(BatchMax).Select(record => record.Name)];
+            .OrderBy(record => record.Pending?.Deadline).Take(progress.IsReceivingResults ? BusyBatchMax : BatchMax)
+            .Select(record => record.Name)];
         foreach (RowUnreadableException broken in work.Unreadable.Where(broken => !_skipped.Contains(broken.Service)))
         {
             logger.DeadlineSkipped(broken.Service, broken.Message);

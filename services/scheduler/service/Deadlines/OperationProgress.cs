@@ -25,6 +25,9 @@ internal sealed class OperationProgress(SchedulerTiming timing, TimeProvider tim
     /// <summary>Raised when this replica commits a deadline.</summary>
     public Wakeup DeadlineSet { get; } = new(time, continuations);
 
+    /// <summary>True while results keep arriving. Many missing results are then probably queued, not lost.</summary>
+    public bool IsReceivingResults => _reportedAt.Values.Any(at => time.GetElapsedTime(at) < ReportValidity);
+
     /// <summary>Records a committed saga.</summary>
     public void Note(ServiceSaga saga)
     {

@@ -13,32 +13,40 @@ using Quorate.Scheduler.Service.Sagas;
 
 namespace Quorate.Scheduler.Service.Store;
 
-/// <summary>Writes the records, history and messages of a batch of sagas with one statement per table (rule S12).</summary>
+/// <summary>Writes the records, history and messages of a batch of sagas with set-based statements (rule S12).</summary>
 internal sealed class DecisionWriter(
     TimeProvider time, AnswerWaiters waiters, MessageRaiser raiser, Instruments instruments, ILogger<DecisionWriter> logger,
     IOperationInterceptor? interceptor = null)
 {
+    /// <summary>Bounds the memory and the duration of a statement, which the server cancels after 10 s.</summary>
+    private const int RowsPerStatementMax = 250;
+
     private readonly Counter<long> _transitions = instruments.Counter(MetricCatalogue.Transitions);
 
     /// <exception cref="SagaConflictException">A row is no longer at the version that its saga was loaded from.</exception>
     public async Task WriteAsync(UnitOfWork uow, IReadOnlyList<ServiceSaga> sagas, CancellationToken ct)
     {
-        List<HistoryEntry> history = [.. sagas.SelectMany(HistoryEntry.Of)];
+        List<HistoryEntry> history = [];
         SqlBatch batch = new(uow);
-        ServiceStore.Update(batch, sagas.Where(saga => saga.IsChanged).Select(saga => saga.Current));
-        PlacementStore.Keep(batch, sagas);
-        batch.Insert("scheduler_history", "service, at#, from_state, to_state, owner, epoch#, reason, cause", history.Select(Values));
-        EventStore.Append(batch, [.. history.Where(entry => entry.IsEvent).Select(entry => entry.Transition)]);
-        // Operations go first, so that a recovery does not wait for the events that describe it.
-        uow.Outbox.AddTo(batch,
-        [
-            .. await OperationsAsync(uow, sagas, ct),
-            .. history.Select(entry => new OutgoingMessage(entry.Transition, null, entry.Transition.Service.Value, entry.Trace)),
-        ]);
-        if (!await batch.ExecuteAsync(ct))
+        foreach (ServiceSaga[] some in sagas.Chunk(RowsPerStatementMax))
         {
-            throw new SagaConflictException("a service was written by another process");
+            List<HistoryEntry> entries = [.. some.SelectMany(HistoryEntry.Of)];
+            history.AddRange(entries);
+            ServiceStore.Update(batch, some.Where(saga => saga.IsChanged).Select(saga => saga.Current));
+            PlacementStore.Keep(batch, some);
+            batch.Insert("scheduler_history", "service, at#, from_state, to_state, owner, epoch#, reason, cause", entries.Select(Values));
+            EventStore.Append(batch, [.. entries.Where(entry => entry.IsEvent).Select(entry => entry.Transition)]);
+            uow.Outbox.AddTo(batch, await OperationsAsync(uow, some, ct));
+            batch = some.Length == RowsPerStatementMax ? await FlushAsync(uow, batch, ct) : batch;
         }
+        // Events follow all operations, so that a recovery does not wait for the events that describe it.
+        foreach (HistoryEntry[] some in history.Chunk(RowsPerStatementMax))
+        {
+            uow.Outbox.AddTo(
+                batch, [.. some.Select(entry => new OutgoingMessage(entry.Transition, null, entry.Transition.Service.Value, entry.Trace))]);
+            batch = await FlushAsync(uow, batch, ct);
+        }
+        await FlushAsync(uow, batch, ct);
         foreach (Decision decision in sagas.SelectMany(saga => saga.Steps).Select(step => step.Decision))
         {
             foreach (Effect effect in decision.Effects)
@@ -48,6 +56,9 @@ internal sealed class DecisionWriter(
         }
         uow.OnCommitted(() => history.ForEach(entry => Count(entry.Transition)));
     }
+
+    private static async Task<SqlBatch> FlushAsync(UnitOfWork uow, SqlBatch batch, CancellationToken ct) =>
+        await batch.ExecuteAsync(ct) ? new SqlBatch(uow) : throw new SagaConflictException("a service was written by another process");
 
     private static object?[] Values(HistoryEntry entry)
     {
@@ -68,7 +79,7 @@ internal sealed class DecisionWriter(
         }
     }
 
-    private async Task<List<OutgoingMessage>> OperationsAsync(UnitOfWork uow, IReadOnlyList<ServiceSaga> sagas, CancellationToken ct)
+    private async Task<List<OutgoingMessage>> OperationsAsync(UnitOfWork uow, ServiceSaga[] sagas, CancellationToken ct)
     {
         List<OutgoingMessage> messages = [];
         foreach (ServiceSaga saga in sagas)

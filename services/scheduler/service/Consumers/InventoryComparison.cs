@@ -35,7 +35,7 @@ internal sealed class InventoryComparison(
                 .Select(entry => entry.Service),
         ];
         List<ServiceName> missed = [.. here.Where(row => MayBeMissed(row, entries, inventory)).Select(row => row.Name)];
-        if (missed.Count > UncheckedResendsMax && await work.HasUnsentOperationsAsync())
+        if (missed.Count > UncheckedResendsMax && (progress.IsReceivingResults || await work.HasUnsentOperationsAsync()))
         {
             // They are probably queued. Resending them with every inventory would fill the outbox faster than it drains.
             concerned.ExceptWith(missed);

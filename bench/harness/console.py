@@ -7,6 +7,7 @@ import statistics
 from pathlib import Path
 
 Figures = dict[str, float]
+STOP_SIGNALS = signal.SIGINT, signal.SIGTERM, signal.SIGHUP
 
 
 def positive(text: str) -> int:
@@ -31,9 +32,15 @@ def begin(parser: argparse.ArgumentParser) -> argparse.Namespace:
         parser.error(f"no programs in {options.programs}; run scripts/publish {options.programs}")
     if os.geteuid() != 0:
         parser.error("the nodes run in namespaces, which needs root")
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    signal.signal(signal.SIGHUP, signal.default_int_handler)
+    for number in STOP_SIGNALS:
+        signal.signal(number, _stop)
     return options
+
+
+def _stop(*_: object) -> None:
+    for number in STOP_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)  # a second signal must not interrupt the cleanup
+    raise SystemExit("bench: interrupted")
 
 
 def print_figures(title: str, figures: Figures) -> None:

@@ -16,6 +16,7 @@ public sealed record AttributeDelta(string Name, string? Before, string? After, 
     public string Text => (Before, After) switch
     {
         _ when Array.Exists(Secrets, word => Name.Contains(word, StringComparison.OrdinalIgnoreCase)) => $"{Name} changed",
+        _ when SecretText.Of(Name, Before ?? "").Concat(SecretText.Of(Name, After ?? "")).Any() => $"{Name} changed",
         (null, _) => $"{Name}=\"{Shown(After)}\" was added",
         (_, null) => $"{Name}=\"{Shown(Before)}\" was removed",
         _ => $"{Name} was \"{Shown(Before)}\", now \"{Shown(After)}\"",

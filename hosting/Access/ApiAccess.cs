@@ -54,6 +54,10 @@ public sealed class ApiAccess
     public static void Use(WebApplication app)
     {
         ApiProblem.Use(app);
+        if (!app.Services.GetRequiredService<ApiAccess>().IsProtected)
+        {
+            app.Use(CrossSiteRequests.RefuseAsync);
+        }
         app.UseAuthentication();
         app.UseAuthorization();
         ILogger logger = app.Services.GetRequiredService<ILogger<ApiAccess>>();

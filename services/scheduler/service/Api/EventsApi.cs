@@ -51,6 +51,10 @@ internal static class EventsApi
                 statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         IAsyncEnumerable<SseItem<EventView?>> events = stream.FollowAsync(known ?? await BeforeLastAsync(database, rows, about, ct), about, ct);
+        // The server waits for open requests when it stops, and a stream has no end.
+        HttpContext context = http.HttpContext;
+        context.Response.RegisterForDispose(
+            context.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(context.Abort));
         return TypedResults.ServerSentEvents(events);
     }
 

@@ -73,7 +73,8 @@ internal sealed class Course
                 Others = command == CommandKind.Relocate ? [.. _records.Values.Where(other => other.Name != service)] : [],
                 Parked = Situation.Parked,
             };
-            Decision? decision = See(service, () => Lifecycle.Decide(situation, new ServiceEvent.CommandReceived(command, RequestOf(index), null)));
+            ServiceEvent.CommandReceived received = new(command, RequestOf(index), _inquiry.Target);
+            Decision? decision = See(service, () => Lifecycle.Decide(situation, received));
             if (decision is { IsChanged: true })
             {
                 _courses[service].Says(decision.Reason);

@@ -17,4 +17,7 @@ public sealed record ForecastInquiry
 
     /// <summary>What an operator would order then, once all of that had come to rest.</summary>
     public ImmutableArray<(CommandKind Command, ServiceName Service)> Commands { get; init; } = [];
+
+    /// <summary>The node that <see cref="Commands"/> name; null lets the planner choose.</summary>
+    public NodeName? Target { get; init; }
 }

@@ -36,6 +36,9 @@ internal static class SchedulerApi
             .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
         OperationsApi.Map(api);
         SimulateApi.Map(api);
+        PreviewApi.Map(api);
+        TimelineApi.Map(api);
+        CallerApi.Map(api);
         NodesApi.Map(api);
         ConfigurationApi.Map(api);
         MessagesApi.Map(api);

@@ -37,10 +37,15 @@ internal sealed class Simulation(
         {
             return (null, "no membership is known yet: quorum has not spoken", false);
         }
-        ImmutableArray<(CommandKind Command, ServiceName Service)> commands = [.. Commands(request)];
+        if (request.ChangeMembership is { } change)
+        {
+            situation = situation with { Assumed = situation.Assumed with { Newest = change(situation.Assumed.Newest) } };
+        }
+        ImmutableArray<(CommandKind Command, ServiceName Service)> commands =
+            request.Command is { } command ? [.. Commands(request), command] : [.. Commands(request)];
         return UnknownName(situation, down, commands) is { } unknown
             ? (null, unknown, true)
-            : (View(situation, Forecast.Of(situation.Inquiry(commands, now)), offered, down), "", false);
+            : (View(situation, Forecast.Of(situation.Inquiry(commands, now) with { Target = request.Target }), offered, down), "", false);
     }
 
     private async Task<SimulatedSituation?> ReadAsync(

@@ -76,7 +76,7 @@ internal static class SimulationWarnings
             {
                 yield return $"{node.Name} is lost and not fenced yet: what it ran waits for that";
             }
-            else if (!isDown && node.IsDrained)
+            else if (!isDown && situation.Assumed.Newest.Nodes.Any(assumed => assumed.Name == node.Name && assumed.IsDrained))
             {
                 yield return $"{node.Name} {(node.IsHandingOver ? "was told to stop" : "is drained")}: nothing is started there";
             }

@@ -22,6 +22,7 @@ COPY model/*.csproj model/
 COPY services/quorum/core/*.csproj services/quorum/core/
 COPY services/quorum/service/*.csproj services/quorum/service/
 COPY services/scheduler/core/*.csproj services/scheduler/core/
+COPY services/scheduler/dashboard/*.csproj services/scheduler/dashboard/
 COPY services/scheduler/service/*.csproj services/scheduler/service/
 COPY services/executor/core/*.csproj services/executor/core/
 COPY services/executor/guard/*.csproj services/executor/guard/

@@ -22,8 +22,9 @@ die() {
 sources_listing() {
   # A folder may be missing in a part of the tree (a container image without examples); that alone is no failure.
   (cd "$ROOT" && { find contracts model hosting services cli agents examples Directory.* global.json BannedSymbols.txt \
-    \( -name bin -o -name obj \) -prune -o \
+    \( -name bin -o -name obj -o -name node_modules \) -prune -o \
     -type f \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.xml' -o -name '*.json' \
+    -o -name '*.razor' -o -path '*/dashboard/assets/*' \
     -o -name '*.sql' -o -name '*.txt' -o -name '*.resx' -o -path 'agents/quorate/*' \) -printf '%T@ %p\n' 2>/dev/null || true; } | LC_ALL=C sort)
 }
 

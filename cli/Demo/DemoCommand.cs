@@ -86,6 +86,7 @@ internal static class DemoCommand
             await using (DemoCluster cluster = await script.StartAsync(log, cancellation))
             {
                 report.Happened(Containing(cluster));
+                report.Happened($"Dashboard: {cluster.Address}/");
                 await script.PlayAsync(cluster, cancellation);
             }
 

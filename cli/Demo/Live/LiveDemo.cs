@@ -87,7 +87,8 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
     }
 
     private string Footer() =>
-        $"{DemoCommand.Containing(cluster)}. From another terminal: QUORATE_API={cluster.Address} ./quorate status";
+        $"Dashboard: {cluster.Address}/  From another terminal: QUORATE_API={cluster.Address} ./quorate status\n"
+        + DemoCommand.Containing(cluster);
 
     /// <summary>Asks the cluster for its state, again and again, as any client would.</summary>
     private async Task LookAsync()

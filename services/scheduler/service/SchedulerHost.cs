@@ -57,6 +57,7 @@ public static class SchedulerHost
         services.AddSingleton(SchedulerTiming.From(options, ConfigurationLoader.ReadFile(options.ConfigurationFile).Configuration!));
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase);
         ApiAccess.Add(services, options);
+        services.AddSingleton<IStartupFilter, DashboardRoutes>();
         services.AddOpenApi(static openApi => openApi.AddOperationTransformer<ApiDescription>());
         services.AddQuorateDatabase(options, SchedulerSchema.Owner, SchedulerSchema.Migrations, database);
         services.AddQuoratePostgresMigrations(EventOrdering.Owner, EventOrdering.Migrations);

@@ -1,0 +1,37 @@
+using Quorate.Contracts;
+
+namespace Quorate.Scheduler.Dashboard;
+
+/// <summary>Formats values for people.</summary>
+internal static class Display
+{
+    public static string Name(ServiceName service) => ServiceName.Parse(service.Name) == service ? service.Name : service.Value;
+
+    public static string Word(Enum value) => value.ToString().ToLowerInvariant();
+
+    public static string Count(int count, string noun) => $"{count:N0} {noun}{(count == 1 ? "" : "s")}";
+
+    public static string Duration(TimeSpan length) => length.TotalSeconds switch
+    {
+        < 1 => $"{Math.Max(0, length.TotalMilliseconds):0} ms",
+        < 120 => $"{length.TotalSeconds:0.0} s",
+        < 7200 => $"{length.TotalMinutes:0} min",
+        < 172_800 => $"{length.TotalHours:0} h",
+        _ => $"{length.TotalDays:0} days",
+    };
+
+    /// <summary>An SVG length: the share that <paramref name="part"/> has of <paramref name="whole"/>.</summary>
+    public static string Percent(TimeSpan part, TimeSpan whole) =>
+        FormattableString.Invariant($"{(whole > TimeSpan.Zero ? Math.Clamp(part / whole, 0, 1) * 100 : 0):0.###}%");
+
+    /// <summary>The CSS class that colors a state, score, severity or simulated action.</summary>
+    public static string Tone(string word) => word switch
+    {
+        "started" or "running" or "online" or "up" or "best" or "better" or "good" or "start" or "active" => "good",
+        "starting" or "stopping" or "migrating" or "move" or "migrate" or "adjust" or "reconfigure" or "frozen" or "drained" => "busy",
+        "recovering" or "degraded" or "partial" or "flapping" or "incomplete" or "warning" or "restart" or "wait" or "silent" => "warn",
+        "failed" or "recoverable" or "lost" or "unreachable" or "held" or "parked" or "unreadable" or "stop" or "unhealthy"
+            or "error" or "critical" or "alert" or "emergency" => "bad",
+        _ => "idle",
+    };
+}

@@ -1,0 +1,64 @@
+// Sign-in, navigation, search and theme.
+
+import { TOKEN_KEY } from "./api.js";
+import "./commands.js";
+import { find, on } from "./dom.js";
+import "./editor.js";
+import { refresh } from "./live.js";
+
+const THEME_KEY = "quorate.theme";
+const SEARCH_DELAY_MS = 120;
+
+const root = document.documentElement;
+let searchTimer = 0;
+
+on("submit", "form", (_, event) => { event.preventDefault(); });
+on("submit", "#sign-in", () => {
+    const token = find("#token", HTMLInputElement);
+    sessionStorage.setItem(TOKEN_KEY, token.value.trim());
+    token.value = "";
+    return refresh();
+});
+on("click", "#sign-out", () => {
+    sessionStorage.removeItem(TOKEN_KEY);
+    location.reload();
+});
+on("click", "#theme", () => {
+    root.dataset.theme = getComputedStyle(root).colorScheme === "dark" ? "light" : "dark";
+    localStorage.setItem(THEME_KEY, root.dataset.theme);
+});
+on("click", "#dismiss", button => button.parentElement?.replaceChildren());
+on("click", "[data-reveal]", link => document.getElementById(link.dataset.reveal ?? "")?.scrollIntoView());
+on("input", "#filter", () => {
+    const query = new URLSearchParams();
+    for (const [name, value] of new FormData(find("#filter", HTMLFormElement))) {
+        if (typeof value === "string" && value) query.set(name, value);
+    }
+    history.replaceState(null, "", `#/overview?${query.toString()}`);
+    clearTimeout(searchTimer);
+    searchTimer = setTimeout(() => void refresh(), SEARCH_DELAY_MS);
+});
+
+async function navigate() {
+    const previous = document.querySelector("main");
+    await refresh();
+    const main = document.querySelector("main");
+    if (main === previous) {
+        document.forms.namedItem("filter")?.reset();
+    } else {
+        if (!main?.contains(document.activeElement)) main?.focus({ preventScroll: true });
+        scrollTo(0, 0);
+    }
+}
+
+addEventListener("hashchange", () => void navigate());
+addEventListener("keydown", event => {
+    const search = document.getElementById("search");
+    if (event.key === "/" && search && !document.activeElement?.matches("input, select, textarea")) {
+        event.preventDefault();
+        search.focus();
+    }
+});
+
+root.dataset.theme = localStorage.getItem(THEME_KEY) ?? "system";
+await refresh();

@@ -41,7 +41,8 @@ async function post(path, body) {
         const response = await request(`api/${path}?wait=${String(WAIT_SECONDS)}`, { signal, body });
         if (response.status === 202) return { tone: "warn", text: `The command is still in progress. ${retry}` };
         const { code, result = "", reasons = [] } = await replyOf(response);
-        return { tone: code === 0 ? "good" : "bad", text: `${result}: ${reasons.join("\n")}` };
+        const shown = path === "config" ? reasons.slice(0, 1) : reasons; // The other lines repeat the preview.
+        return { tone: code === 0 ? "good" : "bad", text: `${result}: ${shown.join("\n")}` };
     } catch (error) {
         return error instanceof HttpError && error.status < 500
             ? { tone: "bad", text: `Refused: ${error.message}` }

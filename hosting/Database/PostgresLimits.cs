@@ -24,16 +24,13 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
     public string ApplicationName { get; init; } = "quorate";
 
-    /// <summary>After this time without a statement the server ends the session; 0 for never.</summary>
-    public int IdleSessionMilliseconds { get; init; }
-
     /// <summary>
     /// Statements rather than startup options, which PgBouncer refuses or ignores. The server times out before the client, so that a
     /// wait for a lock does not cost the connection.
     /// </summary>
     public string SetStatements => string.Create(CultureInfo.InvariantCulture, $"""
         SET statement_timeout = {CommandSeconds * 1000 * 5 / 6}; SET idle_in_transaction_session_timeout = {IdleInTransactionMilliseconds};
-        SET idle_session_timeout = {IdleSessionMilliseconds}; SET client_min_messages = warning;
+        SET idle_session_timeout = 0; SET client_min_messages = warning;
         SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 3
         """);
 

@@ -5,18 +5,12 @@ using Quorate.Hosting.Database;
 
 namespace Quorate.Hosting.Locks;
 
-/// <summary>
-/// Session advisory locks. Each held lock is one connection outside every pool, so closing it is a release that cannot fail; the
-/// server closes it too when the holder has been silent for <see cref="SilenceMilliseconds"/> (frozen, cut off).
-/// </summary>
+/// <summary>Session advisory locks, taken by DistributedLock.Postgres, with a fencing token for each acquisition.</summary>
 internal sealed class PostgresLockProvider(IDatabase database, PostgresPool sessions, TimeProvider time) : IDistributedLockProvider
 {
-    private const int SilenceMilliseconds = 3000;
-
     private readonly LockTokens _tokens = new(database, time);
 
-    public static PostgresLimits Limits { get; } =
-        PostgresLimits.Default with { ConnectionsMax = 0, ApplicationName = "quorate lock", IdleSessionMilliseconds = SilenceMilliseconds };
+    public static PostgresLimits Limits { get; } = PostgresLimits.Default with { ApplicationName = "quorate lock" };
 
     /// <inheritdoc/>
     public IDistributedLock CreateLock(string name)

@@ -1,7 +1,7 @@
 namespace Quorate.Hosting.Locks;
 
 /// <summary>A named lock that at most one holder in all processes has.</summary>
-/// <remarks>The shape follows Medallion.Threading so that the package can be put in its place; <c>FencingToken</c> is ours.</remarks>
+/// <remarks>Medallion.Threading takes the lock on PostgreSQL. This interface adds <c>FencingToken</c> to its handle.</remarks>
 public interface IDistributedLock
 {
     /// <summary>The name; the same name is the same lock, in every process.</summary>

@@ -17,6 +17,6 @@ public static class MetricsEndpoint
     {
         // Made now, before the host starts: what is counted before somebody looks counts too.
         Exposition exposition = routes.ServiceProvider.GetRequiredService<Exposition>();
-        routes.MapGet("/metrics", async () => Results.Text(await exposition.PageAsync(), ExpositionText.ContentType)).AllowAnonymous().ExcludeFromDescription();
+        routes.MapGet("/metrics", async () => Results.Text(await exposition.PageAsync(), Exposition.ContentType)).AllowAnonymous().ExcludeFromDescription();
     }
 }

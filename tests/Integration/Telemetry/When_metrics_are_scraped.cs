@@ -128,14 +128,14 @@ public sealed class When_metrics_are_scraped : IDisposable
         Instruments instruments = NewInstruments("scheduler");
         using Exposition exposition = NewExposition(instruments);
         Counter<long> transitions = instruments.Counter(MetricCatalogue.Transitions);
-        for (int index = 0; index <= MetricFamily.SeriesMax; index++)
+        for (int index = 0; index <= Exposition.SeriesMax; index++)
         {
             transitions.Add(1, Instruments.Tags(MetricCatalogue.Transitions, "a", "b", $"{index}"));
         }
 
         string page = await exposition.PageAsync();
 
-        Assert.Equal(MetricFamily.SeriesMax, page.Split('\n').Count(line => line.StartsWith("quorate_transitions_total{", StringComparison.Ordinal)));
+        Assert.Equal(Exposition.SeriesMax, page.Split('\n').Count(line => line.StartsWith("quorate_transitions_total{from", StringComparison.Ordinal)));
     }
 
     private Instruments NewInstruments(string component) => new(_services.GetRequiredService<IMeterFactory>(), component);

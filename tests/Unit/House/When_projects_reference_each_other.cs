@@ -17,6 +17,7 @@ public sealed class When_projects_reference_each_other
         "MassTransit", "MassTransit.Abstractions", "MassTransit.RabbitMQ", "RabbitMQ.Client", "Npgsql", "Microsoft.Data.Sqlite",
         "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core", "Dapper", "OpenTelemetry", "OpenTelemetry.Exporter.OpenTelemetryProtocol",
         "Microsoft.Extensions.Diagnostics.HealthChecks", "Microsoft.AspNetCore.OpenApi", "Microsoft.OpenApi",
+        "DistributedLock.Postgres", "OpenTelemetry.Exporter.Prometheus.AspNetCore",
     ];
 
     private static readonly string[] ServiceNames = ["Quorum", "Scheduler", "Executor", "Rmtab"];

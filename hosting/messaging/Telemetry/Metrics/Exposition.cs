@@ -1,84 +1,68 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry.Metrics;
 
 namespace Quorate.Hosting.Telemetry.Metrics;
 
-/// <summary>
-/// The page that Prometheus scrapes: it listens to this host's meter from the start, counts what is counted, and asks for gauges when the
-/// page is asked for.
-/// </summary>
-/// <remarks>
-/// OpenTelemetry's own aggregation is not used: a gauge that nobody measures any more (the lease of a lost node, an outbox whose database is
-/// away) keeps its last value there for ever, and that value is the one that must not be believed.
-/// </remarks>
+/// <summary>Renders one host's metrics with OpenTelemetry's Prometheus exporter.</summary>
 internal sealed class Exposition : IDisposable
 {
-    private readonly Gauges _gauges;
-    private readonly MeterListener _listener = new();
-    private readonly Lock _gate = new();
-    private readonly SortedDictionary<string, MetricFamily> _families = new(StringComparer.Ordinal);
+    /// <summary>The format is not negotiated: OpenMetrics would change bucket labels from <c>le="1"</c> to <c>le="1.0"</c>.</summary>
+    public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-    /// <summary>One page at a time is written: each begins its gauges anew. What has to be waited for is read before.</summary>
-    private readonly Lock _page = new();
+    /// <summary>The limit for a metric with a service label. Further measurements are summed in one overflow series.</summary>
+    public const int SeriesMax = 5_000;
+
+    private readonly Gauges _gauges;
+    private readonly MeterProvider _provider;
+    private readonly ServiceProvider _noServices = new ServiceCollection().BuildServiceProvider();
+    private readonly RequestDelegate _scrape;
 
     public Exposition(Instruments instruments, Gauges gauges)
     {
         _gauges = gauges;
-        _listener.InstrumentPublished = (instrument, listener) =>
-        {
-            // Reference equality: other hosts of this process have meters of the same name.
-            if (instrument.Meter == instruments.Meter)
+        _provider = OpenTelemetry.Sdk.CreateMeterProviderBuilder()
+            // OTEL_* variables configure the OTLP export only: OTEL_SDK_DISABLED must not remove /metrics.
+            .ConfigureServices(static services => services.AddSingleton<IConfiguration>(new ConfigurationBuilder().Build()))
+            .AddMeter(Instruments.Name)
+            .AddView(instrument => ViewOf(instrument, instruments.Meter))
+            .AddPrometheusExporter(static exporter =>
             {
-                listener.EnableMeasurementEvents(instrument, FamilyOf(instrument));
-            }
-        };
-        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, family) => ((MetricFamily)family!).Take(value, tags)); // set: the lines above
-        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, family) => ((MetricFamily)family!).Take(value, tags));
-        _listener.Start();
+                exporter.ScopeInfoEnabled = false;
+                exporter.TargetInfoEnabled = false;
+                exporter.ScrapeResponseCacheDurationMilliseconds = 0;
+            })
+            .Build();
+        _scrape = new ApplicationBuilder(_noServices)
+            .UseOpenTelemetryPrometheusScrapingEndpoint(_provider, static _ => true, null, null, null).Build();
         instruments.BeginAtZero();
     }
 
-    /// <summary>The page as it is now. Takes little longer than <see cref="GaugeReading.ReadWait"/> and never fails for want of a database or broker.</summary>
+    /// <summary>Gauges that cannot be read within <see cref="GaugeReading.ReadWait"/> are left out.</summary>
     public async Task<string> PageAsync()
     {
         await _gauges.RefreshAsync();
-        lock (_page)
-        {
-            MetricFamily[] families = Families();
-            foreach (MetricFamily family in families)
-            {
-                family.BeginPage();
-            }
-            _listener.RecordObservableInstruments();
-            StringBuilder page = new();
-            foreach (MetricFamily family in families)
-            {
-                family.Write(page);
-            }
-            return page.ToString();
-        }
+        using MemoryStream page = new();
+        DefaultHttpContext context = new() { Response = { Body = page } };
+        await _scrape(context);
+        return context.Response.StatusCode == StatusCodes.Status200OK
+            ? Encoding.UTF8.GetString(page.GetBuffer(), 0, (int)page.Length)
+            : throw new InvalidOperationException($"the Prometheus exporter failed with status {context.Response.StatusCode}");
     }
 
-    public void Dispose() => _listener.Dispose();
-
-    private MetricFamily[] Families()
+    public void Dispose()
     {
-        lock (_gate)
-        {
-            return [.. _families.Values];
-        }
+        _provider.Dispose();
+        _noServices.Dispose();
     }
 
-    private MetricFamily FamilyOf(Instrument instrument)
-    {
-        MetricDefinition metric = MetricCatalogue.All.SingleOrDefault(known => known.Name == instrument.Name)
-            ?? throw new InvalidOperationException($"the instrument {instrument.Name} is not in {nameof(MetricCatalogue)}");
-        MetricFamily family = new(metric);
-        lock (_gate)
-        {
-            // Whoever asks for the same instrument again is given the one there is by the meter, so there is one family for each name.
-            _families.TryAdd(metric.PrometheusName, family);
-            return _families[metric.PrometheusName];
-        }
-    }
+    /// <summary>Other hosts in this process have meters of the same name.</summary>
+    private static MetricStreamConfiguration? ViewOf(Instrument instrument, Meter own) =>
+        instrument.Meter != own ? MetricStreamConfiguration.Drop
+        : instrument.Name == MetricCatalogue.Transitions.Name ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax }
+        : null;
 }

@@ -6,18 +6,13 @@ readonly DOCKER_END_SECONDS_MAX=15
 readonly STANDINS=$ROOT/../shared/containers/standin-images # builds local images under the public names, and starts Docker
 
 # The base images that compose.yaml, the Dockerfiles and the tests name.
-base_images() {
-  printf '%s\n' debian:bookworm-slim mcr.microsoft.com/dotnet/sdk:10.0 mcr.microsoft.com/dotnet/aspnet:10.0 rabbitmq:4-management postgres:17
-}
+readonly ENGINE_IMAGES=(rabbitmq:4-management postgres:17)
+readonly BASE_IMAGES=(debian:bookworm-slim mcr.microsoft.com/dotnet/sdk:10.0 mcr.microsoft.com/dotnet/aspnet:10.0 "${ENGINE_IMAGES[@]}")
 
-missing_images() {
+# Pulls the images that are missing.
+pull_images() { # IMAGE...
   local image
-  while read -r image; do docker image inspect "$image" >/dev/null 2>&1 || printf '%s\n' "$image"; done < <(base_images)
-}
-
-pull_images() {
-  local image
-  while read -r image; do timeout 120 docker pull --quiet "$image" >/dev/null 2>&1 || return 1; done < <(missing_images)
+  for image; do { docker image inspect "$image" || timeout 120 docker pull --quiet "$image"; } >/dev/null 2>&1 || return 1; done
 }
 
 # Ends what a run of tests left that was interrupted.
@@ -38,9 +33,9 @@ remove_project() { # PROJECT
 
 # Makes the base images be there, or says why not and fails. On a new machine that takes minutes; what is made stays.
 prepare_images() { # DIRECTORY
-  if docker info >/dev/null 2>&1 && { [[ -z $(missing_images) ]] || pull_images; }; then return 0; fi
+  if docker info >/dev/null 2>&1 && pull_images "${BASE_IMAGES[@]}"; then return 0; fi
   if [[ ! -x $STANDINS ]]; then
-    say "Containers are not tested: they take Docker, and the images $(base_images | paste -sd' ')."
+    say "Containers are not tested: they take Docker, and the images ${BASE_IMAGES[*]}."
     return 1
   fi
   docker info >/dev/null 2>&1 || : >"$1/starts-docker"

@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Quorate.Tests.Integration.Engines;
 
-/// <summary>PostgreSQL for tests: the one of <c>QUORATE_TEST_POSTGRES</c>, or a private one.</summary>
+/// <summary>PostgreSQL for tests: the one of <c>QUORATE_TEST_POSTGRES</c>, a container, or a private one.</summary>
 internal sealed class PostgresServer : IAsyncDisposable
 {
     public const string Variable = "QUORATE_TEST_POSTGRES";
@@ -27,6 +27,10 @@ internal sealed class PostgresServer : IAsyncDisposable
         if (!isOwn && Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given)
         {
             return new PostgresServer(given, null, null);
+        }
+        if (!isOwn && EngineContainers.IsAvailable)
+        {
+            return new PostgresServer(await EngineContainers.PostgresAsync(), null, null);
         }
         string programs = EnginePrograms.Postgres;
         string directory = Directory.CreateTempSubdirectory("quorate-postgres-").FullName;

@@ -4,7 +4,7 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Quorate.Tests.Integration.Engines;
 
-/// <summary>RabbitMQ for tests: the one of <c>QUORATE_TEST_RABBITMQ</c>, or a private one with an epmd of its own.</summary>
+/// <summary>RabbitMQ for tests: the one of <c>QUORATE_TEST_RABBITMQ</c>, a container, or a private one.</summary>
 internal sealed class RabbitMqServer : IAsyncDisposable
 {
     public const string Variable = "QUORATE_TEST_RABBITMQ";
@@ -33,6 +33,7 @@ internal sealed class RabbitMqServer : IAsyncDisposable
 
     public static async Task<RabbitMqServer> StartAsync() => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given
         ? new RabbitMqServer(given, null, null, null)
+        : EngineContainers.IsAvailable ? new RabbitMqServer(await EngineContainers.RabbitMqAsync(), null, null, null)
         : await StartOwnAsync();
 
     /// <summary>A private one, whose users may be changed.</summary>

@@ -1,117 +1,75 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Time.Testing;
+
 namespace Quorate.Tests.Integration.Support;
 
-/// <summary>Time that passes only when a test says so. Timers fire inside <see cref="Advance"/>, in the order of their instants.</summary>
-public sealed class ManualTimeProvider : TimeProvider
+/// <summary>A <see cref="FakeTimeProvider"/> that lets a test wait until the code under test has set its timer.</summary>
+public sealed class ManualTimeProvider() : FakeTimeProvider(new DateTimeOffset(2026, 1, 1, 12, 0, 0, TimeSpan.Zero))
 {
-    private readonly Lock _lock = new();
-    private readonly List<ManualTimer> _timers = [];
-    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private DateTimeOffset _now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
-
-    /// <inheritdoc/>
-    public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-    /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow()
-    {
-        lock (_lock)
-        {
-            return _now;
-        }
-    }
-
-    /// <inheritdoc/>
-    public override long GetTimestamp() => GetUtcNow().Ticks;
+    private readonly ConcurrentDictionary<ObservedTimer, DateTimeOffset> _due = new();
 
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        ManualTimer timer = new(this, callback, state);
+        ObservedTimer timer = new(this, () => callback(state));
         timer.Change(dueTime, period);
         return timer;
     }
 
-    /// <summary>Lets time pass and fires what falls due.</summary>
-    public void Advance(TimeSpan by)
-    {
-        DateTimeOffset target = GetUtcNow() + by;
-        while (true)
-        {
-            ManualTimer? due;
-            lock (_lock)
-            {
-                due = _timers.Where(timer => timer.DueAt <= target).MinBy(timer => timer.DueAt);
-                _now = due?.DueAt is { } at ? (at > _now ? at : _now) : target;
-                due?.Rearm();
-            }
-
-            if (due is null)
-            {
-                return;
-            }
-
-            due.Fire();
-        }
-    }
-
-    /// <summary>Waits until somebody has a timer that is due so far from now or sooner.</summary>
-    /// <returns>How far from now the next one is.</returns>
+    /// <summary>Waits until a timer is due within the bound, and returns the time until then.</summary>
     public async Task<TimeSpan> UntilSomebodyWaitsWithinAsync(TimeSpan bound, CancellationToken cancellationToken)
     {
         while (true)
         {
-            Task changed;
-            lock (_lock)
+            if (_due.Values.Min(due => (TimeSpan?)(due - GetUtcNow())) is { } next && next <= bound)
             {
-                if (_timers.Min(timer => timer.DueAt - _now) is { } next && next <= bound)
-                {
-                    return next > TimeSpan.Zero ? next : TimeSpan.Zero;
-                }
-
-                changed = _changed.Task;
+                return next > TimeSpan.Zero ? next : TimeSpan.Zero;
             }
-
-            await changed.WaitAsync(cancellationToken);
+            await Task.Delay(1, cancellationToken);
         }
     }
 
-    private sealed class ManualTimer(ManualTimeProvider clock, TimerCallback callback, object? state) : ITimer
+    private ITimer CreateStoppedTimer(TimerCallback callback) =>
+        base.CreateTimer(callback, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+
+    private sealed class ObservedTimer : ITimer
     {
+        private readonly ManualTimeProvider _clock;
+        private readonly ITimer _timer;
         private TimeSpan _period;
 
-        public DateTimeOffset? DueAt { get; private set; }
+        public ObservedTimer(ManualTimeProvider clock, Action callback)
+        {
+            _clock = clock;
+            _timer = clock.CreateStoppedTimer(_ =>
+            {
+                if (clock._due.TryRemove(this, out DateTimeOffset due) && _period > TimeSpan.Zero)
+                {
+                    clock._due[this] = due + _period;
+                }
+                callback();
+            });
+        }
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            lock (clock._lock)
+            _period = period;
+            _clock._due.TryRemove(this, out _);
+            DateTimeOffset due = _clock.GetUtcNow() + (dueTime == TimeSpan.Zero ? period : dueTime);
+            bool isChanged = _timer.Change(dueTime, period);
+            // Recorded last: a test that sees the entry may advance the clock at once.
+            if (isChanged && due > _clock.GetUtcNow())
             {
-                _period = period;
-                DueAt = dueTime < TimeSpan.Zero ? null : clock._now + dueTime;
-                clock._timers.Remove(this);
-                if (DueAt is not null)
-                {
-                    clock._timers.Add(this);
-                }
-
-                clock._changed.TrySetResult();
-                clock._changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                _clock._due[this] = due;
             }
-
-            return true;
+            return isChanged;
         }
 
-        public void Rearm()
+        public void Dispose()
         {
-            DueAt = _period > TimeSpan.Zero ? DueAt + _period : null;
-            if (DueAt is null)
-            {
-                clock._timers.Remove(this);
-            }
+            _timer.Dispose();
+            _clock._due.TryRemove(this, out _);
         }
-
-        public void Fire() => callback(state);
-
-        public void Dispose() => Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
 
         public ValueTask DisposeAsync()
         {

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace Quorate.Model.Editing;
 
 /// <summary>The character offsets of an element, which the XML parser does not report.</summary>
@@ -6,6 +8,8 @@ namespace Quorate.Model.Editing;
 /// <param name="End">The first character after the element.</param>
 internal sealed record ElementSpan(int Start, int Content, int End)
 {
+    private static readonly SearchValues<char> NameEnd = SearchValues.Create(" \t\r\n/>");
+
     public bool IsEmptyTag => Content == End;
 
     /// <summary>The spans of all elements in document order. The text must be well-formed, without a document type.</summary>
@@ -38,7 +42,7 @@ internal sealed record ElementSpan(int Start, int Content, int End)
     /// <summary>Each attribute, with the offsets of the white space before it and of its two quotes.</summary>
     public IEnumerable<(string Name, int Start, int Open, int Close)> Attributes(string text)
     {
-        int start = Start + text.AsSpan(Start).IndexOfAny(" \t\r\n/>");
+        int start = Start + text.AsSpan(Start).IndexOfAny(NameEnd);
         while (text.IndexOf('=', start, Content - start) is >= 0 and var equals)
         {
             int open = equals + text.AsSpan(equals).IndexOfAny('"', '\'');

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
@@ -17,6 +18,7 @@ internal sealed class Exposition : IDisposable
     /// <summary>The limit for a metric with a service label. Further measurements are summed in one overflow series.</summary>
     public const int SeriesMax = 5_000;
 
+    private readonly ConcurrentDictionary<string, bool> _names = new(StringComparer.Ordinal);
     private readonly Gauges _gauges;
     private readonly MeterProvider _provider;
     private readonly ServiceProvider _noServices = new ServiceCollection().BuildServiceProvider();
@@ -29,7 +31,8 @@ internal sealed class Exposition : IDisposable
             // OTEL_* variables configure the OTLP export only: OTEL_SDK_DISABLED must not remove /metrics.
             .ConfigureServices(static services => services.AddSingleton<IConfiguration>(new ConfigurationBuilder().Build()))
             .AddMeter(Instruments.Name)
-            .AddView(instrument => ViewOf(instrument, instruments.Meter))
+            // Other hosts in this process have meters of the same name.
+            .AddView(instrument => instrument.Meter == instruments.Meter ? Register(instrument) : MetricStreamConfiguration.Drop)
             .AddPrometheusExporter(static exporter =>
             {
                 exporter.ScopeInfoEnabled = false;
@@ -50,7 +53,7 @@ internal sealed class Exposition : IDisposable
         DefaultHttpContext context = new() { Response = { Body = page } };
         await _scrape(context);
         return context.Response.StatusCode == StatusCodes.Status200OK
-            ? Encoding.UTF8.GetString(page.GetBuffer(), 0, (int)page.Length)
+            ? WithEmptyMetrics(Encoding.UTF8.GetString(page.GetBuffer(), 0, (int)page.Length))
             : throw new InvalidOperationException($"the Prometheus exporter failed with status {context.Response.StatusCode}");
     }
 
@@ -60,9 +63,15 @@ internal sealed class Exposition : IDisposable
         _noServices.Dispose();
     }
 
-    /// <summary>Other hosts in this process have meters of the same name.</summary>
-    private static MetricStreamConfiguration? ViewOf(Instrument instrument, Meter own) =>
-        instrument.Meter != own ? MetricStreamConfiguration.Drop
-        : instrument.Name == MetricCatalogue.Transitions.Name ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax }
-        : null;
+    /// <summary>The exporter omits a metric that has no samples. Its HELP and TYPE lines show that this process provides it.</summary>
+    private string WithEmptyMetrics(string page) => page + string.Concat(MetricCatalogue.All
+        .Where(metric => _names.ContainsKey(metric.Name) && !page.Contains($"# TYPE {metric.PrometheusName} ", StringComparison.Ordinal))
+        .Select(static metric => $"# HELP {metric.PrometheusName} {metric.Help}\n"
+            + $"# TYPE {metric.PrometheusName} {metric.Kind.ToString().ToLowerInvariant()}\n"));
+
+    private MetricStreamConfiguration? Register(Instrument instrument)
+    {
+        _names[instrument.Name] = true;
+        return instrument.Name == MetricCatalogue.Transitions.Name ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null;
+    }
 }

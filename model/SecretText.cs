@@ -49,10 +49,11 @@ public static partial class SecretText
     [GeneratedRegex(
         """
         (?<before>
-            ((?<!/)passw(or)?d|passphrase|secret|token|(api|access|secret|private)[_-]?key|_pwd|(\b|_)pass)["']?\x20?[=:]\x20?
-            | --(passw(or)?d|secret|token)\x20
+            ((?<!/)passw(or)?d|passphrase|secret|token|(api|access|secret|private)[_-]?key|_pwd|(\b|_)pass)
+                ["']?\x20*(=>(?=[\x20"'])|[=:])\x20*
+            | --(passw(or)?d|secret|token)\x20+
             | authorization:\x20?(basic|bearer)\x20)
-        (?<secret>"[^"\n]*"|'[^'\n]*'|\S+)
+        (?<secret>"(\\.|[^"\\\n])*"|"[^"\n]*"|'[^'\n]*'(\\''[^'\n]*')*|\S+)
         | (?<before>://[^\s:/@]*:)(?<secret>[^\s/]+)(?=@)
         """,
         Options | RegexOptions.IgnorePatternWhitespace)]

@@ -31,7 +31,8 @@ public sealed class When_Debians_fence_agents_are_classified
         using FenceSandbox sandbox = new();
         FenceMetadataSource source = new(new FenceAgentRunner([sandbox.Root]));
         IEnumerable<string> agents = new DirectoryInfo("/usr/sbin").GetFiles("fence_*").Select(file => file.Name)
-            .Except(["fence_ack_manual", "fence_virtd"]);
+            .Except(["fence_ack_manual", "fence_virtd"])
+            .Except(["fence_legacy", "fence_watchdog"]); // Internal to Pacemaker, which the benchmark installs.
         ConcurrentDictionary<string, FenceDevice> found = new();
 
         await Parallel.ForEachAsync(agents, async (agent, token) =>

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 
 namespace Quorate.Model;
@@ -22,15 +23,28 @@ public static partial class SecretText
     /// <summary>Masks the known secrets, assignments such as <c>password=x</c>, and credentials in URLs and HTTP headers.</summary>
     public static string Mask(string text, IEnumerable<string> secrets)
     {
-        foreach (string secret in secrets.SelectMany(Spellings).Distinct().OrderByDescending(secret => secret.Length))
+        // All ranges are found in the original text: masking one secret first could hide the label of another.
+        IEnumerable<(int Index, int Length)> ranges = Embedded().Matches(text)
+            .Select(match => (match.Groups["secret"].Index, match.Groups["secret"].Length))
+            .Concat(secrets.SelectMany(Spellings).Distinct().SelectMany(secret => Occurrences(text, secret)));
+        StringBuilder masked = new();
+        int end = 0;
+        foreach ((int index, int length) in ranges.Order())
         {
-            text = secret.Length >= DistinctiveLength
-                ? text.Replace(secret, Masked, StringComparison.Ordinal)
-                : Word().Replace(text, word => word.Value == secret ? Masked : word.Value);
+            if (index >= end)
+            {
+                masked.Append(text, end, index - end).Append(Masked);
+            }
+
+            end = Math.Max(end, index + length);
         }
 
-        return Embedded().Replace(text, "${before}" + Masked);
+        return masked.Append(text, end, text.Length - end).ToString();
     }
+
+    private static IEnumerable<(int Index, int Length)> Occurrences(string text, string secret) =>
+        (secret.Length >= DistinctiveLength ? Regex.Matches(text, Regex.Escape(secret)) : Word().Matches(text))
+            .Where(match => match.Value == secret).Select(match => (match.Index, match.Length));
 
     /// <summary>Each line as it is, in a URL, and as <c>set -x</c> quotes it.</summary>
     private static IEnumerable<string> Spellings(string secret) =>

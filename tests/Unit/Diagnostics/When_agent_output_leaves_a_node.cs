@@ -49,4 +49,10 @@ public sealed class When_agent_output_leaves_a_node
         Assert.Equal(["***", "***...", "last"], output.Stdout.Concat(output.Stderr).Select(line => line.TrimStart('x')));
         Assert.True(output.IsTruncated);
     }
+
+    [Theory]
+    [InlineData("client_secret=abc", "secret", "client_***=***")]
+    [InlineData("password=two words left", "two words", "password=*** left")]
+    public void Overlapping_secrets_and_labels_are_all_masked(string text, string secret, string expected) =>
+        Assert.Equal(expected, Quorate.Model.SecretText.Mask(text, [secret]));
 }

@@ -347,7 +347,7 @@ public sealed class When_services_are_placed_on_real_engines(RealEngines servers
             await Cluster.JoinAsync("n1", "a2");
             await Cluster.PublishMembershipAsync();
             await Eventually.HoldsAsync("the evaluation waits for the row", async () => await Cluster.ScalarAsync<long>(
-                "SELECT COUNT(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE '%FROM scheduler_service WHERE name IN%'") > 0);
+                "SELECT COUNT(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE '%FROM scheduler_service WHERE name%FOR UPDATE%'") > 0);
             await other.ExecuteAsync("UPDATE scheduler_service SET version = version + 1", transaction: held);
             await held.CommitAsync();
         }

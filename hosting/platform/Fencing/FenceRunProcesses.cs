@@ -18,8 +18,7 @@ public class FenceRunProcesses(string mark)
     private static readonly TimeSpan GoneWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>What ran before the agent is none of its processes.</summary>
-    private readonly Dictionary<string, DateTime> _strangers =
-        Directory.EnumerateDirectories("/proc").Distinct().ToDictionary(directory => directory, Directory.GetLastWriteTimeUtc);
+    private readonly HashSet<string> _strangers = [.. Directory.EnumerateDirectories("/proc")];
 
     private readonly string _entry = $"{Variable}={mark}";
 
@@ -33,16 +32,10 @@ public class FenceRunProcesses(string mark)
         bool mayBeMore = false;
         foreach (string directory in Directory.EnumerateDirectories("/proc"))
         {
-            // Reading every environment delays the failover. A process that reuses an id gets a new inode, with a new time.
-            if (_strangers.TryGetValue(directory, out DateTime created) && created == Directory.GetLastWriteTimeUtc(directory))
-            {
-                continue;
-            }
-
             if (int.TryParse(Path.GetFileName(directory), NumberStyles.None, CultureInfo.InvariantCulture, out int id))
             {
                 bool? isMarked = ProcessEnvironment.Has(directory, variable => variable == _entry);
-                mayBeMore |= isMarked is null && !_strangers.ContainsKey(directory);
+                mayBeMore |= isMarked is null && !_strangers.Contains(directory);
                 if (isMarked == true)
                 {
                     found.Add(id);

@@ -33,7 +33,7 @@ internal sealed class FenceAgentDouble : IDisposable
           on) rm -f "$here/off.$port" ;;
           status) if [ -e "$here/off.$port" ]; then exit 2; fi ;;
         esac
-        env | grep -i quorate && exit 9
+        env | grep -i ^quorate && exit 9
         exit 0
         """;
 

@@ -12,7 +12,7 @@ License: Apache-2.0
 AutoReqProv: no
 Requires: glibc >= %{glibc_version}, libgcc, libstdc++, openssl-libs, krb5-libs, ca-certificates
 Requires: bash, iproute, kmod, perl-interpreter, procps-ng, psmisc, util-linux, resource-agents
-Requires(post): coreutils, grep, shadow-utils
+Requires: coreutils, findutils, grep, shadow-utils
 Recommends: rabbitmq-server >= 3.10, postgresql-server >= 15, patroni, patroni-etcd, etcd >= 3.4, fence-agents-all
 Conflicts: rgmanager
 
@@ -28,6 +28,9 @@ cp -al "%{tree}/usr" "%{buildroot}/"
 
 %preun
 if [ "$1" = 0 ]; then /usr/lib/quorate/deactivate; fi
+
+%postun
+if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
 
 %files
 %defattr(-,root,root,-)

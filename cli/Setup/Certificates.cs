@@ -14,7 +14,7 @@ internal static class Certificates
     private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
-    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromDays(1);
+    public static readonly TimeSpan ClockSkewMax = TimeSpan.FromDays(1);
 
     public static (string Certificate, string Key) CreateAuthority(DateTimeOffset now)
     {

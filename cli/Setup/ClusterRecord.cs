@@ -30,6 +30,9 @@ internal sealed partial record ClusterRecord
 
     public bool UsesExistingDatabase { get; init; }
 
+    /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>
+    public int? PostgresVersion { get; init; }
+
     /// <summary>The URL of an existing broker; null if the servers run one.</summary>
     public string? Broker { get; init; }
 
@@ -93,6 +96,13 @@ internal sealed partial record ClusterRecord
         if (Broker is null && servers.DistinctBy(server => server.Contains('.')).Count() > 1)
         {
             throw new SetupException($"RabbitMQ needs all server names short or all fully qualified: {string.Join(", ", servers)}");
+        }
+
+        if ((servers.Count > 1 && ExistingEngines.IsLocalDatabase(Secrets?.Database))
+            || ((Members.Count > 0 || PlannedNodes.Count > 1) && Broker is not null && new Uri(Broker).IsLoopback))
+        {
+            throw new SetupException("the database or broker has a local address, which means a different server on each machine. "
+                + "A cluster of several machines needs a host name in --database and --broker");
         }
 
         return this with

@@ -13,9 +13,17 @@ namespace Quorate.Cli.Setup;
 /// <summary>Access to a database or broker that the operator provides. The checks change nothing, and return a problem or null.</summary>
 internal static class ExistingEngines
 {
+    /// <summary>The pools of one quorum replica and one scheduler.</summary>
+    private const int ConnectionsPerServer = 70;
+
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
-    public static async Task<string?> CheckDatabaseAsync(string connectionString, CancellationToken cancellation)
+    /// <summary>True if the connection string names a loopback address or a Unix socket.</summary>
+    public static bool IsLocalDatabase(string? connectionString) =>
+        (new NpgsqlConnectionStringBuilder(connectionString).Host ?? "").Split(',', StringSplitOptions.TrimEntries).Any(host =>
+            host is ['/' or '@', ..] or "::1" || (Uri.TryCreate($"http://{host}", UriKind.Absolute, out Uri? url) && url.IsLoopback));
+
+    public static async Task<string?> CheckDatabaseAsync(string connectionString, int servers, CancellationToken cancellation)
     {
         try
         {
@@ -26,6 +34,13 @@ internal static class ExistingEngines
                     coalesce(has_schema_privilege(current_schema(), 'CREATE'), false),
                     'off' NOT IN (current_setting('fsync'), current_setting('full_page_writes'), current_setting('synchronous_commit'))
                 """);
+            int needed = servers * ConnectionsPerServer;
+            if (await connection.QuerySingleAsync<int>("SELECT current_setting('max_connections')::int") < needed)
+            {
+                await Console.Error.WriteLineAsync($"quorate: warning: the database can run out of connections; "
+                    + $"set max_connections above {needed}");
+            }
+
             return connection.PostgreSqlVersion.Major < PatroniCluster.VersionMin
                 ? $"PostgreSQL {connection.PostgreSqlVersion} is too old; use {PatroniCluster.VersionMin} or later"
                 : tables > 0 ? $"database {connection.Database} is not empty; create a new database for this cluster"
@@ -43,12 +58,19 @@ internal static class ExistingEngines
     {
         try
         {
+            // The management API says nothing about the port and the certificate that the daemons use.
+            AmqpTcpEndpoint endpoint = new ConnectionFactory { Uri = new Uri(url) }.Endpoint;
+            if (await NetworkChecks.CheckPortAsync(endpoint.HostName, endpoint.Port, endpoint.Ssl.Enabled, cancellation) is { } problem)
+            {
+                return problem;
+            }
+
             bool isUsed = management is null
                 ? await HasClusterQueueAsync(url, virtualHost, cancellation)
                 : await HasQueuesAsync(management, virtualHost, cancellation);
             return isUsed ? $"the broker's virtual host '{virtualHost}' is in use; name another in --broker" : null;
         }
-        catch (Exception failure) when (SetupException.IsExpected(failure) || failure is RabbitMQClientException)
+        catch (Exception failure) when (SetupException.IsExpected(failure) || failure is RabbitMQClientException or ArgumentException)
         {
             return $"cannot use the broker: {failure.GetBaseException().Message}";
         }

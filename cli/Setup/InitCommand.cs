@@ -47,13 +47,19 @@ internal static class InitCommand
         Preflight.Require(
         [
             .. await Preflight.CheckAsync(role, cancellation),
-            secrets.Database is null ? null : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cancellation),
+            secrets.Database is null ? null
+                : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cluster.Servers.Count, cancellation),
             cluster.Broker is null ? null : await ExistingEngines.CheckBrokerAsync(
                 cluster.Broker, BrokerAccounts.VirtualHost(cluster), secrets.Management, cancellation),
         ]);
+        if (role.RunsDatabase)
+        {
+            cluster = cluster with { PostgresVersion = (await PatroniCluster.FindProgramsAsync(null, cancellation))?.Version };
+        }
+
         await steps.RunAsync($"create cluster {cluster.Name} with the control plane on {string.Join(", ", cluster.Servers)}", async () =>
         {
-            MachineStore.Save(new MachineState(self.Name, self.Secret) { OptionsDigest = options.Digest(parsed) });
+            MachineStore.Save(MachineStore.NewState(self.Name, self.Secret) with { OptionsDigest = options.Digest(parsed) });
             await MachineStore.WriteClusterConfAsync(configuration, cancellation);
             await MachineStore.UpdateAsync(() => Task.FromResult(cluster), cancellation);
         });

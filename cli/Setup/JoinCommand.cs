@@ -39,11 +39,18 @@ internal static class JoinCommand
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
             new(token.Server, Ports.Setup), SetupChannel.Trusting(token), new(action, name, secret) { Token = $"{token}" }, cancellation);
 
-        MachineRole role = (await SendAsync(SetupRequest.Check, node)).Role ?? throw new SetupException($"{token.Server} assigned no role");
-        Preflight.Require(await Preflight.CheckAsync(role, cancellation));
+        SetupResponse offer = await SendAsync(SetupRequest.Check, node);
+        MachineRole role = offer.Role ?? throw new SetupException($"{token.Server} assigned no role");
+        Preflight.Require(
+        [
+            (offer.Time - DateTimeOffset.UtcNow)?.Duration() > Certificates.ClockSkewMax
+                ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
+            .. await Preflight.CheckAsync(role, cancellation),
+            .. await Task.WhenAll(role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, cancellation))),
+        ]);
         await steps.RunAsync($"register {role.Node} with {token.Server} as a {(role.IsServer ? "server and node" : "node")}", async () =>
         {
-            MachineStore.Save(new MachineState(role.Node, secret));
+            MachineStore.Save(MachineStore.NewState(role.Node, secret));
             ClusterRecord cluster =
                 await Retry.GetAsync(token.Server, async () => (await SendAsync(SetupRequest.Join, role.Node)).Cluster, cancellation);
             await MachineStore.UpdateAsync(() => Task.FromResult(cluster), cancellation);

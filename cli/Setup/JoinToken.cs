@@ -35,6 +35,15 @@ internal sealed record JoinToken(string Server, long Expires, string Fingerprint
         }
     }
 
+    /// <summary>Binds the token to one certificate, so that a renewal revokes it.</summary>
+    public void VerifyIssuer(string fingerprint)
+    {
+        if (fingerprint != Fingerprint)
+        {
+            throw new SetupException("the join token was issued with another certificate. To get a new one, run: quorate node token");
+        }
+    }
+
     public override string ToString() => $"{Server}:{Expires}:{Fingerprint}:{Signature}";
 
     private string Sign(Secrets secrets) =>

@@ -24,8 +24,9 @@ internal static class MachineCleanup
             File.Delete(dropIn);
         }
 
+        string[] configuration = MachineStore.State().HadClusterConf ? [] : [MachineStore.ClusterConf];
         // /etc/quorate is last, because a repeated command needs it.
-        string[] paths = [.. Preflight.StateDirectories, MachineStore.ClusterConf, "/etc/quorate"];
+        string[] paths = [.. Preflight.StateDirectories, .. configuration, "/etc/quorate"];
         Directory.CreateDirectory(archive, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await SystemProgram.RunAsync(["mv", "--target-directory", archive, .. paths.Where(Path.Exists)], cancellation);
         await SystemProgram.RunAsync(["systemctl", "daemon-reload"], cancellation);

@@ -99,9 +99,11 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
         MachineStore.Save(MachineStore.State() with { IsComplete = true, AwaitsVote = false });
         await MachineStore.RegenerateAsync(cancellation);
         Console.WriteLine($"{node} is online in cluster {cluster.Name}.");
-        if ((role.RunsDatabase || role.RunsBroker) && cluster.JoinedServers() is { Length: < 3 } servers)
+        string[] servers = cluster.Secrets is null ? [.. cluster.Servers] : cluster.JoinedServers();
+        if (servers.Length == 1 || (servers.Length == 2 && (!cluster.UsesExistingDatabase || cluster.Broker is null)))
         {
-            Console.WriteLine($"With fewer than three servers, nothing fails over while {string.Join(" or ", servers)} is down.");
+            string effect = servers.Length == 2 && cluster.UsesExistingDatabase ? "nothing fails over" : "all services stop";
+            Console.WriteLine($"With fewer than three servers, {effect} while {string.Join(" or ", servers)} is down.");
         }
     }
 

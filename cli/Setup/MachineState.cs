@@ -11,5 +11,8 @@ internal sealed record MachineState(string Node, string Secret)
     /// <summary>See <see cref="InitOptions.Digest"/>.</summary>
     public string? OptionsDigest { get; init; }
 
+    /// <summary>cluster.conf existed before setup, so removing the node leaves it in place.</summary>
+    public bool HadClusterConf { get; init; }
+
     public bool IsComplete { get; init; }
 }

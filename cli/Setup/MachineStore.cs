@@ -36,6 +36,9 @@ internal static class MachineStore
 
     public static X509Certificate2 Certificate() => X509Certificate2.CreateFromPemFile(CertificateFile);
 
+    public static MachineState NewState(string node, string secret) =>
+        new(node, secret) { HadClusterConf = FindState()?.HadClusterConf ?? File.Exists(ClusterConf) };
+
     public static void Save(MachineState state) => Write(new(StateFile, JsonSerializer.Serialize(state, Json), "root"));
 
     /// <summary>Takes a lock that ends with the returned file or with the process.</summary>

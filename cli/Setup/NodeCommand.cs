@@ -40,9 +40,14 @@ internal static class NodeCommand
     private static Command Remove()
     {
         Argument<string> node = new("NODE") { Description = "The node's name." };
+        Option<bool> force = new("--force") { Description = "Only stop and reset this machine, without checks or changes to the cluster." };
         return SetupSteps.Define(
-            new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.") { node },
-            (parsed, steps, cancellation) => new NodeRemoval(parsed.GetRequiredValue(node), cancellation).RunAsync(steps));
+            new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.") { node, force },
+            (parsed, steps, cancellation) =>
+            {
+                NodeRemoval removal = new(parsed.GetRequiredValue(node), cancellation);
+                return parsed.GetValue(force) ? removal.ForceAsync(steps) : removal.RunAsync(steps);
+            });
     }
 
     private static Command Refresh()
@@ -86,7 +91,15 @@ internal static class NodeCommand
         Command command = new("maintain", "For quorate-refresh.service: fetch missed changes, and renew if due.") { Hidden = true };
         command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
         {
-            if ((await new ServerPeers(cancellation).RefreshAsync()).Secrets is not null && CertificateRenewal.IsDue())
+            ServerPeers peers = new(cancellation);
+            ClusterRecord? newest = (await peers.FetchAsync()).Newest;
+            if (newest is null && MachineStore.Cluster().Secrets is not null)
+            {
+                // A server that was removed while it was down still has the passwords, and could become the primary database.
+                await MachineCleanup.StopAsync(cancellation);
+            }
+
+            if ((await peers.StoreAsync(newest)).Secrets is not null && CertificateRenewal.IsDue())
             {
                 await CertificateRenewal.RenewLocalAsync(cancellation);
             }

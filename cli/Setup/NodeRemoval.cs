@@ -34,14 +34,21 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             await RemoveFromConfigurationAsync(cluster, steps);
         }
 
-        await steps.RunAsync("stop and disable all units", () => MachineCleanup.StopAsync(cancellation));
+        await StopAsync(steps);
         if (cluster is not null && !isLast)
         {
             await steps.RunAsync($"revoke the access of {node}", () => _peers.SendAsync(responders[0], SetupRequest.Leave));
         }
 
-        string archive = $"/var/lib/quorate-removed-{DateTime.UtcNow:yyyyMMddHHmmss}";
-        await steps.RunAsync($"move data and secrets to {archive}", () => MachineCleanup.ArchiveAsync(archive, cancellation));
+        await ArchiveAsync(steps);
+    }
+
+    /// <summary>For a cluster that is being dismantled or no longer exists. The other machines see an ordinary shutdown.</summary>
+    public async Task ForceAsync(SetupSteps steps)
+    {
+        Preflight.Require([IsSelf ? null : $"--force resets only this machine, which is {_machine.Node}"]);
+        await StopAsync(steps);
+        await ArchiveAsync(steps);
     }
 
     /// <summary>The part that runs on a remaining server, after the machine has stopped.</summary>
@@ -62,6 +69,14 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
         await _peers.ChangeAsync(newest => newest.Without(node));
     }
 
+    private Task StopAsync(SetupSteps steps) => steps.RunAsync("stop and disable all units", () => MachineCleanup.StopAsync(cancellation));
+
+    private Task ArchiveAsync(SetupSteps steps)
+    {
+        string archive = $"/var/lib/quorate-removed-{DateTime.UtcNow:yyyyMMddHHmmss}";
+        return steps.RunAsync($"move data and secrets to {archive}", () => MachineCleanup.ArchiveAsync(archive, cancellation));
+    }
+
     private async Task CheckServersAsync(ClusterRecord cluster, string[] responders)
     {
         string[] servers = cluster.JoinedServers();
@@ -70,16 +85,18 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
         bool isNeeded = isServer && servers.Except([node]).ToArray() switch
         {
             [] => true,
-            [var other] when cluster.RunsDatabase(node) => await new EtcdCluster(other, cancellation).IsVoterAsync(node),
+            [var other] when cluster.RunsDatabase(node) && silent.Length == 0 =>
+                await new EtcdCluster(other, cancellation).IsVoterAsync(node),
             [_] => cluster.RunsBroker(node),
             _ => false,
         };
         Preflight.Require(
         [
             responders.Contains(node) ? $"{node} is running; run this command on {node}" : null,
-            IsSelf && !isServer && responders.Length == 0 ? "no server responds" : null,
+            IsSelf && !isServer && responders.Length == 0 ? "no server responds; if the cluster no longer exists, add --force" : null,
             isServer && silent.Length > 0 ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
-            isNeeded ? $"the control plane cannot work without {node}; a server can be removed only from three" : null,
+            isNeeded ? $"the control plane cannot work without {node}; a server can be removed only from three. "
+                + "To dismantle the cluster, remove each machine with --force" : null,
         ]);
     }
 
@@ -106,6 +123,12 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             return;
         }
 
+        if (IsSelf && _machine is { IsComplete: false, AwaitsVote: false } && configured.State == NodeState.Absent)
+        {
+            // Undoing an unfinished join must not delete the entry that the operator wrote, with its fence methods.
+            return;
+        }
+
         // A trial, so that an impossible edit is refused before any service moves.
         NodeList.Remove(await running.ReadConfigurationAsync(), node);
         bool isOnline = configured.State == NodeState.Online;
@@ -121,7 +144,9 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             await steps.RunAsync($"move the services off {node} and stop it", () => StopNodeAsync(running, view.IsQuorate));
         }
 
-        await steps.RunAsync($"remove {node} from cluster.conf", () => running.EditAsync(text => NodeList.Remove(text, node)));
+        await steps.RunAsync(
+            $"remove {node} from cluster.conf, with its fence methods and failover domain entries",
+            () => running.EditAsync(text => NodeList.Remove(text, node)));
     }
 
     private async Task StopNodeAsync(RunningCluster running, bool isQuorate)

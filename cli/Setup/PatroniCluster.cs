@@ -20,23 +20,24 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     public static string WriterConnection(ClusterRecord cluster) =>
         cluster.RequireSecrets().Database ?? Connection(cluster, string.Join(',', cluster.Servers), "quorate", Writer);
 
-    /// <summary>The program directory of the newest supported PostgreSQL, in Debian's, PGDG's or Red Hat's layout.</summary>
-    public static async Task<string?> FindProgramsAsync(CancellationToken cancellation)
+    /// <summary>Finds a major version of PostgreSQL (null: the newest) in Debian's, PGDG's or Red Hat's layout.</summary>
+    public static async Task<(string Directory, int Version)?> FindProgramsAsync(int? wanted, CancellationToken cancellation)
     {
-        string? directory = Enumerable.Range(VersionMin, VersionsSearched).Reverse()
+        string? directory = Enumerable.Range(wanted ?? VersionMin, wanted is null ? VersionsSearched : 1).Reverse()
             .SelectMany(version => new[] { $"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin" }).Append("/usr/bin")
             .FirstOrDefault(candidate => File.Exists($"{candidate}/postgres"));
         return directory is not null
             && (await SystemProgram.RunAsync([$"{directory}/postgres", "--version"], cancellation)).Split(' ', '.') is [_, _, var major, ..]
-            && int.TryParse(major, CultureInfo.InvariantCulture, out int number) && number >= VersionMin ? directory : null;
+            && int.TryParse(major, CultureInfo.InvariantCulture, out int number) && number >= VersionMin && number == (wanted ?? number)
+                ? (directory, number) : null;
     }
 
     public async Task StartAsync()
     {
         if (!Directory.Exists(ProgramsLink))
         {
-            Directory.CreateSymbolicLink(
-                ProgramsLink, await FindProgramsAsync(cancellation) ?? throw new SetupException("PostgreSQL is not installed"));
+            Directory.CreateSymbolicLink(ProgramsLink, (await FindProgramsAsync(cluster.PostgresVersion, cancellation))?.Directory
+                ?? throw new SetupException($"PostgreSQL {cluster.PostgresVersion} is not installed"));
         }
 
         await SystemProgram.EnableAsync(["quorate-postgresql"], cancellation);

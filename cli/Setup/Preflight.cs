@@ -1,6 +1,5 @@
-using System.Net;
+using System.Diagnostics;
 using System.Net.NetworkInformation;
-using System.Net.Sockets;
 
 namespace Quorate.Cli.Setup;
 
@@ -18,6 +17,14 @@ internal static class Preflight
             problems.Add("systemd is not running on this machine");
         }
 
+        if (Process.GetProcesses().Any(process => process.ProcessName is "rgmanager" or "clurgmgrd"))
+        {
+            problems.Add("rgmanager is running, and would manage the same services; stop it on all machines");
+        }
+
+        string[] shared = role.IsServer ? ["/etc/quorate", "/etc/cluster"] : [];
+        problems.AddRange(shared.Where(path => Directory.Exists(path) && !File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherExecute))
+            .Select(path => $"the daemons' users cannot enter {path}; run chmod go+x {path}"));
         problems.AddRange(StateDirectories.Append(MachineFiles.SecretsDirectory)
             .Where(directory => Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
             .Select(directory => $"{directory} has files of another installation; move it away if that is no longer used"));
@@ -27,25 +34,15 @@ internal static class Preflight
             (!Directory.Exists("/usr/lib/ocf"), "resource-agents"),
             (role.RunsDatabase && SystemProgram.Find("etcd") is null, "etcd-server"),
             (role.RunsDatabase && SystemProgram.Find("patroni") is null, "patroni and python3-etcd"),
-            (role.RunsDatabase && await PatroniCluster.FindProgramsAsync(cancellation) is null, "postgresql (15 or later)"),
+            (role.RunsDatabase && await PatroniCluster.FindProgramsAsync(role.PostgresVersion, cancellation) is null,
+                role.PostgresVersion is { } version ? $"postgresql {version}, as on the other servers" : "postgresql (15 or later)"),
             (role.RunsBroker && !File.Exists("/usr/lib/rabbitmq/bin/rabbitmq-server"), "rabbitmq-server"),
         ];
         problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
-        problems.AddRange((await Task.WhenAll(role.Servers.Select(server => CheckNameAsync(server, cancellation)))).OfType<string>());
+        string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)
+            .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), cancellation)));
+        problems.AddRange(names.OfType<string>());
         return problems;
-    }
-
-    public static async Task<string?> CheckNameAsync(string server, CancellationToken cancellation)
-    {
-        try
-        {
-            await Dns.GetHostAddressesAsync(server, AddressFamily.InterNetwork, cancellation);
-            return null;
-        }
-        catch (SocketException failure)
-        {
-            return $"{server} has no IPv4 address ({failure.Message}); add it to /etc/hosts on every machine";
-        }
     }
 
     public static void Require(IEnumerable<string?> problems)
@@ -63,7 +60,8 @@ internal static class Preflight
             (true, [Ports.Executor, Ports.Rmtab]),
             (role.IsServer, [Ports.Scheduler, Ports.Quorum, Ports.Setup, Ports.SchedulerLocal, Ports.QuorumLocal]),
             (role.RunsDatabase, [Ports.Etcd, Ports.EtcdPeer, Ports.Postgres, Ports.Patroni]),
-            (role.RunsBroker, [Ports.Amqp, Ports.Erlang, Ports.Epmd]),
+            // Not the port mapper's: rabbitmqctl leaves one running, and the broker can use that.
+            (role.RunsBroker, [Ports.Amqp, Ports.Erlang]),
         ];
         return ports.Where(entry => entry.IsNeeded).SelectMany(entry => entry.Numbers)
             .Intersect(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port));

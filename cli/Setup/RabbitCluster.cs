@@ -58,7 +58,18 @@ internal sealed class RabbitCluster(CancellationToken cancellation)
 
     public Task ImportAsync(byte[] definitions) => RepeatAsync(() => ControlImport.RunAsync(Control, null, definitions, cancellation));
 
-    public Task ReloadCertificateAsync() => RunAsync("eval", "ssl:clear_pem_cache().");
+    /// <summary>Only shortens the wait: Erlang checks its cached certificate files every two minutes.</summary>
+    public async Task ReloadCertificateAsync()
+    {
+        try
+        {
+            await RunAsync("eval", "ssl:clear_pem_cache().");
+        }
+        catch (SetupException failure)
+        {
+            await Console.Error.WriteLineAsync($"quorate: warning: RabbitMQ may use its old certificate for 2 minutes: {failure.Message}");
+        }
+    }
 
     private async Task<bool> HasMemberAsync(string node) =>
         EngineApi.Items(JsonNode.Parse(await RunAsync("cluster_status", "--formatter", "json"))?["disk_nodes"])

@@ -41,9 +41,12 @@ internal sealed class ServerPeers(CancellationToken cancellation)
         return (newest?.Revision > own.Revision ? newest.Cluster : own, [.. servers.Where((_, index) => responses[index] is not null)]);
     }
 
-    public async Task<ClusterRecord> RefreshAsync()
+    public async Task<ClusterRecord> RefreshAsync() => await StoreAsync((await FetchAsync()).Newest);
+
+    /// <summary>Stores the result of <see cref="FetchAsync"/>, unless a newer record has arrived since.</summary>
+    public async Task<ClusterRecord> StoreAsync(ClusterRecord? newest)
     {
-        ClusterRecord fetched = (await FetchAsync()).Newest
+        ClusterRecord fetched = newest
             ?? throw new SetupException($"this machine was removed. To clean up, run: quorate node remove {_machine.Node}");
         return await MachineStore.UpdateAsync(
             () => Task.FromResult(MachineStore.Cluster() is var own && own.Revision > fetched.Revision ? own : fetched), cancellation);

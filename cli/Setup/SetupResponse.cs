@@ -9,6 +9,9 @@ internal sealed record SetupResponse
 
     public MachineRole? Role { get; init; }
 
+    /// <summary>After a check, the server's clock.</summary>
+    public DateTimeOffset? Time { get; init; }
+
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
     public ClusterRecord? Cluster { get; init; }
 

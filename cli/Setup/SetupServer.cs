@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace Quorate.Cli.Setup;
 
 /// <summary>Authorizes and executes the requests that arrive at a server's setup port.</summary>
@@ -34,6 +36,12 @@ internal static class SetupServer
         }
 
         Authorize(cluster, request, DateTimeOffset.UtcNow);
+        if (request.Token is not null)
+        {
+            using X509Certificate2 certificate = MachineStore.Certificate();
+            JoinToken.Parse(request.Token).VerifyIssuer(Certificates.Fingerprint(certificate));
+        }
+
         ClusterRecord.CheckName(request.Node);
         Console.WriteLine($"setup request from {request.Node}: {request.Action}");
         switch (request.Action)
@@ -41,8 +49,8 @@ internal static class SetupServer
             case SetupRequest.Check:
                 string node = ClusterRecord.MatchHost(cluster.PlannedNodes, request.Node);
                 MachineRole role = MachineRole.Of(cluster.Admit(node, request.Secret, self), node);
-                Preflight.Require(role.IsServer ? [await Preflight.CheckNameAsync(node, cancellation)] : []);
-                return new() { Role = role };
+                Preflight.Require(role.IsServer ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, cancellation)] : []);
+                return new() { Role = role, Time = DateTimeOffset.UtcNow };
             case SetupRequest.Join:
                 cluster = await new ServerPeers(cancellation).ChangeAsync(newest => newest.Admit(request.Node, request.Secret, self));
                 await BrokerAccounts.ImportAsync(cluster, cancellation);

@@ -42,7 +42,7 @@ internal sealed class SetupSteps(bool isDryRun)
         }
         catch (Exception failure) when (SetupException.IsExpected(failure) || failure is OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"quorate: {failure.Message}");
+            await Console.Error.WriteLineAsync($"quorate: {(SetupException.IsExpected(failure) ? failure.Message : "interrupted")}");
             return ExitCode.Refused;
         }
     }

@@ -5,7 +5,8 @@ namespace Quorate.Cli.Setup;
 /// <summary>Runs system programs without a shell.</summary>
 internal static class SystemProgram
 {
-    private const int ExcerptCharactersMax = 800;
+    /// <summary>rabbitmqctl prints the cause after about 800 characters of general advice.</summary>
+    private const int ExcerptCharactersMax = 2500;
 
     /// <summary>Longer than the stop timeout of quorate-node.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(16);

@@ -17,6 +17,7 @@ public sealed class When_init_plans_a_cluster : IDisposable
     [InlineData("a,b,c", "--node a --servers 1", "a")]
     [InlineData("a,b", "--node b", "b")]
     [InlineData("a,b", "--node a --database Host=db --broker amqps://u:p@mq/v", "a,b")]
+    [InlineData("a,b", "--node a --database Host=localhost", "a")]
     public void This_machine_is_the_first_server(string nodes, string arguments, string servers) =>
         Assert.Equal(servers.Split(','), Plan(nodes, arguments).Servers);
 
@@ -28,6 +29,9 @@ public sealed class When_init_plans_a_cluster : IDisposable
     [InlineData("--node a --broker amqps://mq/", "either USER:PASSWORD")]
     [InlineData("--node a --management https://u:secret@mq", "need --broker")]
     [InlineData("--node a --broker amqps://u:secret@mq/ --broker-nodes b/c", "--broker-nodes takes")]
+    [InlineData("--node a --database Host=localhost:5433;Password=secret", "local address")]
+    [InlineData("--node a --database Host=/run/postgresql", "local address")]
+    [InlineData("--node a --servers 1 --broker amqps://u:secret@127.0.0.1/", "local address")]
     public void Bad_options_are_refused_without_repeating_passwords(string arguments, string reason)
     {
         SetupException refusal = Assert.Throws<SetupException>(() => Plan("a,b,c", arguments));

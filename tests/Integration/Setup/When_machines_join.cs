@@ -83,7 +83,16 @@ public sealed class When_machines_join
         Assert.Throws<SetupException>(() => SetupServer.Authorize(Cluster("a"), join, Now));
         Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = $"{extended}" }, Now));
         Assert.Throws<SetupException>(() => SetupServer.Authorize(cluster, join with { Token = join.Token[..^1] }, Now));
+        Assert.Throws<SetupException>(() => token.VerifyIssuer("renewed"));
     }
+
+    [Theory]
+    [InlineData("127.0.1.1", "127.0.1.1", true)]
+    [InlineData("127.0.1.1", "b", false)]
+    [InlineData("203.0.113.77", "203.0.113.77", false)]
+    [InlineData("203.0.113.77", "b", true)]
+    public async Task Only_its_own_name_may_resolve_to_a_server(string name, string self, bool isAccepted) =>
+        Assert.Equal(isAccepted, await NetworkChecks.CheckNameAsync(name, self, isServer: true, CancellationToken.None) is null);
 
     [Theory]
     [InlineData(SetupRequest.Store, "b", "b", true)]

@@ -7,6 +7,7 @@ RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-
  && systemctl disable rabbitmq-server postgresql etcd \
  && systemctl mask systemd-binfmt.service proc-sys-fs-binfmt_misc.automount systemd-sysctl.service systemd-modules-load.service \
       getty.target apt-daily.timer apt-daily-upgrade.timer fstrim.timer e2scrub_all.timer e2scrub_reap.service
+RUN apt-get update && apt-get install --yes --no-install-recommends rpm && rm -rf /var/lib/apt/lists/*
 ENV container=docker
 STOPSIGNAL SIGRTMIN+3
 # Needs --cgroupns=private, so that the mount shows only the container's own cgroup.

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Containers with systemd as PID 1 on an internal network, and assertions on commands that run in them.
 
-readonly IMAGE=quorate-test-machine SUBNET=${QUORATE_INSTALL_SUBNET:-10.213.7} AWAIT_SECONDS_MAX=150
+readonly IMAGE=quorate-test-machine SUBNET=${QUORATE_INSTALL_SUBNET:-10.213.7} DOMAIN=cluster.test AWAIT_SECONDS_MAX=150
 readonly -A ADDRESS=([alpha]=$SUBNET.11 [beta]=$SUBNET.12 [gamma]=$SUBNET.13)
 
 fail() {
@@ -40,16 +40,21 @@ await() { # MACHINE DESCRIPTION COMMAND
 }
 
 create_machines() {
-  local name hosts=() label=(--label "com.docker.compose.project=$PROJECT")
+  local name other hosts label=(--label "com.docker.compose.project=$PROJECT")
   remove_project "$PROJECT" || true
   docker network create "${label[@]}" --internal --subnet "$SUBNET.0/24" "$PROJECT" >/dev/null
   docker volume create "${label[@]}" "$PROJECT" >/dev/null
-  for name in "${!ADDRESS[@]}"; do hosts+=(--add-host "$name:${ADDRESS[$name]}"); done
   for name in "${!ADDRESS[@]}"; do
+    # As Debian's installer writes /etc/hosts.
+    hosts=(--add-host "$name.$DOMAIN $name:127.0.1.1")
+    for other in "${!ADDRESS[@]}"; do [[ $other == "$name" ]] || hosts+=(--add-host "$other.$DOMAIN $other:${ADDRESS[$other]}"); done
     docker run --detach "${label[@]}" --name "$PROJECT-$name" --hostname "$name" --network "$PROJECT" --ip "${ADDRESS[$name]}" \
       "${hosts[@]}" --cap-add={SYS_ADMIN,SYS_NICE,SYS_PTRACE,NET_ADMIN,IPC_LOCK} --security-opt={seccomp,apparmor}=unconfined \
       --cgroupns=private --tmpfs /run --tmpfs /run/lock --volume "$PROJECT:/srv/witness" --volume "$PACKAGES:/packages:ro" \
       --volume "$ROOT/examples/agents/quorate:/usr/lib/ocf/resource.d/quorate:ro" "$IMAGE" >/dev/null
+  done
+  for name in "${!ADDRESS[@]}"; do
     await "$name" 'systemd has booted' 'systemctl is-active multi-user.target'
+    on "$name" "grep -vwF ${ADDRESS[$name]} /etc/hosts >/root/hosts; cat /root/hosts >/etc/hosts" # the line that Docker adds
   done
 }

@@ -81,7 +81,12 @@ public static partial class Lifecycle
             return draft.Done($"the plan no longer fits: {objection}");
         }
 
-        if (service.Receiver is { } receiver)
+        if (UnverifiedMigration.ReattachTarget(draft) is { } unavailable)
+        {
+            return UnverifiedMigration.PostponeStart(draft, unavailable);
+        }
+
+        if (draft.Next.Receiver is { } receiver)
         {
             return ProveStoppedFirst(draft, receiver);
         }

@@ -33,6 +33,13 @@ public static partial class Lifecycle
     {
         Supersede(draft, command);
         draft.Next = draft.Next with { WasEvaluated = true, AwaitsTransition = false, RetryAt = null };
+        if (UnverifiedMigration.ReattachTarget(draft) is { } unavailable && draft.Next.Hold is null)
+        {
+            draft.Become(ServiceState.Disabled, $"disabled by an operator; {UnverifiedMigration.Reason(draft, unavailable)}");
+            draft.Answer(command.RequestId, ResultCode.Warning, [draft.Next.Reason]);
+            return draft.Done(draft.Next.Reason);
+        }
+
         if (draft.Next is { Hold: null, Receiver: { } receiver })
         {
             return DisableAtReceiver(draft, command, receiver);
@@ -85,6 +92,16 @@ public static partial class Lifecycle
         if (service is { Hold: null, Receiver: { } receiver })
         {
             return Refuse(draft, command, ResultCode.Invalid, $"a migration may have brought it to {receiver.Node}, which proves a stop when it is disabled, or ends when it is fenced (quorate fence ack {receiver.Node} once you know it is off)");
+        }
+
+        if (UnverifiedMigration.TryConfirm(draft, command))
+        {
+            return draft.Done(draft.Next.Reason);
+        }
+
+        if (service is { Hold: null, Owner: null, UnverifiedTarget: { } target })
+        {
+            return Refuse(draft, command, ResultCode.Invalid, UnverifiedMigration.Reason(draft, target));
         }
 
         if (WaitingStop.TryConfirm(draft, command.Node))

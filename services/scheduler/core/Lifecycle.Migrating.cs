@@ -101,6 +101,7 @@ public static partial class Lifecycle
             string reason = $"moving it from {owner} to {report.Node} while it runs";
             draft.Become(ServiceState.Migrating, reason);
             draft.Order(NodeAction.Migrate, owner, incarnation, reason, peer: report.Node);
+            draft.Next = draft.Next with { UnverifiedTarget = report.Node };
             return;
         }
 
@@ -226,7 +227,7 @@ public static partial class Lifecycle
         }
     }
 
-    /// <summary>The receiver's incarnation ended: it runs nothing, and nothing arrives there any more.</summary>
+    /// <summary>The receiver's incarnation ended. A transfer may still arrive there: see <see cref="UnverifiedMigration"/>.</summary>
     private static void OnReceiverEnded(Draft draft, NodeName receiver)
     {
         bool isUnanswered = draft.Next is { State: ServiceState.Migrating, Pending: { Action: NodeAction.Receive } };

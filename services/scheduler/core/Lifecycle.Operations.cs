@@ -24,6 +24,7 @@ public static partial class Lifecycle
             return draft.Done($"no such operation is pending (epoch {report.Epoch}, {Text(report.Action)} on {report.Node}); ignored");
         }
 
+        UnverifiedMigration.Note(draft, report);
         switch (report.Action)
         {
             case NodeAction.Start when report.Outcome == OperationOutcome.Succeeded:

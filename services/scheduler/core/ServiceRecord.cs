@@ -76,6 +76,9 @@ public sealed record ServiceRecord
     /// <summary>Where a migration brings it: that incarnation may run it too, until it is proven that it does not.</summary>
     public Hold? Receiver { get; init; }
 
+    /// <summary>The target of a transfer until it is known where the guest runs. It outlasts the receiver's incarnation.</summary>
+    public NodeName? UnverifiedTarget { get; init; }
+
     /// <summary>
     /// Not started by itself before this instant, and while it runs not asked again to follow a newer configuration (rule S13); null when it
     /// need not wait.

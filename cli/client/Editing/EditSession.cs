@@ -29,6 +29,10 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
 
     public int Refuse(string reason, ResultCode code = ResultCode.Invalid) => Report(new() { Code = (int)code, Reasons = [reason] });
 
+    /// <summary>True once another version is active, after which no retry of this edit can succeed.</summary>
+    public async Task<bool> IsOutdatedAsync(CancellationToken cancellation) =>
+        (await Api.GetConfigurationAsync(version: null, cancellation))?.Version != Version;
+
     public async Task<int> SubmitAsync(string edited, CancellationToken cancellation)
     {
         if (!IsDryRun && ConfigurationVersion.IsOnlyDifference(Text, edited))

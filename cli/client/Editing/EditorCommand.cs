@@ -68,6 +68,10 @@ internal static class EditorCommand
             code = ConfigurationFile.ReadText(file, Console.Error) is { } text
                 ? await (session with { IsForced = session.IsForced || choice == "f" }).SubmitAsync(text, cancellation)
                 : ExitCode.Refused;
+            if (code != ExitCode.Done && await session.IsOutdatedAsync(cancellation))
+            {
+                break;
+            }
         }
 
         return code;

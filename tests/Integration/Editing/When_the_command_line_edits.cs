@@ -58,6 +58,27 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
         Assert.Matches("(?s)kept.*other", (await Cluster.First.ConfigurationAsync()).Text);
     }
 
+    [Fact]
+    public async Task A_terminal_is_offered_no_retry_after_a_concurrent_change()
+    {
+        await StartAsync(Web);
+        string quorate = $"'{Path.Combine(AppContext.BaseDirectory, "quorate")}'";
+        DirectoryInfo saved = Directory.CreateTempSubdirectory("edit-");
+        Dictionary<string, string> environment = new()
+        {
+            ["QUORATE_API"] = $"{Cluster.First.Http.BaseAddress}",
+            ["VISUAL"] = $"{quorate} service add other; sed -i s/keep/mine/",
+            ["TMPDIR"] = saved.FullName,
+        };
+
+        CommandEnd end = await CommandProcess.RunProgramAsync("script", environment, "-qec", $"{quorate} config edit", "/dev/null");
+        saved.Delete(recursive: true);
+
+        Assert.Equal(1, end.Code);
+        Assert.Contains("concurrent change", end.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Edit again", end.Output, StringComparison.Ordinal);
+    }
+
     private async Task<string> ExpectAsync(int code, string expected, string command, string editor = "false")
     {
         Dictionary<string, string> environment = new() { ["QUORATE_API"] = $"{Cluster.First.Http.BaseAddress}", ["VISUAL"] = editor };

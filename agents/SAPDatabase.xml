@@ -1,5 +1,5 @@
 <resource-type name="SAPDatabase">
-  <summary>The database below an SAP system, driven through the SAP host tools.</summary>
+  <summary>The database of an SAP system, controlled through the SAP host tools.</summary>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="SAPDatabase" replaced-by="SAPDatabase" />
   <attribute name="SID" is="primary unique required" default="" />

@@ -1,5 +1,5 @@
 <resource-type name="apache">
-  <summary>An Apache HTTP server with a configuration of its own.</summary>
+  <summary>An Apache HTTP server with its own configuration.</summary>
   <tested>Apache 2.4</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="apache" replaced-by="apache">

@@ -1,5 +1,5 @@
 <resource-type name="bind-mount">
-  <summary>A directory that is made visible at a second place on the owner.</summary>
+  <summary>A bind mount of a directory.</summary>
   <run class="ocf" provider="quorate" type="bind-mount" />
   <tested>Linux bind mounts</tested>
   <note>`force_unmount` kills the processes that use `mountpoint`, not those that use `source`.</note>

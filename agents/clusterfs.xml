@@ -1,6 +1,6 @@
 <resource-type name="clusterfs">
   <summary>A cluster file system (GFS, GFS2): mounted on the owner, allowed to be mounted elsewhere too.</summary>
-  <!-- A file system in use is not torn from its users unless the configuration says so; the OCF agent alone would. -->
+  <!-- By default the heartbeat agent kills the processes that use the file system; rgmanager does not. -->
   <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="fs">
     <map attribute="device" />
     <map attribute="mountpoint" to="directory" />

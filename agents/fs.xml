@@ -1,6 +1,6 @@
 <resource-type name="fs" references-max="1">
   <summary>A local file system, mounted on the owner and nowhere else.</summary>
-  <!-- A file system in use is not torn from its users unless the configuration says so; the OCF agent alone would. -->
+  <!-- By default the heartbeat agent kills the processes that use the file system; rgmanager does not. -->
   <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="fs">
     <map attribute="device" />
     <map attribute="mountpoint" to="directory" />

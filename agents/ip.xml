@@ -1,5 +1,5 @@
 <resource-type name="ip" references-max="1">
-  <summary>An IP address that follows the service. "10.0.0.1/24" names address and prefix length, "10.0.0.1" the address alone.</summary>
+  <summary>A floating IP address, with an optional prefix length: "10.0.0.1/24" or "10.0.0.1".</summary>
   <run class="ocf" provider="heartbeat" type="IPaddr2" replaced-by="ip">
     <split attribute="address" at="/" first="ip" rest="cidr_netmask" />
   </run>

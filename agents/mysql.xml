@@ -1,5 +1,5 @@
 <resource-type name="mysql">
-  <summary>A MySQL server with a configuration of its own.</summary>
+  <summary>A MySQL server with its own configuration.</summary>
   <tested>MariaDB 10.11</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="mysql" replaced-by="mysql">

@@ -1,5 +1,5 @@
 <resource-type name="named">
-  <summary>A BIND name server with a configuration of its own.</summary>
+  <summary>A BIND name server with its own configuration.</summary>
   <tested>BIND 9.18</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="named" replaced-by="named">

@@ -1,6 +1,6 @@
 <resource-type name="netfs">
   <summary>A network file system (NFS, CIFS), mounted from another machine.</summary>
-  <!-- A file system in use is not torn from its users unless the configuration says so; the OCF agent alone would. -->
+  <!-- By default the heartbeat agent kills the processes that use the file system; rgmanager does not. -->
   <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="netfs">
     <join first="host" with=":" rest="export" to="device" />
     <map attribute="mountpoint" to="directory" />

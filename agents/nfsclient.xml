@@ -1,5 +1,5 @@
 <resource-type name="nfsclient">
-  <summary>Who may mount an NFS export, and how. Path and fsid come from the export and file system around it.</summary>
+  <summary>The hosts that may mount an NFS export, and their options. Inherits path and fsid from its parents.</summary>
   <run class="ocf" provider="heartbeat" type="exportfs" replaced-by="nfsclient">
     <map attribute="target" to="clientspec" />
     <map attribute="path" to="directory" />

@@ -1,5 +1,5 @@
 <resource-type name="nfsexport">
-  <summary>Marks the file system around it as exported. Its clients are children.</summary>
+  <summary>Exports the parent file system to its nfsclient children.</summary>
   <run class="group" />
   <note>Passes `path` and `fsid` to its `nfsclient` children, which also start and check the NFS server.</note>
   <attribute name="name" is="primary" />

@@ -1,11 +1,12 @@
 <resource-type name="nfsserver" references-max="1">
-  <summary>An NFS server whose state lies on the file system around it.</summary>
+  <summary>An NFS server that stores its state on the parent file system.</summary>
   <run class="ocf" provider="heartbeat" type="nfsserver" replaced-by="nfsserver">
     <join first="path" with="/" rest="nfspath" to="nfs_shared_infodir" />
   </run>
   <note>The NFSv4 server scope is `krbhost`, or else the resource's name. It is the same on every node, so clients can reclaim their state
     after a failover. For Kerberos, every node's keytab must have the `nfs/` principal of `krbhost`.</note>
-  <note>A check fails when the nfsd threads or `rpc.mountd` are gone. `statdport` applies when `rpc.statd` is not already running.</note>
+  <note>A check fails when the nfsd threads or one of the server's daemons are gone. Without systemd, `statdport` applies only when
+    `rpc.statd` is not already running.</note>
   <attribute name="name" is="primary" />
   <attribute name="path" inherit="mountpoint" />
   <attribute name="nfspath" default=".clumanager/nfs" />

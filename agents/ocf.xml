@@ -1,5 +1,5 @@
 <resource-type name="ocf" accepts-any-attribute="yes">
-  <summary>Any OCF agent: agent="provider:Type" names it, every other attribute is a parameter of its own.</summary>
+  <summary>Any OCF agent: agent="provider:Type" names it, every other attribute is passed as a parameter.</summary>
   <run class="ocf" agent-from="agent" />
   <attribute name="name" is="primary unique" />
   <attribute name="agent" is="required" />

@@ -1,5 +1,5 @@
 <resource-type name="openldap">
-  <summary>An OpenLDAP server with a configuration of its own.</summary>
+  <summary>An OpenLDAP server with its own configuration.</summary>
   <tested>OpenLDAP 2.5</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="slapd" replaced-by="openldap">

@@ -1,5 +1,5 @@
 <resource-type name="postgres-8">
-  <summary>A PostgreSQL server with a configuration of its own.</summary>
+  <summary>A PostgreSQL server with its own configuration.</summary>
   <tested>PostgreSQL 15</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="heartbeat" type="pgsql" replaced-by="postgres">

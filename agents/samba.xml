@@ -1,5 +1,5 @@
 <resource-type name="samba">
-  <summary>A Samba server with a configuration of its own.</summary>
+  <summary>A Samba server with its own configuration.</summary>
   <tested>Samba 4.17</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="quorate" type="samba" />

@@ -1,5 +1,5 @@
 <resource-type name="script">
-  <summary>Anything that has an init script: start, stop and status with the exit codes of the LSB.</summary>
+  <summary>An init script with the actions start, stop and status, and LSB exit codes.</summary>
   <run class="lsb" />
   <attribute name="name" is="primary unique" />
   <attribute name="file" is="unique required" />

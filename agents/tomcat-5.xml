@@ -1,5 +1,5 @@
 <resource-type name="tomcat-5">
-  <summary>A Tomcat 5 servlet container with a configuration of its own.</summary>
+  <summary>A Tomcat 5 servlet container with its own configuration.</summary>
   <tested>Tomcat 10.1</tested>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="quorate" type="tomcat">

@@ -1,5 +1,5 @@
 <resource-type name="tomcat-7">
-  <summary>A Tomcat 7 servlet container with a configuration of its own.</summary>
+  <summary>A Tomcat 7 servlet container with its own configuration.</summary>
   <note>See [Daemons and databases](daemons.md).</note>
   <run class="ocf" provider="quorate" type="tomcat">
     <fixed parameter="version" value="7" />

@@ -1,5 +1,5 @@
 <resource-type name="vm" references-max="1" initialize-on-add="no" stop-on-delete="no">
-  <summary>A virtual machine, a service of its own.</summary>
+  <summary>A virtual machine, managed as a service.</summary>
   <run class="ocf" provider="heartbeat" type="VirtualDomain" replaced-by="vm">
     <map attribute="xmlfile" to="config" />
     <map attribute="hypervisor_uri" to="hypervisor" unless="auto" />

@@ -1,5 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # OCF_* variables come from the guard
 # Mounting, unmounting and checking, for the file system agents. The state comes from the kernel's mount table.
+# shellcheck source-path=SCRIPTDIR source=nfsd.sh
+source "${BASH_SOURCE[0]%/*}/nfsd.sh"
 
 readonly BUSY_SECONDS=15 TERM_SECONDS=5
 mountpoint=${OCF_RESKEY_mountpoint:-} fstype=${OCF_RESKEY_fstype:-} options=${OCF_RESKEY_options:-}
@@ -59,15 +61,6 @@ users_of() {
   done
 }
 
-# Closes the files that nfsd holds open. The export table is not changed.
-restart_nfsd() {
-  local threads
-  read -r threads 2>/dev/null </proc/fs/nfsd/threads && ((threads > 0)) || return 0
-  rpc.nfsd 0
-  exportfs -f
-  rpc.nfsd "$threads"
-}
-
 unmount() {
   local output signal=TERM attempts=0 began=$SECONDS limit grace users
   limit=$(within_timeout "$BUSY_SECONDS")
@@ -76,6 +69,7 @@ unmount() {
     output=$(umount "$1" 2>&1) && ! is_mounted "$1" && return
     ((attempts++ < 3 || SECONDS - began < limit)) ||
       fail "cannot unmount $1: ${output//$'\n'/ } Stop the processes that use it; force_unmount=\"1\" kills them"
+    ((attempts > 1)) || expire_nfs_clients "${numbers[entry]}"
     if is_true "$OCF_RESKEY_force_unmount" || [[ $OCF_RESKEY_force_unmount == safe ]]; then
       [[ $fstype =~ ^(nfs|cifs|smb) ]] && umount -f "$1" && continue
       ((attempts == 2)) && is_true "$OCF_RESKEY_nfsrestart" && restart_nfsd

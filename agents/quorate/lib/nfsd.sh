@@ -1,7 +1,9 @@
 # shellcheck shell=bash
-# The state of the kernel's NFS server. Its systemd unit remains active after the server threads are gone.
+# The kernel's NFS server. Its systemd unit remains active after the server threads are gone.
 
-readonly NFSD=/proc/fs/nfsd
+readonly NFSD=/proc/fs/nfsd ETAB=/var/lib/nfs/etab
+# Holds "SCOPE RESOURCE" while an nfsserver resource is started under systemd.
+readonly NFS_SERVER_RECORD=/run/quorate-nfsserver
 # shellcheck disable=SC2034 # used by the agents
 readonly NFS_INIT=${BASH_SOURCE[0]%/*}/nfs-init
 
@@ -11,3 +13,48 @@ has_nfsd_threads() { [[ -r $NFSD/threads && $(<"$NFSD/threads") != 0 ]]; }
 has_mountd() { grep -qsxE 'rpc\.mountd|nfsv4\.exportd' /proc/[0-9]*/comm; }
 
 is_nfs_serving() { has_nfsd_threads && has_mountd; }
+
+# start_nfsd [THREADS]: the kernel takes the NFSv4 server scope from the host name of the process that starts the threads.
+start_nfsd() {
+  local scope
+  if read -r scope _ 2>/dev/null <"$NFS_SERVER_RECORD"; then
+    # shellcheck disable=SC2016 # expanded by the inner shell
+    unshare --uts sh -c 'hostname "$0" && exec rpc.nfsd "$@"' "$scope" "$@"
+  else
+    rpc.nfsd "$@"
+  fi
+}
+
+# Closes the files that nfsd holds open, and begins a grace period. The export table is not changed.
+restart_nfsd() {
+  local threads
+  read -r threads 2>/dev/null <"$NFSD/threads" && ((threads > 0)) || return 0
+  rpc.nfsd 0
+  exportfs -f
+  start_nfsd "$threads"
+}
+
+# Fills the arrays paths and clients.
+read_exports() {
+  local path client
+  paths=() clients=()
+  [[ -e $ETAB ]] || return 0
+  while read -r path client; do
+    printf -v path %b "${path//\\/\\0}"
+    paths+=("$path") clients+=("${client%%(*}")
+  done <"$ETAB" || fail "cannot read the export table $ETAB"
+}
+
+# expire_nfs_clients MAJOR:MINOR. Before Linux 6.9, files that NFSv4 clients have open keep a file system busy after its last export
+# is removed. An expired client reopens its other files but loses its locks, so a client with locks elsewhere is not expired.
+expire_nfs_clients() {
+  local client superblock major=${1%:*} minor=${1#*:}
+  has_nfsd_threads || return 0
+  read_exports
+  ! stat -c %d -- "${paths[@]}" 2>/dev/null | grep -qx $((minor & 255 | major << 8 | minor >> 8 << 20)) || return 0
+  printf -v superblock 'superblock: "%02x:%02x:' "$major" "$minor"
+  for client in "$NFSD"/clients/*; do
+    grep -qsF "$superblock" "$client/states" || continue
+    grep -F 'type: lock' "$client/states" | grep -qvF "$superblock" || echo expire >"$client/ctl"
+  done
+}

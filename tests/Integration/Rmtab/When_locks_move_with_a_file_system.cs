@@ -235,6 +235,22 @@ public sealed class When_locks_move_with_a_file_system : IDisposable
 
     /// <summary>Clients take a number that they know for an old message. The second owner died before it could hand anything over.</summary>
     [Fact]
+    public void A_record_that_statd_deletes_before_the_notification_is_restored()
+    {
+        HoldLock(stateNumber: 7);
+        new LockRecovery(Settings).Begin(MountPoint).Keep();
+        TravellingLocks restarted = new LockRecovery(Settings).Begin(MountPoint);
+        restarted.Keep();
+        string record = Path.Combine(State, "sm", "127.0.0.1");
+
+        File.Delete(record);
+        restarted.Keep();
+        restarted.TakeOver();
+
+        Assert.Equal(Record, File.ReadAllText(record));
+    }
+
+    [Fact]
     public void Each_owner_tells_a_greater_number_than_the_one_before()
     {
         HoldLock(stateNumber: 7);

@@ -1,14 +1,13 @@
 using System.Collections.Immutable;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Trees;
-using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Exports;
 
 /// <summary>What the clients of a service's NFS exports depend on beside the exports themselves.</summary>
 /// <param name="Exports">Its exports in start order: the resource, as <c>type:name</c>, and the directory. One resource may export several, where it is referred to.</param>
-/// <param name="KeepsLocks">Whether the service has <c>nfslock</c>.</param>
+/// <param name="KeepsLocks">Whether the service has <c>nfslock</c> or an <c>nfsserver</c>.</param>
 /// <param name="Addresses">Its addresses without prefix length, in start order.</param>
 /// <remarks>Source: rgmanager.md 7.6.</remarks>
 public sealed record ExportedTree(ImmutableArray<(string Resource, string Directory)> Exports, bool KeepsLocks, ImmutableArray<string> Addresses)
@@ -25,7 +24,7 @@ public sealed record ExportedTree(ImmutableArray<(string Resource, string Direct
         ImmutableArray<AgentInvocation> starts = StartPlan.Of(tree);
         return new ExportedTree(
             [.. starts.SelectMany(ExportsOf)],
-            BooleanText.Parse(tree.Attributes.GetValueOrDefault("nfslock", "")) == true,
+            NfsServerStart.HasNfsLock(tree) || starts.Any(run => ReplacementAgent.Of(run) == "nfsserver"),
             [.. starts.Select(AddressOf).OfType<string>().Distinct()]);
     }
 

@@ -10,7 +10,8 @@ namespace Quorate.Executor.Core.Trees;
 public static class StartPlan
 {
     /// <summary>The runs of a start, groups left out.</summary>
-    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) => NfsServerStart.LeaveToServerResource(
+    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) => NfsServerStart.Arrange(
+        tree,
         [.. ResourceOrder.Start(tree).Where(node => Listed.Has(node, "start"))
             .Select(node => InvocationOf.Action(node, "start")).OfType<AgentInvocation>()]);
 }

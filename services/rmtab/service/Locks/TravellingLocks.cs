@@ -23,10 +23,10 @@ internal sealed class TravellingLocks(string mountPoint, Func<StatdDirectory> op
         StatdDirectory system = openSystem();
         StatdDirectory list = place.Records;
         // First: whom only the last owner knew would be dropped else.
-        Inherit(list, system);
+        ImmutableArray<MonitoredHost> unnotified = Inherit(list, system);
         ImmutableArray<MonitoredHost> written = list.Read();
         ImmutableArray<MonitoredHost> present = system.Read();
-        list.Forget(written.ExceptBy(present.Select(host => host.Name), host => host.Name));
+        list.Forget(written.ExceptBy(present.Concat(unnotified).Select(host => host.Name), host => host.Name));
         list.Adopt(system, LockHolders.ToAdopt(written, present));
         list.RaiseNumber(system.ReadNumber());
     });
@@ -46,6 +46,8 @@ internal sealed class TravellingLocks(string mountPoint, Func<StatdDirectory> op
                 return;
             }
 
+            // A restart of lockd makes statd delete the records of clients that this node has served before.
+            system.Adopt(list, LockHolders.ToAdopt(system.Read(), hosts));
             uint number = LockHolders.NextStateNumber(system.ReadNumber(), list.ReadNumber());
             system.RaiseNumber(number);
             notice = new LockNotice(hosts, number, []);

@@ -14,11 +14,10 @@ public sealed class When_the_messages_are_documented
     private const string Introduction = """
         # Messages
 
-        Generated from the catalogue in `contracts/Catalogue` by the test `When_the_messages_are_documented`; not written by hand. The numbers up to 75
-        and their wording are those of rgmanager and its tools; those from 1000 on are Quorate's own. The same is on any machine without a cluster:
-        `quorate messages`, `quorate explain 33`. In the logs of the services the number is the event id.
+        This page is generated from `contracts/Catalogue`. Messages 1 to 75 keep rgmanager's numbers and texts; Quorate's own start
+        at 1000. In logs, the number is the event id. `quorate messages` and `quorate explain 33` show the same entries offline.
 
-        Severities are those of syslog, the most urgent first: emergency, alert, critical, error, warning, notice, info. An alert wants somebody now.
+        Severities follow syslog: emergency, alert, critical, error, warning, notice, info. An alert needs immediate action.
 
         """;
 
@@ -121,10 +120,10 @@ public sealed class When_the_messages_are_documented
         foreach (MessageDefinition message in MessageCatalogue.All)
         {
             text.Append($"\n## {Escaped(message.Headline)}\n\n");
-            text.Append($"{message.Severity.ToString().ToLowerInvariant()}, raised by {message.Component.ToString().ToLowerInvariant()}. {message.Cause}\n\n");
+            text.Append($"{message.Severity}, raised by {message.Component.ToString().ToLowerInvariant()}. {message.Cause}\n\n");
             if (message.WhyImpossible is { } why)
             {
-                text.Append($"It cannot happen any more. {why}\n\n");
+                text.Append($"**Obsolete:** {why}\n\n");
             }
 
             text.Append($"**What to do:** {message.Remedy}\n");

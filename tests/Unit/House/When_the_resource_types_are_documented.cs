@@ -12,11 +12,11 @@ public sealed class When_the_resource_types_are_documented
     private const string Introduction = """
         # Resource types
 
-        Generated from the rule files in `agents/` by the test `When_the_resource_types_are_documented`; not written by hand.
+        This page is generated from the rule files in `agents/`.
 
         The types of rgmanager keep their names and attributes. Agents named `ocf:heartbeat` come from Debian's `resource-agents`;
-        those named `ocf:quorate` are shipped with Quorate. An attribute that stays behind has no effect; the type's section says why.
-        The last column names the real software that the tests run the type against. Any other OCF agent is a resource of its own:
+        those named `ocf:quorate` are shipped with Quorate. Each type's section explains its ignored attributes.
+        The last column names the real software that the tests run the type against. To use any other OCF agent, write
         `<ocf agent="heartbeat:nginx" name="web" configfile="/etc/nginx/nginx.conf"/>`, and any init script is `<script file="/etc/init.d/x"/>`.
 
         "In place of" refers to the copy in `/usr/lib/ocf`. The replacement receives every attribute. If you put an agent of that name
@@ -45,7 +45,7 @@ public sealed class When_the_resource_types_are_documented
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
         StringBuilder sections = new();
-        text.Append("| type | run by | attribute becomes parameter | stays behind | tested with |\n|---|---|---|---|---|\n");
+        text.Append("| Type | Agent | Attribute: agent parameter | Ignored attributes | Tested with |\n|---|---|---|---|---|\n");
         foreach (ResourceType type in ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal))
         {
             text.Append($"| `{type.Name}` | {RunBy(type)} | {string.Join(", ", Becomes(type))} | {string.Join(", ", StaysBehind(type))} |");
@@ -68,8 +68,8 @@ public sealed class When_the_resource_types_are_documented
 
     private static string RunBy(ResourceType type) => type.Agent switch
     {
-        null => "nothing yet",
-        { Class: AgentClass.Group } => "nothing: it groups others",
+        null => "not supported",
+        { Class: AgentClass.Group } => "none (groups other resources)",
         { Class: AgentClass.Lsb } => "the init script in `file`",
         { Class: AgentClass.Systemd } => "the systemd unit in `unit`",
         { AgentAttribute: { Length: > 0 } attribute } => $"the agent in `{attribute}`",
@@ -86,7 +86,7 @@ public sealed class When_the_resource_types_are_documented
 
         bool passesAll = agent.Maps.IsEmpty && agent.Splits.IsEmpty && agent.Joins.IsEmpty;
         return passesAll
-            ? ["all of them, as they are"]
+            ? ["all, unchanged"]
             : [
                 .. agent.Maps.Select(map => $"{map.Attribute}: {map.Parameter}{(map.IsDirectory ? " (its directory)" : "")}"),
                 .. agent.Joins.Select(join => $"{join.First}{join.Separator}{join.Rest}: {join.Parameter}"),

@@ -15,11 +15,11 @@ namespace Quorate.Tests.Unit.House;
 public sealed class When_the_states_are_documented
 {
     private const string Introduction = """
-        # The states of a service
+        # Service states
 
-        Generated from the state machine and the decisions of the scheduler by the test `When_the_states_are_documented`; not written by hand.
+        This page is generated from the scheduler's state machine.
 
-        A service is in one of these states. `clustat` shows them by the same names, and `clustat -s` ends with their numbers.
+        A service is in one of these states. `clustat` uses the same names, and `clustat -x` also shows the numbers.
 
         """;
 
@@ -28,28 +28,29 @@ public sealed class When_the_states_are_documented
     private static readonly (ServiceState State, int Number, string Meaning)[] States =
     [
         (ServiceState.Uninitialized, 115, "never evaluated"),
-        (ServiceState.Stopped, 110, "runs nowhere; the next evaluation may start it"),
-        (ServiceState.Starting, 111, "its owner was told to start it and has not answered"),
-        (ServiceState.Started, 112, "its owner runs it"),
-        (ServiceState.Stopping, 113, "its owner was told to stop it and has not answered"),
+        (ServiceState.Stopped, 110, "not running; the next evaluation may start it"),
+        (ServiceState.Starting, 111, "a start is in progress on the owner"),
+        (ServiceState.Started, 112, "running on the owner"),
+        (ServiceState.Stopping, 113, "a stop is in progress on the owner"),
         (ServiceState.Recoverable, 117, "it failed and is being stopped for recovery"),
-        (ServiceState.Recovering, 118, "it failed, is proven stopped, and waits for its next start"),
-        (ServiceState.Failed, 114, "a stop was not proven: it may still run there; only `disable` leaves this state"),
-        (ServiceState.Disabled, 119, "off until somebody enables it"),
-        (ServiceState.Migrating, 120, "a virtual machine on its way to another node"),
+        (ServiceState.Recovering, 118, "it failed, is verified stopped, and waits for its next start"),
+        (ServiceState.Failed, 114, "a stop failed, so it may still be running; only `disable` leaves this state"),
+        (ServiceState.Disabled, 119, "stopped until an operator enables it"),
+        (ServiceState.Migrating, 120, "a virtual machine is migrating to another node"),
     ];
 
     private static readonly (string Flag, string Meaning, string End)[] Flags =
     [
         ("frozen", "an operator froze it: nothing is started, stopped or moved, whatever fails", "`quorate unfreeze SERVICE`"),
-        ("partial", "it runs without a non-critical resource that failed", "`quorate convalesce SERVICE`, once the reason is removed"),
+        ("partial", "it runs without a non-critical resource that failed", "`quorate convalesce SERVICE`, after fixing the cause"),
         ("incomplete", "it [lacks a configured resource](cluster-conf.md#incomplete-services)", "correct `cluster.conf` and apply it"),
-        ("held", "a stop was not proven: it may still run on its last node, and starts nowhere else",
-            "by itself, when it is proven stopped or the node is fenced; or your word: `quorate disable SERVICE --confirm-stopped NODE`"),
+        ("held", "a stop was not verified: it may still run on its last node, and starts nowhere else",
+            "a verified stop, fencing of the node, or `quorate disable SERVICE --confirm-stopped NODE`"),
         ("flapping", "five consecutive runs failed within three minutes of their start, so [recovery is delayed](recovery.md)",
             "automatically, after a run of three minutes; or `quorate disable SERVICE`"),
-        ("parked", "Quorate met an error of its own over it, and nothing moves it (#1203)", "`quorate unpark SERVICE`, once you have looked where it runs"),
-        ("unreadable", "its row in the database is damaged, or was written by a newer version", "start the newest version of the schedulers that this cluster has had"),
+        ("parked", "quarantined after an internal error (#1203)", "`quorate unpark SERVICE`, after checking where it runs"),
+        ("unreadable", "its database row is corrupt, or was written by a newer version",
+            "run the newest scheduler version that this cluster has used"),
     ];
 
     /// <summary>Every event is handled or ignored by name in every state: a machine that does not know one would fault.</summary>
@@ -89,18 +90,19 @@ public sealed class When_the_states_are_documented
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
         ServiceStateMachine machine = new();
-        Line(text, "| state | number | meaning | legal next states |", "|---|---|---|---|");
+        Line(text, "| State | Number | Meaning | Next states |", "|---|---|---|---|");
         foreach ((ServiceState state, int number, string meaning) in States)
         {
             string next = string.Join(", ", machine.StatesAfter(state).Select(Text));
             Line(text, string.Create(CultureInfo.InvariantCulture, $"| {Text(state)} | {number} | {meaning} | {next} |"));
         }
 
-        Line(text, "", "Beside its state a service may have flags, which `quorate status` shows too:", "", "| flag | meaning | what ends it |", "|---|---|---|");
+        Line(text, "", "`quorate status` also shows a service's flags:", "", "| Flag | Meaning | Cleared by |", "|---|---|---|");
         Line(text, Flags.Select(row => $"| {row.Flag} | {row.Meaning} | {row.End} |"));
-        Line(text, "", "## What a command does in each", "",
-            "The state that follows at once, and what is ordered of which node (`a` is its owner, or was); or the result of a refusal. `...` waits for",
-            "the planner to find a node. Without quorum every command is refused (-9), and while the service is frozen every one but `unfreeze` (-11).", "");
+        Line(text, "", "## Commands by state", "",
+            "Each cell shows the next state and the operation sent to a node, or the error. Node `a` is the current or last owner.",
+            "`...` means that the service waits for placement. Without quorum, every command is refused (-9).",
+            "A frozen service accepts only `unfreeze`; other commands are refused (-11).", "");
         CommandKind[] commands = Enum.GetValues<CommandKind>();
         Line(text, $"| | {string.Join(" | ", commands.Select(Text))} |", $"|---|{string.Concat(Enumerable.Repeat("---|", commands.Length))}");
         foreach ((ServiceState state, _, _) in States)
@@ -110,9 +112,9 @@ public sealed class When_the_states_are_documented
 
         Line(text, $"| **started, frozen** | {string.Join(" | ", commands.Select(command => Told(With(record => record with { IsFrozen = true }), cluster => cluster.Command("s", command, request: "asked"))))} |");
         Line(text, $"| **started, partial** | {string.Join(" | ", commands.Select(command => Told(With(record => record with { IsPartial = true }), cluster => cluster.Command("s", command, request: "asked"))))} |");
-        Line(text, "", "## What a node's word does in each", "",
-            "A report about an order counts while that order is pending, by its epoch and the life of the node; any other is ignored by name.", "");
-        Line(text, "| | order done | order failed | a check failed | its node ended |", "|---|---|---|---|---|");
+        Line(text, "", "## Node reports by state", "",
+            "A result is ignored unless its epoch and node incarnation match the pending operation.", "");
+        Line(text, "| | Operation succeeded | Operation failed | Status check failed | Owner fenced |", "|---|---|---|---|---|");
         foreach ((ServiceState state, _, _) in States)
         {
             Line(text, $"| **{Text(state)}** | {Ended(state, OperationOutcome.Succeeded)} | {Ended(state, OperationOutcome.Failed)} | {Checked(state)} | {Gone(state)} |");
@@ -157,7 +159,7 @@ public sealed class When_the_states_are_documented
             words.Add("...");
         }
 
-        return words.Count == 0 ? decision.IsChanged ? "noted" : "nothing" : string.Join(", ", words);
+        return words.Count == 0 ? decision.IsChanged ? "recorded" : "no change" : string.Join(", ", words);
     }
 
     private static string? NodeOf(CommandKind command) => command == CommandKind.ConfirmStopped ? "a" : null;

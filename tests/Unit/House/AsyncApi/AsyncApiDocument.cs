@@ -9,13 +9,13 @@ internal static class AsyncApiDocument
     private const string Json = "application/json";
     private const string Answers = "answers";
     private const string Introduction =
-        "Commands and queries are plain JSON, published to the exchange of their name (behind the bus prefix of the cluster, when it has one) with "
-        + "any routing key. Give reply_to a queue of your own, or amq.rabbitmq.reply-to, and the answer comes there as plain JSON with your "
+        "Publish a command or query as plain JSON to the exchange of the same name (after the cluster's bus prefix, if any), with "
+        + "any routing key. Set reply_to to your own queue or amq.rabbitmq.reply-to. The response is plain JSON with your "
         + "correlation_id; its AMQP type is the name of the message. correlation_id and message_id are optional. A command is idempotent by requestId: "
-        + "sent again it changes nothing and gets the same answer. expiresAt, and the expiration of AMQP, are honoured. Unknown fields are ignored. What "
-        + "cannot be understood is answered with the reason, raised as #37, #38 or #39, and kept in the error queue. Events come in MassTransit's "
-        + "envelope: read the field message. Declare your queue and its bindings with each connection: a broker that loses its power forgets "
-        + "what was declared in the last seconds before.";
+        + "a duplicate only gets the same response. expiresAt and AMQP expiration are honored. Unknown fields are ignored. An invalid "
+        + "message gets an error response, raises #37, #38 or #39, and is kept in the error queue. Events use MassTransit's "
+        + "envelope: read the message field. Declare your queue and bindings on every connection: after a power failure, a broker "
+        + "can lose its most recent declarations.";
 
     public static JsonObject Make()
     {

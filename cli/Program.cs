@@ -22,4 +22,4 @@ static AdminCommands Admin() => new(
         ("broker", BrokerCommand.Create),
         ("demo", DemoCommand.Create),
     ],
-    [new("clurmtabd", "Keep the NFS clients of a mount point for its next owner.", ClurmtabdFace.RunAsync, HeededSignals.Restore)]);
+    [new("clurmtabd", "Preserve the NFS client list of a mount point across failover.", ClurmtabdFace.RunAsync, HeededSignals.Restore)]);

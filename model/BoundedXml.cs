@@ -31,7 +31,8 @@ internal static class BoundedXml
             {
                 IXmlLineInfo where = (IXmlLineInfo)reader;
                 throw new XmlException(
-                    string.Create(CultureInfo.InvariantCulture, $"elements stand more than {NestingMax} levels deep."), null, where.LineNumber, where.LinePosition);
+                    string.Create(CultureInfo.InvariantCulture,
+                        $"elements are nested more than {NestingMax} levels deep."), null, where.LineNumber, where.LinePosition);
             }
         }
     }

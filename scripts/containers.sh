@@ -35,7 +35,7 @@ remove_project() { # PROJECT
 prepare_images() { # DIRECTORY
   if docker info >/dev/null 2>&1 && pull_images "${BASE_IMAGES[@]}"; then return 0; fi
   if [[ ! -x $STANDINS ]]; then
-    say "Containers are not tested: they take Docker, and the images ${BASE_IMAGES[*]}."
+    say "Containers are not tested: they need Docker and the images ${BASE_IMAGES[*]}."
     return 1
   fi
   docker info >/dev/null 2>&1 || : >"$1/starts-docker"
@@ -47,7 +47,7 @@ prepare_images() { # DIRECTORY
   } >"$1/images.log" 2>&1 || {
     (($? != 124)) || die_with_log "$1/images.log" "building the base images timed out after $IMAGE_SECONDS_MAX s"
     tail -n 5 "$1/images.log" >&2
-    say "Containers are not tested: making stand-ins for the base images failed (above). The next run goes on with what is there."
+    say "Containers are not tested: building substitute base images failed (see above). The next run resumes the build."
     return 1
   }
 }
@@ -65,7 +65,7 @@ prepare_layers() { # DIRECTORY
 # Finds compose and all images, or says why not and fails. Sets QUORATE_TEST_COMPOSE, and without --long QUORATE_TEST_DOCKERFILE.
 prepare_containers() { # DIRECTORY
   if ((EUID != 0)); then
-    say "Containers are not tested: what they do is read from their networks and volumes, which takes root."
+    say "Containers are not tested: the tests need root to inspect container networks and volumes."
     return 1
   fi
   prepare_images "$1" && find_compose || return 1
@@ -81,7 +81,7 @@ end_docker() { # DIRECTORY
   local process
   [[ -e $1/starts-docker ]] && process=$(pgrep -x dockerd) || return 0
   if [[ -n $(docker ps --quiet) ]]; then
-    say "Docker goes on: others have containers in it by now."
+    say "Leaving Docker running: it has other containers."
     return 0
   fi
   kill "$process"

@@ -19,8 +19,8 @@ install_missing() { # PACKAGE=FILE...
     compgen -G "${pair#*=}" >/dev/null || missing+=("${pair%%=*}")
   done
   ((${#missing[@]})) || return 0
-  command -v apt-get >/dev/null || die "needed here: ${missing[*]} (names of Debian packages); there is no apt-get to install them"
-  ((EUID == 0)) || die "needed here: ${missing[*]}; install them with: sudo apt-get install ${missing[*]}"
+  command -v apt-get >/dev/null || die "missing Debian packages: ${missing[*]}; apt-get was not found, so install them manually"
+  ((EUID == 0)) || die "missing packages: ${missing[*]}; install them with: sudo apt-get install ${missing[*]}"
   say "Installing from Debian: ${missing[*]}"
   local log
   log=$(mktemp)

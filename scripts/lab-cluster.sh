@@ -98,10 +98,13 @@ write_configuration() { # NODE...
   echo '  <rm>'
   echo '    <failoverdomains>'
   domain() { # NAME ATTRIBUTES NODE...
-    local name=$1 attributes=$2 priority=0 member
+    local name=$1 attributes=$2 priority=0 rank='' member
     shift 2
     echo "      <failoverdomain name=\"$name\" $attributes>"
-    for member; do echo "        <failoverdomainnode name=\"$member\" priority=\"$((++priority))\"/>"; done
+    for member; do
+      [[ $attributes != *'ordered="1"'* ]] || rank=" priority=\"$((++priority))\""
+      echo "        <failoverdomainnode name=\"$member\"$rank/>"
+    done
     echo '      </failoverdomain>'
   }
   domain in-order 'ordered="1" restricted="0" nofailback="0"' "$@"

@@ -65,7 +65,7 @@ kill_tree() { # PID
     ((alive)) || return 0
     sleep 0.1
   done
-  say "process $1 or one below it does not end, SIGKILL notwithstanding"
+  say "process $1 or a descendant is still running after SIGKILL"
   return 1
 }
 

@@ -20,7 +20,7 @@ internal static class BrokerCommand
         BrokerOptions options = new();
         Command users = new(
             "users",
-            "Create or update the broker's users and their permissions. Passwords are made here and written to files alone; a run again keeps them.");
+            "Create or update the broker's users and permissions. Generated passwords are written only to files; existing ones are kept.");
         options.AddTo(users);
         users.SetAction((parsed, cancellation) => RunAsync(parsed, options, cancellation));
         return users;
@@ -43,7 +43,9 @@ internal static class BrokerCommand
         string[] rotated = parsed.GetValue(options.Rotate) ?? [];
         if (rotated.Except(permissions.Select(permission => permission.User)).FirstOrDefault() is { } unknown)
         {
-            await Console.Error.WriteLineAsync($"quorate: there is no user '{unknown}' to rotate; there are {string.Join(", ", permissions.Select(permission => permission.User))}");
+            await Console.Error.WriteLineAsync(
+                $"quorate: there is no user '{unknown}' to rotate; the users are "
+                + $"{string.Join(", ", permissions.Select(permission => permission.User))}");
             return ExitCode.Refused;
         }
 

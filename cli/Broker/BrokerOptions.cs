@@ -15,14 +15,14 @@ internal sealed class BrokerOptions
 
     public Option<string> Secrets { get; } = new("--secrets")
     {
-        Description = "The directory for the passwords: one file for each user, with the address that Quorate:BusFile takes.",
+        Description = "The password directory. Each user gets a file with a connection URL for Quorate:BusFile.",
         HelpName = "DIR",
         Required = true,
     };
 
     public Option<string?> Broker { get; } = new("--broker")
     {
-        Description = $"Where the programs find the broker, without user and password. Default: {BrokerDefault}",
+        Description = $"The broker's URL, without user and password. Default: {BrokerDefault}",
         HelpName = "amqp://HOST:PORT/VHOST",
     };
 
@@ -30,7 +30,7 @@ internal sealed class BrokerOptions
 
     public Option<string?> Configuration { get; } = new("--config")
     {
-        Description = "A cluster.conf: each of its nodes gets a user of its own, executor.NODE. Without it all executors share one.",
+        Description = "Create a user executor.NODE for each node in this cluster.conf. By default all executors share one user.",
         HelpName = "FILE",
     };
 
@@ -38,23 +38,34 @@ internal sealed class BrokerOptions
 
     public Option<string?> Management { get; } = new("--management")
     {
-        Description = "Import by the management plugin, as a user who is administrator. "
-            + $"Its password: {ManagementImport.PasswordVariable}, or --management-password-file.",
+        Description = $"Import through the management plugin, as an administrator. The password is read from "
+            + $"{ManagementImport.PasswordVariable} or --management-password-file.",
         HelpName = "http://USER@HOST:15672",
     };
 
-    public Option<string?> ManagementPasswordFile { get; } = new("--management-password-file") { Description = "Holds that password.", HelpName = "FILE" };
+    public Option<string?> ManagementPasswordFile { get; } = new("--management-password-file")
+    {
+        Description = "A file with the administrator's password.",
+        HelpName = "FILE",
+    };
 
     public Option<string?> Control { get; } = new("--rabbitmqctl")
     {
-        Description = $"Import by rabbitmqctl on this machine; with its path where it is not found as {ControlDefault}.",
+        Description = $"Import with rabbitmqctl on this machine. Give its path if {ControlDefault} is not in PATH.",
         HelpName = "PATH",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
-    public Option<string?> ControlNode { get; } = new("--rabbitmq-node") { Description = "The broker's node that rabbitmqctl talks to.", HelpName = "NAME" };
+    public Option<string?> ControlNode { get; } = new("--rabbitmq-node")
+    {
+        Description = "The RabbitMQ node that rabbitmqctl connects to.",
+        HelpName = "NAME",
+    };
 
-    public Option<bool> Print { get; } = new("--print") { Description = "Import nothing: print the definitions, which hold hashes and no password, for load_definitions." };
+    public Option<bool> Print { get; } = new("--print")
+    {
+        Description = "Print the definitions for load_definitions instead of importing them. Passwords are hashed.",
+    };
 
     public void AddTo(Command command)
     {
@@ -81,7 +92,7 @@ internal sealed class BrokerOptions
         }
         else if (broker.UserInfo.Length > 0)
         {
-            typed.AddError("--broker takes an address without user and password: those are made here");
+            typed.AddError("--broker takes an address without user and password: this command generates them");
         }
 
         if (typed.GetValue(Management) is { } management && (!Uri.TryCreate(management, UriKind.Absolute, out Uri? api) || api.Scheme is not ("http" or "https")))

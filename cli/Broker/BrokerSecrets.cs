@@ -49,11 +49,11 @@ internal sealed class BrokerSecrets
             return Uri.TryCreate(SecretFile.Read(file), UriKind.Absolute, out Uri? address) && address.UserInfo.Split(':', 2) is [var name, { Length: > 0 } password]
                 && Uri.UnescapeDataString(name) == user
                 ? Uri.UnescapeDataString(password)
-                : throw new IOException($"{file} holds no address of the user {user}: correct it, or make a new one with --rotate {user}");
+                : throw new IOException($"{file} has no connection URL for user {user}: correct it, or regenerate it with --rotate {user}");
         }
         catch (SettingsException failure)
         {
-            throw new IOException($"{failure.Message}: correct it, or make a new one with --rotate {user}", failure);
+            throw new IOException($"{failure.Message}: correct it, or regenerate it with --rotate {user}", failure);
         }
     }
 

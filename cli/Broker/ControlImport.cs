@@ -40,13 +40,15 @@ internal static class ControlImport
             string said = $"{await output}{await errors}".Trim();
             if (process.ExitCode != 0)
             {
-                throw new IOException($"{program} import_definitions failed with {process.ExitCode}: {(said.Length <= ExcerptCharactersMax ? said : said[^ExcerptCharactersMax..])}");
+                throw new IOException(
+                    $"{program} import_definitions failed with exit code {process.ExitCode}: "
+                    + $"{(said.Length <= ExcerptCharactersMax ? said : said[^ExcerptCharactersMax..])}");
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             process.Kill(entireProcessTree: true);
-            throw new NoAnswerException($"{program} did not end within {TimeMax.TotalSeconds} s");
+            throw new NoAnswerException($"{program} timed out after {TimeMax.TotalSeconds} s");
         }
     }
 

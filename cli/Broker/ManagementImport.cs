@@ -45,8 +45,9 @@ internal static class ManagementImport
             {
                 string said = (await response.Content.ReadAsStringAsync(cancellation)).Trim();
                 throw new IOException(response.StatusCode is HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
-                    ? $"{plain} does not take the definitions from the user {name}: its password is wrong, or it has no tag 'administrator'"
-                    : $"{plain} answered {(int)response.StatusCode}: {(said.Length <= ExcerptCharactersMax ? said : said[..ExcerptCharactersMax])}");
+                    ? $"{plain} rejected user {name}: its password is wrong, or it has no tag 'administrator'"
+                    : $"{plain} returned HTTP {(int)response.StatusCode}: "
+                        + $"{(said.Length <= ExcerptCharactersMax ? said : said[..ExcerptCharactersMax])}");
             }
         }
         catch (HttpRequestException unreachable)
@@ -63,7 +64,8 @@ internal static class ManagementImport
     {
         if (user.Length == 2)
         {
-            await Console.Error.WriteLineAsync($"quorate: a password in an argument is seen by everybody on this machine; {PasswordVariable} and --management-password-file are not");
+            await Console.Error.WriteLineAsync(
+                $"quorate: a password in an argument is visible to all local users; use {PasswordVariable} or --management-password-file");
             return Uri.UnescapeDataString(user[1]);
         }
 

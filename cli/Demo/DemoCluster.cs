@@ -51,7 +51,7 @@ internal sealed class DemoCluster : IAsyncDisposable
         _database = DatabaseFactory.Create($"sqlite:{directory.Database}");
         Configuration =
             ClusterConfigurationReader.Read(File.ReadAllText(directory.ConfigurationFile), ResourceTypeCatalog.BuiltIn).Configuration
-            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is no cluster's configuration");
+            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is not a valid cluster configuration");
         Nodes = [.. Configuration.Nodes.Select(node => new DemoNode(node.Name, directory, log, _bus, guardProgram))];
     }
 
@@ -74,7 +74,8 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <exception cref="FileNotFoundException">The guard is not built.</exception>
     public static async Task<DemoCluster> StartAsync(DemoDirectory directory, DemoLog log, CancellationToken cancellation)
     {
-        string guard = GuardStart.BesideThisProgram() ?? throw new FileNotFoundException("quorate-guard is not beside this program; ./quorate builds it");
+        string guard = GuardStart.BesideThisProgram() ?? throw new FileNotFoundException(
+            "quorate-guard is missing from this program's directory; ./quorate builds it");
         // The pool begins with as many threads as there are processors, and adds one or two a second: with five hosts in one process a
         // heartbeat would wait behind blocked reads for longer than its lease.
         ThreadPool.SetMinThreads(BlockingThreads, BlockingThreads);
@@ -97,7 +98,7 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>Cuts the power of a node and lets the power switch know.</summary>
     public async Task CutPowerAsync(DemoNode node)
     {
-        Feed.Tell($"{node.Name} loses its power: its guard and every process it ran are killed");
+        Feed.Tell($"{node.Name} loses power: its guard and all its processes are killed");
         if (await node.CutPowerAsync() is { } incarnation)
         {
             _power.SwitchedOff(node.Name, incarnation);
@@ -107,7 +108,7 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>Gives a node its power back.</summary>
     public async Task ReviveAsync(DemoNode node, CancellationToken cancellation)
     {
-        Feed.Tell($"{node.Name} gets its power back: a new guard clears up after the old one, then joins");
+        Feed.Tell($"{node.Name} is powered on: it cleans up its resources, then rejoins");
         await node.StartAsync(cancellation);
     }
 

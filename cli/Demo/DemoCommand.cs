@@ -18,9 +18,12 @@ internal static class DemoCommand
     /// <summary>The subcommand with its options.</summary>
     public static Command Create()
     {
-        Option<bool> script = new("--script") { Description = "Play by itself, in under a minute, and prove every step by what the agents wrote. Exit 0 only if all were observed." };
+        Option<bool> script = new("--script")
+        {
+            Description = "Run a fixed scenario and verify each step against the agents' records. Exits with 0 only if all steps pass.",
+        };
         Option<bool> keep = new("--keep") { Description = "Keep the temporary directory with the log and the agents' files." };
-        Command command = new("demo", "Run a three-node cluster in this process: cut a node's power, break a resource, give commands, and see why what happens.")
+        Command command = new("demo", "Run a three-node demo cluster: power off nodes, crash resources and watch the recovery.")
         {
             script, keep,
         };
@@ -46,7 +49,7 @@ internal static class DemoCommand
         }
         catch (Exception failure) when (failure is InvalidOperationException or IOException or UnauthorizedAccessException)
         {
-            await Console.Error.WriteLineAsync($"quorate: the demo broke off: {failure.Message} (log: {directory.LogFile})");
+            await Console.Error.WriteLineAsync($"quorate: the demo failed: {failure.Message} (log: {directory.LogFile})");
             return code;
         }
         finally
@@ -64,7 +67,7 @@ internal static class DemoCommand
 
         if (!isScript && (Console.IsOutputRedirected || Console.IsInputRedirected))
         {
-            return "the demo needs a terminal; without one, 'quorate demo --script' plays it by itself and tells what happens";
+            return "the demo needs a terminal; use 'quorate demo --script' to run it non-interactively";
         }
 
         string[] folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
@@ -76,10 +79,11 @@ internal static class DemoCommand
     {
         ClusterConfiguration configuration =
             ClusterConfigurationReader.Read(await File.ReadAllTextAsync(directory.ConfigurationFile, cancellation), ResourceTypeCatalog.BuiltIn).Configuration
-            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is no cluster's configuration");
+            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is not a valid cluster configuration");
         ScriptReport report = new(Console.Out);
-        report.Write($"Quorate demo: a cluster of {configuration.Nodes.Length} nodes in this process; guards and agents are processes of their own.");
-        report.Write($"Only what the agents wrote counts as seen ({directory.Witness}). Log: {directory.LogFile}");
+        report.Write(
+            $"Quorate demo: a cluster of {configuration.Nodes.Length} nodes in this process; guards and agents run as separate processes.");
+        report.Write($"Each step is verified against the agents' records ({directory.Witness}). Log: {directory.LogFile}");
         DemoScript script = new(directory, configuration, report);
         try
         {
@@ -119,8 +123,8 @@ internal static class DemoCommand
     public static string Containing(DemoCluster cluster) => cluster.Nodes[0].Containment switch
     {
         null => "The guards are starting",
-        "cgroup" => "The guards hold each service's processes together in a control group",
-        _ => "The guards make no control groups here (that takes root): they find a service's processes by a mark in their environment instead",
+        "cgroup" => "The guards track each service's processes in a control group",
+        _ => "Control groups are unavailable (they need root): the guards track processes by an environment variable",
     };
 
     private static void Leave(DemoDirectory directory, bool keeps)
@@ -131,7 +135,7 @@ internal static class DemoCommand
         }
         else if (!directory.TryRemove())
         {
-            Console.Error.WriteLine($"quorate: something is still mounted below {directory.Root}, so it was left there");
+            Console.Error.WriteLine($"quorate: cannot remove {directory.Root}: a file system is still mounted in it");
         }
     }
 }

@@ -64,6 +64,7 @@ internal sealed class DemoDirectory
             }
         }
 
-        throw new FileNotFoundException($"examples/demo/cluster.conf is in no directory above {AppContext.BaseDirectory}: the demo runs from a clone of the source");
+        throw new FileNotFoundException(
+            $"cannot find examples/demo/cluster.conf in {AppContext.BaseDirectory} or its parents; run the demo from a source checkout");
     }
 }

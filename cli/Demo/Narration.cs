@@ -21,11 +21,11 @@ internal static class Narration
             ServiceState.Started => $"{name} runs{where}{why}",
             ServiceState.Stopping => $"{name} is being stopped{where}{why}",
             ServiceState.Stopped => $"{name} is stopped{why}",
-            ServiceState.Recoverable => $"{name} failed{where} and is stopped there before anything else{why}",
-            ServiceState.Recovering => $"{name} is proven stopped after its failure and may start again{why}",
-            ServiceState.Failed => $"{name} could not be proven stopped{where}, so it starts nowhere else{why}",
-            ServiceState.Disabled => $"{name} is off until somebody enables it{why}",
-            ServiceState.Migrating => $"{name} is being moved while it runs{why}",
+            ServiceState.Recoverable => $"{name} failed{where} and is being stopped for recovery{why}",
+            ServiceState.Recovering => $"{name} is verified stopped after its failure and can be restarted{why}",
+            ServiceState.Failed => $"{name} failed to stop{where}, so it cannot start elsewhere{why}",
+            ServiceState.Disabled => $"{name} is disabled{why}",
+            ServiceState.Migrating => $"{name} is being migrated{why}",
             _ => $"{name} is {step.To.ToString().ToLowerInvariant()}{why}",
         };
     }
@@ -49,7 +49,8 @@ internal static class Narration
         {
             told.Add(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{(after.IsQuorate ? "Quorum: the nodes may run services" : "No quorum: nobody may run a service")}, {after.Votes} votes, {after.VotesNeeded} needed"));
+                $"{(after.IsQuorate ? "Quorum: the nodes may run services" : "No quorum: no node may run services")}, "
+                + $"{after.Votes} votes, {after.VotesNeeded} needed"));
         }
 
         return told;
@@ -62,10 +63,10 @@ internal static class Narration
     private static string Of(NodeState earlier, MemberNode node) => node.State switch
     {
         NodeState.Online when earlier == NodeState.Absent => $"{node.Name} has joined",
-        NodeState.Online => $"{node.Name} is back in a new life; what its old life ran is proven stopped",
-        NodeState.Lost => $"{node.Name} is lost: no heartbeat for longer than its lease lasts. It might still run its services, so they wait",
-        NodeState.Fenced => $"{node.Name} certainly runs nothing any more ({node.Reason}), so its services may start elsewhere",
-        NodeState.Left => $"{node.Name} stopped all it ran, proved it, and left",
-        _ => $"{node.Name} was never heard of",
+        NodeState.Online => $"{node.Name} has rejoined; its previous services are verified stopped",
+        NodeState.Lost => $"{node.Name} is lost: its heartbeat timed out. It might still run its services, so they wait for fencing",
+        NodeState.Fenced => $"{node.Name} is fenced ({node.Reason}), so its services may start elsewhere",
+        NodeState.Left => $"{node.Name} stopped its services and left the cluster",
+        _ => $"{node.Name} has not joined",
     };
 }

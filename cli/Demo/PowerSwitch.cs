@@ -39,7 +39,9 @@ internal sealed class PowerSwitch(EventFeed feed)
                 && await sender.TrySendAsync(new AcknowledgeFence { RequestId = request, Node = node.Name, Incarnation = incarnation }, QuorumQueue, cancellation)
                 && _told.Add(request))
             {
-                feed.Tell($"The power switch confirms that {node.Name} is off (in a real cluster: a fence device, the guard's time, or 'quorate fence ack {node.Name}')");
+                feed.Tell(
+                    $"The power switch confirms that {node.Name} is off (in a real cluster: a fence device, "
+                    + $"self-fencing, or 'quorate fence ack {node.Name}')");
             }
         }
     }

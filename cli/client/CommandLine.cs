@@ -35,8 +35,9 @@ namespace Quorate.Cli;
 internal static class CommandLine
 {
     private const string About =
-        "Quorate keeps services running on exactly one node of a cluster each.\n\n"
-        + "The cluster is found through QUORATE_API (http://HOST:PORT), else through .lab/env in this directory or one above it.\n"
+        "Quorate keeps each service running on exactly one node of a cluster.\n\n"
+        + "The scheduler's address comes from QUORATE_API (http://HOST:PORT), from .lab/env in this directory or a parent, or from this "
+        + "machine's installation.\n"
         + "Exit status: 0 done, 1 refused or failed, 2 usage, 3 no answer.";
 
     /// <summary>What an interrupted command may take to end: the demo stops a whole cluster.</summary>
@@ -101,7 +102,7 @@ internal static class CommandLine
 
         Option<string?> tokenFile = new("--token-file")
         {
-            Description = $"A file with the token that the cluster asks for; else {ApiToken.Variable}, or the file of {ApiToken.FileVariable}.",
+            Description = $"A file with the API token. Default: {ApiToken.Variable}, or the file named by {ApiToken.FileVariable}.",
             HelpName = "FILE",
             Recursive = true,
         };
@@ -110,7 +111,7 @@ internal static class CommandLine
         ParseResult parsed = root.Parse(args.Length == 0 ? ["--help"] : args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (FindUnknownOption(parsed, args) is { } unknown)
         {
-            return await ExplainUsageAsync(parsed, [$"there is no option '{unknown}' (a name that starts with '-' goes behind ' -- ')"]);
+            return await ExplainUsageAsync(parsed, [$"there is no option '{unknown}' (put ' -- ' before a name that starts with '-')"]);
         }
 
         if (parsed.Errors.Count > 0)

@@ -59,7 +59,7 @@ try
 }
 catch (OperationCanceledException)
 {
-    Console.Error.WriteLine($"not within {SecondsMax} s: {service} on {node}");
+    Console.Error.WriteLine($"timed out after {SecondsMax} s waiting for {service} on {node}");
 }
 return 1;
 

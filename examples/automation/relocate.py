@@ -48,7 +48,7 @@ def wait_for(connection, is_so, what):
         if is_so():
             return
         connection.process_data_events(time_limit=1)
-    sys.exit(f"not within {SECONDS_MAX} s: {what}")
+    sys.exit(f"timed out after {SECONDS_MAX} s waiting for {what}")
 
 
 if __name__ == "__main__":

@@ -6,7 +6,7 @@ set -euo pipefail
 [[ $1 == *:* ]] && service=$1 || service=service:$1
 node=$2 url=${AMQP_URL:-amqp://localhost} prefix=${BUS_PREFIX:-} id=relocate-$$-$(date +%s) heard=''
 say() { amqp-publish --url "$url" --exchange "$prefix$1" --routing-key any --content-type application/json --reply-to "${prefix}operator.$id" --body "$2"; }
-hear() { read -r -t 120 -u "$told" line || { echo "not within 120 s: $service on $node" >&2; exit 1; }; heard+=$line$'\n'; }
+hear() { read -r -t 120 -u "$told" line || { echo "timed out waiting for $service on $node" >&2; exit 1; }; heard+=$line$'\n'; }
 
 # One queue for answers and events, each a line. Once anything comes out of it, it is bound: so a question is asked until that is so.
 exec {told}< <(exec timeout 300 amqp-consume --url "$url" --exclusive --queue "${prefix}operator.$id" --exchange "${prefix}ServiceTransitioned" --routing-key any -- sh -c 'tr -d "\n"; echo' 2>/dev/null)

@@ -1,11 +1,11 @@
-# Nodes that keep addresses and file systems too, and a fence device that cuts off a node's container:
+# Nodes that can manage IP addresses and file systems, and a fence device that stops a node's container:
 #
 #   docker compose -f compose.yaml -f examples/containers/compose.yaml up --detach
 #
-# Who commands docker-gate is root on this machine. It takes the quorum replicas alone, by a certificate that it makes for them.
+# Access to docker-gate equals root access to this machine. It accepts only the client certificate it issues to the quorum replicas.
 
 x-node: &node
-  # An address takes NET_ADMIN (and NET_RAW to announce it), a mount SYS_ADMIN and no profile of AppArmor that forbids it.
+  # An address needs NET_ADMIN (and NET_RAW to announce it). A mount needs SYS_ADMIN and must be allowed by AppArmor.
   cap_add: [NET_ADMIN, NET_RAW, SYS_ADMIN]
   security_opt: ["apparmor:unconfined"]
 
@@ -15,16 +15,16 @@ services:
 
   docker-gate:
     build: ./examples/containers/docker-gate
-    init: true # which ends it when it is told to
+    init: true # forwards the stop signal
     restart: unless-stopped
     networks: [fencing]
-    security_opt: ["label:disable"] # SELinux lets no other container at the socket
+    security_opt: ["label:disable"] # SELinux would deny access to the socket
     volumes: ["/var/run/docker.sock:/var/run/docker.sock", "gate:/run/gate"]
 
   quorum1: &fences {networks: [fencing], volumes: ["gate:/run/gate:ro"]}
   quorum2: *fences
 
-  # The names by which cluster.conf knows them.
+  # These names match the plug attributes in cluster.conf.
   executor1: {<<: *node, container_name: "${QUORATE_CONTAINERS:-quorate}-node1"}
   executor2: {<<: *node, container_name: "${QUORATE_CONTAINERS:-quorate}-node2"}
   executor3: {<<: *node, container_name: "${QUORATE_CONTAINERS:-quorate}-node3"}

@@ -35,7 +35,8 @@ public static class ClusterConfigurationReader
         {
             // In a namespace no element would be found, and the cluster would look empty.
             string found = root.Name.NamespaceName is { Length: > 0 } other ? $"<{root.Name.LocalName} xmlns=\"{other}\">" : $"<{root.Name.LocalName}>";
-            problems.Error(ProblemCode.NotACluster, root, $"the outermost element is {found}, not <cluster>; this is no cluster configuration");
+            problems.Error(ProblemCode.NotACluster, root,
+                $"the root element is {found}, not <cluster>; this is not a cluster configuration");
             return new(null, problems.InLineOrder());
         }
 
@@ -93,7 +94,8 @@ public static class ClusterConfigurationReader
             else
             {
                 problems.Error(
-                    ProblemCode.RepeatedSection, section, $"a second <{name}>: it was skipped, move what it holds to line {ProblemList.LineOf(first)}");
+                    ProblemCode.RepeatedSection, section,
+                    $"a second <{name}> was skipped; merge it into the one in line {ProblemList.LineOf(first)}");
             }
         }
 
@@ -168,7 +170,7 @@ public static class ClusterConfigurationReader
         if (root.Attribute("config_version") is null)
         {
             problems.Warning(
-                ProblemCode.NoVersion, root, "the configuration has no config_version; give <cluster> one and raise it with every change, or nodes cannot tell old from new");
+                ProblemCode.NoVersion, root, "the configuration has no config_version; set it on <cluster> and raise it with every change");
         }
 
         return root.Number("config_version", least: 1, "0 is assumed", problems) ?? 0;

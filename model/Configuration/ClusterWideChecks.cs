@@ -13,7 +13,8 @@ internal static class ClusterWideChecks
         XElement where = root.Element("clusternodes") ?? root;
         if (nodes.IsEmpty)
         {
-            problems.Warning(ProblemCode.NoNodes, where, "the cluster has no nodes: nothing can run anywhere; add a <clusternode> for each to <clusternodes>");
+            problems.Warning(ProblemCode.NoNodes, where,
+                "the cluster has no nodes, so no service can run; add <clusternode> elements to <clusternodes>");
         }
 
         ImmutableArray<string> unfenced = [.. nodes.Where(node => !node.HasFenceDevice).Select(node => node.Name.Value)];
@@ -25,8 +26,8 @@ internal static class ClusterWideChecks
             problems.Warning(
                 ProblemCode.NoFenceDevice,
                 where,
-                $"no usable fence device for {names}: a lost node's services wait for its own guard's time or for an operator, and a machine that was paused and "
-                + "goes on runs them a second time unless a watchdog of its own has reset it; give each node a fence device, or at least a hardware watchdog (this file cannot tell)");
+                $"no usable fence device for {names}: failover waits for self-fencing or an operator, and a paused machine can cause "
+                + $"split-brain when it resumes; give each node a fence device, or at least a hardware watchdog (not checked here)");
         }
     }
 }

@@ -89,7 +89,8 @@ internal static class DependenciesReader
 
         if (require == Requirement.Never && colocate == Colocation.Always)
         {
-            problems.Warning(ProblemCode.BadDependency, element, $"{service} never runs beside {target}, so that colocate=\"always\" has no meaning");
+            problems.Warning(ProblemCode.BadDependency, element,
+                $"{service} never runs at the same time as {target}, so colocate=\"always\" has no meaning");
         }
 
         return new ServiceDependency(target, require, colocate);
@@ -108,7 +109,8 @@ internal static class DependenciesReader
             return Enum.Parse<T>(text, ignoreCase: true);
         }
 
-        problems.Warning(ProblemCode.BadDependency, element, $"{attribute}=\"{text}\" is none of {string.Join(", ", words)}; it was left out");
+        problems.Warning(ProblemCode.BadDependency, element,
+            $"{attribute}=\"{text}\" is not one of {string.Join(", ", words)}; it is ignored");
         return ifAbsent;
     }
 
@@ -147,6 +149,7 @@ internal static class DependenciesReader
     {
         string way = string.Join(", which depends on ", circle.Append(circle[0]));
         problems.Add(
-            ConfigSeverity.Error, ProblemCode.CircularDependency, circle.Min(name => byName[name].Line), $"{way}: a circle in which none can ever start; remove one depend");
+            ConfigSeverity.Error, ProblemCode.CircularDependency, circle.Min(name => byName[name].Line),
+            $"{way}: circular dependency, so none of them can start; remove one dependency");
     }
 }

@@ -65,7 +65,8 @@ internal static class ElementReading
         }
 
         problems.Warning(
-            ProblemCode.BadNumber, element, $"{element.Label()}: {attribute}=\"{text}\" is not a length of time such as 30, 90s or 1h30m; {otherwise}.");
+            ProblemCode.BadNumber, element,
+            $"{element.Label()}: {attribute}=\"{text}\" is not a duration such as 30, 90s or 1h30m; {otherwise}.");
         return null;
     }
 }

@@ -96,7 +96,8 @@ internal static class FailoverDomainsReader
     {
         if (members.Count > 0)
         {
-            problems.Warning(ProblemCode.DomainNonMember, where, $"domain \"{domain}\" names \"{stranger}\", which is no node of this cluster; it has no effect");
+            problems.Warning(ProblemCode.DomainNonMember, where,
+                $"domain \"{domain}\" names \"{stranger}\", which is not a node of this cluster; it has no effect");
         }
     }
 

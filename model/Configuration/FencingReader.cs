@@ -133,7 +133,7 @@ internal sealed class FencingReader
         {
             if (reported.Add(name))
             {
-                _problems.Warning(code, use, $"node \"{node}\" is to be fenced by {what}; this method cannot work");
+                _problems.Warning(code, use, $"node \"{node}\" uses fence {what}; this method cannot work");
             }
         }
     }

@@ -65,7 +65,8 @@ internal static class MisplacedElements
                 problems.Warning(
                     ProblemCode.ServiceWithinResource,
                     element,
-                    $"{element.Label()} stands below <{parent}>, so it is no service of its own but a part of that one, and what it says of domain, autostart, recovery or dependencies has no effect; move it directly below <{ResourceManager}>");
+                    $"{element.Label()} is nested in <{parent}>, so it is not a separate service and its domain, autostart, recovery and "
+                    + $"dependencies have no effect; move it directly below <{ResourceManager}>");
             }
         }
     }
@@ -75,6 +76,7 @@ internal static class MisplacedElements
         string written = element.Name.LocalName == place.Name ? "" : $"must be written <{place.Name}> and ";
         string found = parent.Equals(place.Parent, StringComparison.OrdinalIgnoreCase) ? "" : $", not below <{parent}>";
         problems.Error(
-            ProblemCode.MisplacedElement, element, $"{element.Label()} {written}belongs directly below <{place.Parent}>{found}; it was skipped, with all below it");
+            ProblemCode.MisplacedElement, element,
+            $"{element.Label()} {written}belongs directly below <{place.Parent}>{found}; it was skipped with its children");
     }
 }

@@ -53,7 +53,7 @@ internal static class NodesReader
                 problems.Error(
                     ProblemCode.KeepWithoutFenceDevice,
                     element,
-                    $"node \"{node.Name}\" is to keep its services without a lease, and nothing but a fence device could end them: it has none that works, so stop is used");
+                    $"node \"{node.Name}\": on_lease_loss=\"keep\" requires a usable fence device, so stop is used; add a device");
                 return false;
             case var other:
                 problems.Warning(ProblemCode.BadLeaseLoss, element, $"node \"{node.Name}\": on_lease_loss=\"{other}\" is neither stop nor keep; stop is used");
@@ -65,7 +65,7 @@ internal static class NodesReader
     {
         if (element.Attribute("nodeid") is null)
         {
-            problems.Warning(ProblemCode.NoNodeId, element, $"node \"{name}\" has no nodeid; give each node a number of its own");
+            problems.Warning(ProblemCode.NoNodeId, element, $"node \"{name}\" has no nodeid; give each node a unique nodeid");
             return 0;
         }
 
@@ -79,7 +79,8 @@ internal static class NodesReader
             return id;
         }
 
-        problems.Error(ProblemCode.DuplicateNodeId, element, $"nodes \"{byId[id]}\" and \"{name}\" both have nodeid {id}; that of \"{name}\" is ignored, give it another");
+        problems.Error(ProblemCode.DuplicateNodeId, element,
+            $"nodes \"{byId[id]}\" and \"{name}\" both have nodeid {id}; it is ignored for \"{name}\", which needs a unique nodeid");
         return 0;
     }
 }

@@ -28,7 +28,8 @@ internal static class QuorumReader
             problems.Warning(
                 ProblemCode.TwoNodesNeedEachOther,
                 cman ?? root,
-                "of two nodes with equal votes neither has quorum alone, so no service survives the loss of a node; set <cman two_node=\"1\" expected_votes=\"1\"/>");
+                "neither of the two nodes has quorum alone, so no service survives the loss of a node; set "
+                + "<cman two_node=\"1\" expected_votes=\"1\"/>");
         }
 
         return ofNodes with { ExpectedVotes = ExpectedVotes(cman, nodes, isTwoNode, tieBreaker, problems), TieBreaker = tieBreaker };
@@ -55,7 +56,8 @@ internal static class QuorumReader
     {
         int sum = nodes.Sum(node => node.Votes) + (tieBreaker?.Votes ?? 0);
         string voters = tieBreaker is null ? "the nodes" : "the nodes and <quorumd>";
-        if (cman?.Number("expected_votes", least: 1, $"the nodes' {sum} are used", problems) is not { } expected || isTwoNode || nodes.IsEmpty)
+        if (cman?.Number("expected_votes", least: 1,
+            $"the total of {sum} votes is used", problems) is not { } expected || isTwoNode || nodes.IsEmpty)
         {
             return sum;
         }
@@ -63,7 +65,8 @@ internal static class QuorumReader
         if (expected < sum)
         {
             problems.Warning(
-                ProblemCode.ExpectedVotesTooFew, cman, $"expected_votes=\"{expected}\" is less than the {sum} votes of {voters}; {sum} are used, or two halves could both have quorum");
+                ProblemCode.ExpectedVotesTooFew, cman,
+                $"expected_votes=\"{expected}\" is less than the {sum} votes of {voters}; {sum} are used to prevent split-brain");
             return sum;
         }
 
@@ -95,7 +98,8 @@ internal static class QuorumReader
         else
         {
             problems.Warning(
-                ProblemCode.ExpectedVotesTooMany, cman, $"expected_votes=\"{expected}\" is more than the {sum} votes of the nodes; {needed} of them make quorum");
+                ProblemCode.ExpectedVotesTooMany, cman,
+                $"expected_votes=\"{expected}\" is more than the {sum} votes of the nodes; quorum needs {needed} of them");
         }
     }
 

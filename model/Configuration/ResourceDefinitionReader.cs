@@ -44,7 +44,8 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         if (missing.Count > 0)
         {
             problems.Error(
-                ProblemCode.MissingAttribute, element, $"{element.Label()} needs the attribute {string.Join(" and ", missing)}; it was skipped, with all below it");
+                ProblemCode.MissingAttribute, element,
+                $"{element.Label()} needs the attribute {string.Join(" and ", missing)}; it was skipped with its children");
             return null;
         }
 
@@ -85,7 +86,9 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         }
 
         problems.Error(
-            ProblemCode.BadAgentName, element, $"{element.Label()}: {attribute}=\"{agent}\" does not name an OCF agent as provider:Type, such as heartbeat:IPaddr2; it was skipped, with all below it");
+            ProblemCode.BadAgentName, element,
+            $"{element.Label()}: {attribute}=\"{agent}\" does not name an OCF agent as provider:Type, such "
+            + $"as heartbeat:IPaddr2; it was skipped with its children");
         return false;
     }
 
@@ -110,14 +113,14 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         }
 
         bool hasDepth = name is "status" or "monitor" && given.Text("depth") is not (null or "*");
-        int? depth = hasDepth ? given.Number("depth", least: 0, "the action is left as it is", problems) : null;
+        int? depth = hasDepth ? given.Number("depth", least: 0, "the override is ignored", problems) : null;
         if (hasDepth && depth is null)
         {
             return actions;
         }
 
-        TimeSpan? timeout = given.Length("timeout", "the agent's own is kept", problems);
-        TimeSpan? interval = given.Length("interval", "the agent's own is kept", problems);
+        TimeSpan? timeout = given.Length("timeout", "the agent's default is used", problems);
+        TimeSpan? interval = given.Length("interval", "the agent's default is used", problems);
         List<ResourceAction> matching = [.. actions.Where(action => action.Name == name && (depth is null || action.Depth == depth))];
         if (matching.Count > 0)
         {

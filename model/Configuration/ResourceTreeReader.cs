@@ -47,7 +47,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             problems.Warning(
                 ProblemCode.IgnoredBelowDefinition,
                 child,
-                $"{child.Label()} stands below {shared.Label()} in <resources> and has no effect there; move it below the reference to that resource, inside a service");
+                $"{child.Label()} is nested in {shared.Label()} in <resources> and has no effect there; move "
+                + $"it below the reference to that resource, inside a service");
         }
     }
 
@@ -67,7 +68,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
     {
         if (depth > DepthMax)
         {
-            problems.Error(ProblemCode.NestedTooDeep, element, $"{element.Label()} stands more than {DepthMax} levels deep; it was skipped, with all below it");
+            problems.Error(ProblemCode.NestedTooDeep, element,
+                $"{element.Label()} is nested more than {DepthMax} levels deep; it was skipped with its children");
             return null;
         }
 
@@ -120,7 +122,7 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             problems.Warning(
                 ProblemCode.SharedNonCritical,
                 element,
-                $"{element.Label()} is used more than once, so that it cannot be left stopped as non-critical here; it counts as independent");
+                $"{element.Label()} is used more than once, so it cannot be non-critical; it is treated as an independent subtree");
             return Independence.Independent;
         }
 
@@ -144,7 +146,9 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
         if (max is null || length is null)
         {
             problems.Warning(
-                ProblemCode.BadNumber, element, $"{element.Label()}: {count}=\"{most}\" {time}=\"{within}\" is no number and length of time such as 3 and 5m; both are left out");
+                ProblemCode.BadNumber, element,
+                $"{element.Label()}: {count}=\"{most}\" {time}=\"{within}\" must be a count and a duration, "
+                + $"such as 3 and 5m; both are ignored");
             return null;
         }
 
@@ -210,11 +214,13 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
 
         if (parentType.Children.Any(rule => rule.IsForbidden && rule.Type == type.Name))
         {
-            problems.Error(ProblemCode.ForbiddenChild, child, $"{child.Label()} must not stand below {parent.Label()}; it was skipped, with all below it");
+            problems.Error(ProblemCode.ForbiddenChild, child,
+                $"{child.Label()} is not allowed in {parent.Label()}; it was skipped with its children");
         }
         else if (name != type.Name)
         {
-            problems.Error(ProblemCode.UnknownElement, child, $"<{name}> must be written <{type.Name}> here; it was skipped, with all below it");
+            problems.Error(ProblemCode.UnknownElement, child,
+                $"<{name}> must be written <{type.Name}> here; it was skipped with its children");
         }
 
         return null;
@@ -225,7 +231,9 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
         if (_pool.Find(type.Name, reference) is not { } resource)
         {
             problems.Error(
-                ProblemCode.UnresolvedReference, element, $"<{type.Name} ref=\"{reference}\"> refers to nothing: <resources> has no such {type.Name}; it was skipped, with all below it");
+                ProblemCode.UnresolvedReference, element,
+                $"<{type.Name} ref=\"{reference}\"> refers to nothing: <resources> has no such {type.Name}; "
+                + $"it was skipped with its children");
             return null;
         }
 
@@ -234,7 +242,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             problems.Error(
                 ProblemCode.ReferenceToInline,
                 element,
-                $"<{type.Name} ref=\"{reference}\"> refers to a resource defined inside a service, in line {resource.Definition.Line}; move that to <resources> to share it. The reference was skipped, with all below it");
+                $"<{type.Name} ref=\"{reference}\"> refers to a resource defined inside a service, in line {resource.Definition.Line}; "
+                + $"move that to <resources> to share it. The reference was skipped with its children");
             return null;
         }
 
@@ -262,7 +271,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
         problems.Error(
             ProblemCode.Collision,
             element,
-            $"{element.Label()}: another {type.Name}, in line {holder.Definition.Line}, already has {parameter.Name}=\"{definition.Attributes[parameter.Name]}\"; this one was skipped, with all below it");
+            $"{element.Label()}: another {type.Name}, in line {holder.Definition.Line}, already has "
+            + $"{parameter.Name}=\"{definition.Attributes[parameter.Name]}\"; this one was skipped with its children");
         return null;
     }
 
@@ -275,7 +285,8 @@ internal sealed class ResourceTreeReader(ResourceTypeCatalog types, ProblemList 
             problems.Error(
                 ProblemCode.TooManyReferences,
                 element,
-                $"{definition.Type.Name} \"{definition.Name}\" is used more often than the {most} time{(most == 1 ? "" : "s")} its type allows; this reference was skipped, with all below it");
+                $"{definition.Type.Name} \"{definition.Name}\" is used more often than the {most} time{(most == 1 ? "" : "s")} "
+                + $"its type allows; this reference was skipped with its children");
             return false;
         }
 

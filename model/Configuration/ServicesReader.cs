@@ -56,7 +56,7 @@ internal static class ServicesReader
             ConfigSeverity.Error,
             ProblemCode.Collision,
             tree.Line,
-            $"{tree.Label} is a service already, in line {lines[tree.Label]}; this one was skipped, with all below it");
+            $"{tree.Label} is already defined in line {lines[tree.Label]}; this one was skipped with its children");
         return false;
     }
 
@@ -132,7 +132,8 @@ internal static class ServicesReader
                 ConfigSeverity.Warning,
                 ProblemCode.NotYetRun,
                 nodes.Min(node => node.Line),
-                $"resources of type {type} are described but not yet run by this version{count}; use an OCF agent instead: <ocf agent=\"provider:Type\" .../>");
+                $"resources of type {type} are not supported by this version{count}; use an OCF agent instead: "
+                + $"<ocf agent=\"provider:Type\" .../>");
         }
     }
 
@@ -190,7 +191,8 @@ internal static class ServicesReader
                 return length;
             }
 
-            problems.Warning(ProblemCode.BadNumber, element, $"{tree.Label}: {attribute}=\"{text}\" is not a length of time such as 300, 5m or 1h30m; 0 is used");
+            problems.Warning(ProblemCode.BadNumber, element,
+                $"{tree.Label}: {attribute}=\"{text}\" is not a duration such as 300, 5m or 1h30m; 0 is used");
             return TimeSpan.Zero;
         }
 
@@ -208,7 +210,8 @@ internal static class ServicesReader
                     return RecoveryPolicy.RestartDisable;
                 case string other:
                     problems.Warning(
-                        ProblemCode.BadRecovery, element, $"{tree.Label}: recovery=\"{other}\" is none of restart, relocate, disable, restart-disable; restart is used");
+                        ProblemCode.BadRecovery, element,
+                        $"{tree.Label}: recovery=\"{other}\" is not one of restart, relocate, disable, restart-disable; restart is used");
                     return RecoveryPolicy.Restart;
             }
         }

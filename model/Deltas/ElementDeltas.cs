@@ -20,11 +20,12 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
     {
         foreach (ClusterNode old in before.Nodes)
         {
-            string[] differences = after.FindNode(old.Name) is not { } present ? ["it is no longer configured: what runs there has to run elsewhere"] :
+            string[] differences = after.FindNode(old.Name) is not { } present
+                ? ["it is no longer configured: its services must move to other nodes"] :
             [
                 .. Difference("nodeid", old.Id, present.Id),
                 .. Difference("votes", old.Votes, present.Votes),
-                .. SameMethods(old.FenceMethods, present.FenceMethods) ? [] : new[] { "the way it is fenced differs" },
+                .. SameMethods(old.FenceMethods, present.FenceMethods) ? [] : new[] { "its fence methods changed" },
                 .. SameUnfencing(old, present) ? [] : new[] { "its <unfence> section differs" },
             ];
             if (differences.Length > 0)
@@ -97,9 +98,10 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
         string[] users = [.. after.Services.Where(service => string.Equals(service.Domain, domain, StringComparison.OrdinalIgnoreCase)).Select(service => service.Name.Value)];
         return users.Length switch
         {
-            0 => "No service of the new configuration is in it",
-            > NamesShownMax => string.Create(CultureInfo.InvariantCulture, $"Placed by it: {string.Join(", ", users.Take(NamesShownMax))} and {users.Length - NamesShownMax} more"),
-            _ => $"Placed by it: {string.Join(", ", users)}",
+            0 => "No service uses it in the new configuration",
+            > NamesShownMax => string.Create(CultureInfo.InvariantCulture,
+                $"Used by: {string.Join(", ", users.Take(NamesShownMax))} and {users.Length - NamesShownMax} more"),
+            _ => $"Used by: {string.Join(", ", users)}",
         };
     }
 
@@ -115,10 +117,11 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
             {
                 string[] differences =
                 [
-                    .. old.Dependencies.Except(present.Dependencies).Select(dependency => $"{Shown(dependency)} no longer counts"),
-                    .. present.Dependencies.Except(old.Dependencies).Select(dependency => $"{Shown(dependency)} counts from now on"),
+                    .. old.Dependencies.Except(present.Dependencies).Select(dependency => $"{Shown(dependency)} is removed"),
+                    .. present.Dependencies.Except(old.Dependencies).Select(dependency => $"{Shown(dependency)} is added"),
                 ];
-                yield return new(DeltaKind.Changed, $"dependencies of {old.Name}", $"{string.Join("; ", differences)}. It may be started, moved or stopped for that");
+                yield return new(DeltaKind.Changed, $"dependencies of {old.Name}",
+                    $"{string.Join("; ", differences)}. The service may be started, moved or stopped as a result");
             }
         }
     }
@@ -172,7 +175,8 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
     private IEnumerable<ElementDelta> Actions() =>
         definitions
             .Where(definition => definition is { NeedsStop: false, Before: not null, After: not null } && !definition.Before.Actions.SequenceEqual(definition.After.Actions))
-            .Select(definition => new ElementDelta(DeltaKind.Changed, $"resource {Label(definition)}", "intervals or time-outs of its actions differ; nothing stops or starts for that"));
+            .Select(definition => new ElementDelta(DeltaKind.Changed, $"resource {Label(definition)}",
+                "its action intervals or timeouts changed; no restart is needed"));
 
     /// <summary>
     /// What stands at a resource's place in a service and says what its failures and time-outs mean. It takes effect without that anything stops,
@@ -189,7 +193,8 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
                 string[] differences = [.. places.Zip(present[places.Key]).SelectMany(pair => Differences(pair.First, pair.Second)).Distinct()];
                 if (differences.Length > 0)
                 {
-                    yield return new(DeltaKind.Changed, $"resource {places.Key}", $"{string.Join("; ", differences)}; nothing stops or starts for that");
+                    yield return new(DeltaKind.Changed, $"resource {places.Key}",
+                        $"{string.Join("; ", differences)}; no restart is needed");
                 }
             }
         }

@@ -51,7 +51,7 @@ internal sealed class ServiceDeltas(ClusterConfiguration before, ClusterConfigur
         {
             Name = service.Name,
             Kind = ServiceDeltaKind.Removed,
-            Reason = isLeftRunning ? $"{Gone}; a {service.Tree.Type.Name} without resources below it is not stopped for that" : Gone,
+            Reason = isLeftRunning ? $"{Gone}; a {service.Tree.Type.Name} without child resources keeps running" : Gone,
             Before = service,
             Down = isLeftRunning ? [] : [.. trees.Down(service.Tree)],
             Up = [],
@@ -71,7 +71,7 @@ internal sealed class ServiceDeltas(ClusterConfiguration before, ClusterConfigur
         {
             Name = old.Name,
             Kind = ServiceDeltaKind.Replaced,
-            Reason = isKept ? $"{root.Reason}; it runs on as it was started, and the change takes effect with its next start" : root.Reason,
+            Reason = isKept ? $"{root.Reason}; it keeps running, and the change takes effect at its next start" : root.Reason,
             Before = old,
             After = present,
             Down = isKept ? [] : [.. trees.Down(old.Tree)],
@@ -102,7 +102,7 @@ internal sealed class ServiceDeltas(ClusterConfiguration before, ClusterConfigur
     private static string Count(ImmutableArray<ResourceOperation> down, ImmutableArray<ResourceOperation> up)
     {
         int starts = up.Count(operation => operation.Kind == OperationKind.Start);
-        IEnumerable<string> counts = new[] { (down.Length, "stop"), (starts, "start"), (up.Length - starts, "take over new values") }
+        IEnumerable<string> counts = new[] { (down.Length, "stop"), (starts, "start"), (up.Length - starts, "reconfigure") }
             .Where(count => count.Item1 > 0)
             .Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Item1} {count.Item2}"));
         return $"it keeps running; of its resources {string.Join(", ", counts)}";

@@ -32,7 +32,7 @@ internal sealed class TreeComparison(Func<ResourceNode, DefinitionDelta> definit
         _down[node] = new(OperationKind.Stop, node, reason);
         foreach (ResourceNode child in node.Children)
         {
-            Stop(child, $"it stands below {node.Label}, which stops");
+            Stop(child, $"its parent {node.Label} stops");
         }
     }
 
@@ -42,7 +42,7 @@ internal sealed class TreeComparison(Func<ResourceNode, DefinitionDelta> definit
         _up[node] = new(OperationKind.Start, node, reason);
         foreach (ResourceNode child in node.Children)
         {
-            Start(child, $"it stands below {node.Label}, which starts");
+            Start(child, $"its parent {node.Label} starts");
         }
     }
 
@@ -62,7 +62,7 @@ internal sealed class TreeComparison(Func<ResourceNode, DefinitionDelta> definit
             }
             else if (!present.ContainsKey(place))
             {
-                nodes.ForEach(node => Stop(node, $"it no longer stands below {parent}"));
+                nodes.ForEach(node => Stop(node, $"it is no longer a child of {parent}"));
             }
         }
 
@@ -75,7 +75,7 @@ internal sealed class TreeComparison(Func<ResourceNode, DefinitionDelta> definit
             }
             else if (!old.TryGetValue(place, out List<ResourceNode>? same))
             {
-                nodes.ForEach(node => Start(node, $"it now stands below {parent}"));
+                nodes.ForEach(node => Start(node, $"it is now a child of {parent}"));
             }
             else
             {

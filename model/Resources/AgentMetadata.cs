@@ -30,7 +30,7 @@ public static class AgentMetadata
         }
         catch (XmlException exception)
         {
-            return new(null, [$"the metadata is no XML: {exception.Message}"]);
+            return new(null, [$"the metadata is not valid XML: {exception.Message}"]);
         }
     }
 
@@ -112,7 +112,7 @@ public static class AgentMetadata
     {
         if (Text(element, "name") is not { } name)
         {
-            problems.Add("an <action> has no name; it was left out");
+            problems.Add("an <action> has no name; it is ignored");
             return null;
         }
 
@@ -124,7 +124,7 @@ public static class AgentMetadata
     {
         if (Text(element, "type") is not { } type)
         {
-            problems.Add("a <child> has no type; it was left out");
+            problems.Add("a <child> has no type; it is ignored");
             return null;
         }
 
@@ -143,7 +143,7 @@ public static class AgentMetadata
             return length;
         }
 
-        problems.Add($"{attribute}=\"{text}\" of action {Text(element, "name")} is not a length of time; none is used");
+        problems.Add($"{attribute}=\"{text}\" of action {Text(element, "name")} is not a duration; it is ignored");
         return TimeSpan.Zero;
     }
 

@@ -9,8 +9,9 @@ namespace Quorate.Cli.Demo.Live;
 internal sealed record Keyboard(int Selected, char? Prefix)
 {
     /// <summary>All keys in one line.</summary>
-    public const string Keys = "k 1-3 cut a node's power   r 1-3 give it back   up/down choose a service: "
-        + "e enable  d disable  s stop  R restart  m relocate  f kill its daemon   q quit";
+    public const string Keys =
+        "k 1-3 power off a node   r 1-3 power on   up/down choose a service: e enable  d disable  s stop  "
+        + "R restart  m relocate  f kill its daemon   q quit";
 
     /// <summary>Nothing was pressed yet.</summary>
     public static Keyboard Initial { get; } = new(0, null);

@@ -57,7 +57,8 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
         }
 
         IReadOnlyList<string> violations = Ownership.Violations(new WitnessFiles(directory.Witness).Read().All);
-        Console.WriteLine(violations.Count == 0 ? "By what the agents wrote, nothing ever ran on two nodes at once." : string.Join(Environment.NewLine, violations));
+        Console.WriteLine(violations.Count == 0
+            ? "The agents' records show that no resource ran on two nodes at once." : string.Join(Environment.NewLine, violations));
         return violations.Count == 0 ? ExitCode.Done : ExitCode.Refused;
     }
 
@@ -107,7 +108,7 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
         }
         catch (NoAnswerException silence)
         {
-            cluster.Feed.Tell($"The scheduler does not answer any more: {silence.Message}");
+            cluster.Feed.Tell($"Lost the connection to the scheduler: {silence.Message}");
         }
     }
 
@@ -144,7 +145,7 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
         _actions.RemoveAll(task => task.IsCompleted);
         if (_actions.Count >= ActionsMax)
         {
-            cluster.Feed.Tell($"{ActionsMax} things are under way already; wait for one to end");
+            cluster.Feed.Tell($"{ActionsMax} actions are already in progress; wait for one to finish");
             return;
         }
 
@@ -167,7 +168,7 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
         {
             if (!_end.IsCancellationRequested)
             {
-                cluster.Feed.Tell($"That did not work: {failure.Message}");
+                cluster.Feed.Tell($"Action failed: {failure.Message}");
             }
         }
     }
@@ -180,7 +181,7 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
             return act(node);
         }
 
-        cluster.Feed.Tell($"{name} has {(isOn ? "no power" : "power")} already");
+        cluster.Feed.Tell($"{name} is already powered {(isOn ? "off" : "on")}");
         return Task.CompletedTask;
     }
 
@@ -198,7 +199,7 @@ internal sealed class LiveDemo(DemoDirectory directory, DemoCluster cluster) : I
         string name = Narration.Short(service);
         string? resource = cluster.Configuration.FindService(service)?.Tree.Children.Select(child => child.Name).FirstOrDefault();
         cluster.Feed.Tell(resource is not null && DaemonCrash.TryCause(_files, resource)
-            ? $"You: kill the daemon of {resource}, as a crash would; the next status check must find out"
-            : $"{name} has no daemon to kill: it does not run");
+            ? $"You: kill the daemon of {resource}; the next status check will detect the crash"
+            : $"{name} has no daemon to kill: it is not running");
     }
 }

@@ -85,7 +85,7 @@ internal sealed class DemoScript(DemoDirectory directory, ClusterConfiguration c
             {
                 if (await cluster.LeaveAsync() is { Count: > 0 } unclean)
                 {
-                    throw new StepNotObservedException($"{string.Join(", ", unclean)} could not prove that everything was stopped");
+                    throw new StepNotObservedException($"{string.Join(", ", unclean)} could not verify that all services stopped");
                 }
             },
             (now, _) => Observation.Stopped(now, before, configuration.Services.SelectMany(NamesOf)), cancellation);
@@ -95,7 +95,7 @@ internal sealed class DemoScript(DemoDirectory directory, ClusterConfiguration c
     /// <exception cref="StepNotObservedException">There was.</exception>
     public void Judge()
     {
-        report.Step("Read everything the agents wrote: was anything ever run twice?");
+        report.Step("Check the agents' records for split-brain: no resource may have run on two nodes at once");
         Settle(Observation.NeverTwoOwners(_files.Read()), "two owners");
     }
 
@@ -112,7 +112,8 @@ internal sealed class DemoScript(DemoDirectory directory, ClusterConfiguration c
 
     /// <summary>Where a resource runs, as its agent wrote.</summary>
     private string NodeOf(string name) =>
-        _files.Read().HoldingStart(name)?.Node ?? throw new StepNotObservedException($"{name} does not run, though an earlier step saw it start");
+        _files.Read().HoldingStart(name)?.Node ?? throw new StepNotObservedException(
+            $"{name} is not running, although it started in an earlier step");
 
     private async Task LosePowerAsync(DemoCluster cluster, string victim, CancellationToken cancellation)
     {

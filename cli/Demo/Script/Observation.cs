@@ -25,7 +25,7 @@ internal static class Observation
         }
 
         return !nodes.Contains(start.Node) ? Finding.Lacks($"{name} started on {start.Node} instead of {Or(nodes)}")
-            : now.SignAfter(start) is null ? Finding.Lacks($"{name} started on {start.Node} but gave no sign of life there")
+            : now.SignAfter(start) is null ? Finding.Lacks($"{name} started on {start.Node} but recorded no activity there")
             : Finding.Saw($"{name} started on {start.Node}, {Seconds(start.Time - since.Time)} later");
     }
 
@@ -45,15 +45,16 @@ internal static class Observation
     /// <param name="node">Where it ran before.</param>
     /// <param name="until">CLOCK_BOOTTIME, nanoseconds; null while what it is compared with has not happened.</param>
     public static Finding Stayed(Testimony now, Moment since, string name, string node, long? until) =>
-        now.Events.Skip(since.Events).FirstOrDefault(line => line.Name == name) is { } moved ? Finding.Lacks($"{name} was to stay on {node}, but there was a {moved.Event} on {moved.Node}")
+        now.Events.Skip(since.Events).FirstOrDefault(line => line.Name == name) is { } moved ? Finding.Lacks(
+            $"{name} should have stayed on {node}, but there was a {moved.Event} on {moved.Node}")
         : until is { } instant && now.Signs.Any(sign => sign.Name == name && sign.Node == node && sign.Time > instant) ? Finding.Saw($"{name} stayed on {node}")
-        : Finding.Lacks($"{name} gave no later sign of life on {node}");
+        : Finding.Lacks($"{name} recorded no further activity on {node}");
 
     /// <summary>Since that instant nothing on the node has given a sign of life, nor started or stopped.</summary>
     public static Finding Silent(Testimony now, string node, long since) =>
         now.All.Where(line => line.Node == node && line.Time > since).MinBy(line => line.Time) is { } sign
             ? Finding.Lacks($"{node} was dead, but {sign.Name} wrote '{sign.Event}' there {Seconds(sign.Time - since)} later")
-            : Finding.Saw($"no process of {node} gave a sign of life any more");
+            : Finding.Saw($"no process of {node} recorded further activity");
 
     /// <summary>Each resource wrote down that it stopped, where it ran.</summary>
     /// <param name="now">All that was written by now.</param>
@@ -73,7 +74,7 @@ internal static class Observation
             : now.Events.IsEmpty ? Finding.Lacks("the agents wrote nothing")
             : Finding.Saw(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{now.Events.Length} starts and stops and {now.Signs.Length} signs of life: no resource ever had two owners"));
+                $"{now.Events.Length} starts and stops and {now.Signs.Length} liveness records: no resource ever had two owners"));
     }
 
     private static string Or(ImmutableArray<string> nodes) => string.Join(" or ", nodes);

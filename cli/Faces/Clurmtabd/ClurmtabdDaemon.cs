@@ -65,14 +65,14 @@ internal sealed class ClurmtabdDaemon : IDisposable
 
             if (!isEnding && FindSuccessor() is { } successor)
             {
-                await _log.SayAsync(Notice, $"{_mountPoint.Path} is kept by process {successor} now.");
+                await _log.SayAsync(Notice, $"Process {successor} has taken over {_mountPoint.Path}.");
                 return;
             }
 
             KeepingResult result = _mountPoint.Synchronize();
             if (result.IsUnmounted || IsGone())
             {
-                await _log.SayAsync(Notice, $"{_mountPoint.Path} is mounted no more.");
+                await _log.SayAsync(Notice, $"{_mountPoint.Path} is no longer mounted.");
                 return;
             }
 
@@ -132,7 +132,8 @@ internal sealed class ClurmtabdDaemon : IDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            await _log.SayAsync((int)MessageSeverity.Warning, $"Cannot read {_options.SettingsFile}, the settings stay: {SystemError.TextOf(failure)}");
+            await _log.SayAsync((int)MessageSeverity.Warning,
+                $"Cannot read {_options.SettingsFile}; keeping the previous settings: {SystemError.TextOf(failure)}");
         }
     }
 
@@ -150,7 +151,8 @@ internal sealed class ClurmtabdDaemon : IDisposable
             await _log.SayAsync(CatalogueMessage.RmtabPidNotWritten);
             await _log.SayAsync(
                 (int)MessageSeverity.Warning,
-                $"{PidFile}: {SystemError.TextOf(failure)}. Scripts do not find this process, and an unmount by force may kill it before its last write.");
+                $"{PidFile}: {SystemError.TextOf(failure)}. Scripts cannot find this process, and a forced "
+                + $"unmount may kill it before its last write.");
         }
     }
 

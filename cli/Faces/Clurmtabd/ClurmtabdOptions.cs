@@ -74,7 +74,7 @@ internal sealed record ClurmtabdOptions(
     {
         if (typed.Tokens is [{ Value: "" }])
         {
-            typed.AddError("an empty name leads nowhere");
+            typed.AddError("the path must not be empty");
         }
     }
 

@@ -32,8 +32,8 @@ internal sealed class AccessRefusedException : NoAnswerException
 
         using HttpResponseMessage refusal = response;
         string said = ClusterApi.Excerpt(ClusterApi.Said(await refusal.Content.ReadAsStringAsync(cancellation)));
-        string what = refusal.StatusCode == HttpStatusCode.Forbidden ? "does not allow that"
-            : hasToken ? "does not take this token"
+        string what = refusal.StatusCode == HttpStatusCode.Forbidden ? "denied permission"
+            : hasToken ? "rejected the token"
             : $"asks for a token and none was given: set {ApiToken.Variable} or {ApiToken.FileVariable}, or add --token-file FILE";
         throw new AccessRefusedException(
             $"{refusal.RequestMessage?.RequestUri?.GetLeftPart(UriPartial.Authority)} {what}{(said.Length > 0 ? $" ({said})" : "")}");

@@ -34,8 +34,8 @@ internal static class ApiAddress
         }
 
         throw new NoAnswerException(
-            $"no cluster to ask: set {Variable}=http://HOST:PORT to the address of a scheduler, or start a lab with ./lab up "
-            + $"(no .lab/env in {directory} or above it)");
+            $"no cluster to ask: set {Variable}=http://HOST:PORT to the address of a scheduler, or start a "
+            + $"lab with ./lab up (no .lab/env in {directory} or its parents)");
     }
 
     private static string ReadFile(string file)
@@ -74,7 +74,7 @@ internal static class ApiAddress
             if (!Uri.TryCreate(part, UriKind.Absolute, out Uri? address)
                 || (address.Scheme != Uri.UriSchemeHttp && address.Scheme != Uri.UriSchemeHttps))
             {
-                throw new NoAnswerException($"{source} says '{part}', which is not an address like http://127.0.0.1:8080");
+                throw new NoAnswerException($"{source} contains '{part}', which is not an address like http://127.0.0.1:8080");
             }
 
             addresses.Add(address);

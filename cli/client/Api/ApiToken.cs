@@ -28,12 +28,12 @@ internal static class ApiToken
             }
             catch (SettingsException failure)
             {
-                throw new AccessRefusedException($"no token to show: {failure.Message}", failure);
+                throw new AccessRefusedException($"cannot read the API token: {failure.Message}", failure);
             }
         }
 
         return string.IsNullOrEmpty(token) ? null
             : token.All(letter => letter is > ' ' and <= '~') ? token
-            : throw new AccessRefusedException($"{source} holds no token: one is letters, digits, - and _ without spaces");
+            : throw new AccessRefusedException($"{source} holds no token: expected only letters, digits, - and _");
     }
 }

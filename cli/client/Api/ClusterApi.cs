@@ -361,11 +361,13 @@ internal sealed partial class ClusterApi : IDisposable
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
-                tried.Add(string.Create(CultureInfo.InvariantCulture, $"{address.AbsoluteUri.TrimEnd('/')} (silent for {timeout.TotalSeconds:0} s)"));
+                tried.Add(string.Create(CultureInfo.InvariantCulture,
+                    $"{address.AbsoluteUri.TrimEnd('/')} (timed out after {timeout.TotalSeconds:0} s)"));
             }
         }
 
-        throw new NoAnswerException($"no answer from {string.Join(", ", tried)}; is a scheduler running there? {ApiAddress.Variable} says where to ask");
+        throw new NoAnswerException(
+            $"no answer from {string.Join(", ", tried)}; is a scheduler running there? {ApiAddress.Variable} sets the address");
     }
 
     internal static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
@@ -376,7 +378,8 @@ internal sealed partial class ClusterApi : IDisposable
         }
         catch (JsonException malformed)
         {
-            throw new NoAnswerException($"{response.RequestMessage?.RequestUri} answered with something else than expected: {malformed.Message}", malformed);
+            throw new NoAnswerException(
+                $"{response.RequestMessage?.RequestUri} returned an invalid response: {malformed.Message}", malformed);
         }
     }
 

@@ -14,12 +14,14 @@ internal static class ArbiterCommand
     private const string Word = "accept";
 
     /// <summary>The subcommand with its own ones.</summary>
-    public static Command Create() => new("arbiter", "Has the database gone back (#1130)? Show it, or take it for the truth all the same.") { Status(), Accept() };
+    public static Command Create() => new("arbiter",
+        "Check whether the cluster database lost committed data (#1130), or accept the loss.") { Status(), Accept() };
 
     private static Command Status()
     {
-        Option<bool> json = new("--json") { Description = "Print JSON and nothing else." };
-        Command status = new("status", "Show how far the database counts, and how far it was seen to count before.") { json };
+        Option<bool> json = new("--json") { Description = "Print JSON." };
+        Command status = new("status",
+            "Compare the database's position with the highest position that the quorum replicas have seen.") { json };
         status.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
@@ -37,9 +39,10 @@ internal static class ArbiterCommand
 
     private static Command Accept()
     {
-        Option<bool> yes = new("--yes") { Description = "Do not ask. Without it, and without a terminal, nothing is accepted." };
+        Option<bool> yes = new("--yes") { Description = "Do not ask for confirmation. Required without a terminal." };
         WaitOptions waiting = new();
-        Command accept = new("accept", "Take a database that went back for the truth. What was committed in the forgotten time is lost.") { yes };
+        Command accept = new("accept",
+            "Resume with a database that lost committed data. The missing changes are discarded permanently.") { yes };
         waiting.AddTo(accept);
         accept.SetAction(async (parsed, cancellation) =>
         {
@@ -54,7 +57,7 @@ internal static class ArbiterCommand
             await PrintAsync(Console.Error, [.. ArbiterText.Lines(view), .. ArbiterText.Consequences]);
             if (!parsed.GetValue(yes) && !await IsConfirmedAsync())
             {
-                await Console.Error.WriteLineAsync($"Nothing was accepted. Type {Word} when asked, or say --yes.");
+                await Console.Error.WriteLineAsync($"Nothing was accepted. Type {Word} when asked, or use --yes.");
                 return ExitCode.Refused;
             }
 
@@ -72,7 +75,7 @@ internal static class ArbiterCommand
             return false;
         }
 
-        await Console.Error.WriteAsync($"Type {Word} to go on: ");
+        await Console.Error.WriteAsync($"Type {Word} to continue: ");
         return await Console.In.ReadLineAsync() is { } typed && typed.Trim() == Word;
     }
 

@@ -11,11 +11,12 @@ internal static class ArbiterText
     /// <summary>What an acceptance means.</summary>
     public static readonly IReadOnlyList<string> Consequences =
     [
-        "Accepting it means:",
-        "  What was committed between both points is lost for good. If a database that knows it can be brought back, do that instead.",
-        "  Every node joins anew or is fenced before services start. Make sure that no node runs services that this database does not know of.",
-        "  It is refused while a node whom no time ends may still run something: one that keeps its services, is in maintenance, or is silent since.",
-        "  Commands of the forgotten time (disabled services, relocations) have to be given again.",
+        "If you accept this database:",
+        "  The missing commits are lost permanently. If you can restore a database that has them, do that instead.",
+        "  Every node must rejoin or be fenced before services start. Check that no node runs a service unknown to this database.",
+        "  The command is refused while a node that may not self-fence could still run services: one with "
+        + "on_lease_loss=keep, in maintenance mode, or unreachable since the data loss.",
+        "  You must repeat the lost commands, such as disable and relocate.",
     ];
 
     /// <summary>One line of judgement, then one for each replica.</summary>
@@ -23,14 +24,16 @@ internal static class ArbiterText
     {
         yield return view.IsTrusted switch
         {
-            true => "The database has not gone back.",
-            false => "The database WENT BACK (#1130): no lease is given, services are stopped, until somebody says quorate arbiter accept.",
-            null => "No quorum replica was heard of lately, so nothing is known about the database.",
+            true => "No loss of committed data has been detected.",
+            false => "The database LOST COMMITTED DATA (#1130). No leases are granted and services are stopped. "
+                + "Restore the data, or run quorate arbiter accept.",
+            null => "The database's state is unknown: no quorum replica has reported recently.",
         };
         foreach (ArbiterReplicaView replica in view.Replicas)
         {
-            yield return $"  {replica.Replica}: it stands at {Point(replica.Stored)}{Seen(replica)} ({(replica.IsTrusted ? "trusted" : "not trusted")}, "
-                + $"said at {replica.SeenAt.ToLocalTime().ToString("HH:mm:ss", CultureInfo.InvariantCulture)})";
+            yield return $"  {replica.Replica}: database at {Point(replica.Stored)}{Seen(replica)} "
+                + $"({(replica.IsTrusted ? "trusted" : "not trusted")}, reported at "
+                + $"{replica.SeenAt.ToLocalTime().ToString("HH:mm:ss", CultureInfo.InvariantCulture)})";
         }
     }
 
@@ -41,10 +44,10 @@ internal static class ArbiterText
     private static string Seen(ArbiterReplicaView replica) => replica switch
     {
         { Stored: { } stored, Highest: var highest } when (stored.Era, stored.Sequence).CompareTo((highest.Era, highest.Sequence)) >= 0 =>
-            replica.IsTrusted ? "" : ", counted on since; quorate events shows with #1130 from where it went back",
-        _ => $"; {Point(replica.Highest)} was seen before",
+            replica.IsTrusted ? "" : ", advanced since the loss; see #1130 in quorate events for the lost range",
+        _ => $"; expected at least {Point(replica.Highest)}",
     };
 
     private static string Point(ArbiterPoint? point) =>
-        point is null ? "an unknown point" : string.Create(CultureInfo.InvariantCulture, $"era {point.Era}, sequence {point.Sequence}");
+        point is null ? "an unknown position" : string.Create(CultureInfo.InvariantCulture, $"era {point.Era}, sequence {point.Sequence}");
 }

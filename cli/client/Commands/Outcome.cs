@@ -23,7 +23,8 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
         if (reply.Result is not { } result)
         {
             return wait is { } waited
-                ? new Outcome(Cli.ExitCode.NoAnswer, [string.Create(CultureInfo.InvariantCulture, $"{what}: not finished after {waited.TotalSeconds:0} s; it goes on as operation {reply.Operation ?? "unknown"}")])
+                ? new Outcome(Cli.ExitCode.NoAnswer, [string.Create(CultureInfo.InvariantCulture,
+                    $"{what}: not finished after {waited.TotalSeconds:0} s; it continues as operation {reply.Operation ?? "unknown"}")])
                 : new Outcome(Cli.ExitCode.Done, [$"{what}: accepted as operation {reply.Operation ?? "unknown"}"]);
         }
 

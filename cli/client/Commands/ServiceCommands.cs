@@ -10,11 +10,11 @@ namespace Quorate.Cli.Commands;
 /// <remarks>Source: clusvcadm(8) options -e -d -s -R -r -Z -U -c; rgmanager.md 5.1.</remarks>
 internal static class ServiceCommands
 {
-    public static Command Enable() => Create("enable", "Let a service run, and start it.", takesNode: true);
+    public static Command Enable() => Create("enable", "Enable and start a service.", takesNode: true);
 
     public static Command Disable()
     {
-        Command command = Create("disable", "Stop a service and keep it off, whatever happens, until it is enabled.", takesNode: false);
+        Command command = Create("disable", "Stop a service and keep it stopped until it is enabled.", takesNode: false);
         command.Options.Add(ConfirmStoppedOn);
         return command;
     }
@@ -30,29 +30,38 @@ internal static class ServiceCommands
 
     public static Command Relocate() => Create("relocate", "Move a service to another node.", takesNode: true);
 
-    public static Command Migrate() => Create("migrate", "Move a service to another node while it runs (a vm without resources below it).", takesNode: true);
+    public static Command Migrate() => Create("migrate",
+        "Migrate a running virtual machine to another node. The vm must have no child resources.", takesNode: true);
 
-    public static Command Freeze() => Create("freeze", "Leave a service alone, whatever happens, until it is unfrozen.", takesNode: false);
+    public static Command Freeze() => Create("freeze",
+        "Suspend status checks, recovery and relocation of a service until it is unfrozen.", takesNode: false);
 
-    public static Command Unfreeze() => Create("unfreeze", "Take care of a frozen service again.", takesNode: false);
+    public static Command Unfreeze() => Create("unfreeze", "Resume management of a frozen service.", takesNode: false);
 
-    public static Command Convalesce() => Create("convalesce", "Start again what was left stopped of a service that runs without it (flag partial).", takesNode: false);
+    public static Command Convalesce() => Create("convalesce",
+        "Restart the failed non-critical resources of a service (flag partial).", takesNode: false);
 
-    public static Command Unpark() => Create("unpark", "Take up a service again that was set aside after an internal error (flag parked), once you have looked where it runs.", takesNode: false);
+    public static Command Unpark() => Create("unpark",
+        "Resume management of a service that was quarantined after an internal error (flag parked). Check "
+        + "first where it is running.", takesNode: false);
 
-    private static readonly Option<bool> Hold = new("--hold") { Description = "Keep it stopped whatever nodes come and go, until it is enabled." };
+    private static readonly Option<bool> Hold = new("--hold")
+    {
+        Description = "Keep the service stopped across membership changes, until it is enabled.",
+    };
 
     /// <summary>Rule S11: the only word that frees a service whose stop was never proven, beside a proof.</summary>
     private static readonly Option<string?> ConfirmStoppedOn = new("--confirm-stopped")
     {
-        Description = "Your word that a service which failed to stop does not run on NODE. Look before you say it: two copies destroy data.",
+        Description = "Confirm that a service that failed to stop is not running on NODE. Check first: a second "
+            + "instance can corrupt shared data.",
         HelpName = "NODE",
     };
 
     private static Command Create(string verb, string description, bool takesNode)
     {
-        Argument<string> service = new("SERVICE") { Description = "Name of the service; without a type, 'service:' is meant." };
-        Option<string?> node = new("--node", "-n") { Description = "The node to run on. Default: the best one.", HelpName = "NODE" };
+        Argument<string> service = new("SERVICE") { Description = "The service. The default type is 'service:'." };
+        Option<string?> node = new("--node", "-n") { Description = "The target node. Default: the best eligible node.", HelpName = "NODE" };
         WaitOptions waiting = new();
         Command command = new(verb, description) { service };
         if (takesNode)

@@ -18,11 +18,11 @@ internal sealed class WaitOptions
         HelpName = "SECONDS",
     };
 
-    private readonly Option<bool> _noWait = new("--no-wait") { Description = "Return as soon as the cluster has accepted it." };
+    private readonly Option<bool> _noWait = new("--no-wait") { Description = "Return as soon as the cluster has accepted the command." };
 
     private readonly Option<string?> _requestId = new("--request-id")
     {
-        Description = "Key of this request: the same key again never acts twice. Default: a new one.",
+        Description = "Idempotency key: a repeated request with the same key runs only once. Default: a new key.",
         HelpName = "ID",
     };
 

@@ -40,11 +40,13 @@ internal static class ConfigCommand
     {
         Argument<string[]> files = new("FILE")
         {
-            Description = "The cluster.conf to take the place of the one in force; two files are compared with each other, the first being the older.",
+            Description = "A cluster.conf to compare with the active configuration, or two files: the old, then the new.",
             Arity = new ArgumentArity(1, 2),
         };
-        Option<bool> json = new("--json") { Description = "Print the differences as JSON and nothing else." };
-        Command diff = new("diff", "Show what a new configuration would stop, start or reconfigure, and why. Exit: 0 nothing, 1 something, 3 unreadable or no answer.")
+        Option<bool> json = new("--json") { Description = "Print the differences as JSON." };
+        Command diff = new("diff",
+            "Show what a new configuration would stop, start or reconfigure, and why. Exit: 0 no changes, "
+            + "1 changes, 3 unreadable or no answer.")
         {
             files, json,
         };
@@ -69,7 +71,8 @@ internal static class ConfigCommand
         ConfigurationView? live = await api.GetConfigurationAsync(version: null, cancellation);
         if (live?.Text is not { } text || ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is not { } before)
         {
-            await Console.Error.WriteLineAsync("quorate: the cluster has no configuration that can be read here");
+            await Console.Error.WriteLineAsync(
+                "quorate: cannot read the cluster's active configuration; check it with quorate config show");
             return Unreadable;
         }
 
@@ -81,7 +84,7 @@ internal static class ConfigCommand
         ClusterConfiguration? configuration = ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, error);
         if (configuration is null)
         {
-            error.WriteLine($"quorate: {file} gave no configuration; nothing to compare");
+            error.WriteLine($"quorate: cannot load {file}; nothing to compare");
         }
 
         return configuration;

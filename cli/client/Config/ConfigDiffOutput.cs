@@ -104,7 +104,7 @@ internal static class ConfigDiffOutput
         { Kind: ServiceDeltaKind.Added } => "is added",
         { Kind: ServiceDeltaKind.Removed } => "is removed",
         { Kind: ServiceDeltaKind.Replaced, Down.IsEmpty: true } => "is changed",
-        { Kind: ServiceDeltaKind.Replaced } => "stops and is placed anew",
+        { Kind: ServiceDeltaKind.Replaced } => "stops and is placed again",
         _ => "is adjusted",
     };
 

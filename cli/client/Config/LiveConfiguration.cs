@@ -18,10 +18,17 @@ internal static class LiveConfiguration
     /// <summary><c>quorate config apply FILE</c>.</summary>
     public static Command Apply()
     {
-        Argument<string> file = new("FILE") { Description = "The new cluster.conf; its config_version must be above the one in force." };
-        Option<string?> requestId = new("--request-id") { Description = "Your own id for this request: the same id is never carried out twice." };
-        Option<bool> json = Json("the answer");
-        Command apply = new("apply", "Check a cluster.conf and put it into force; what runs follows it. See first what it would change: quorate config diff FILE.")
+        Argument<string> file = new("FILE")
+        {
+            Description = "The new cluster.conf. Its config_version must be higher than the active one.",
+        };
+        Option<string?> requestId = new("--request-id")
+        {
+            Description = "Idempotency key: a repeated request with the same key runs only once.",
+        };
+        Option<bool> json = Json("the result");
+        Command apply = new("apply",
+            "Validate and apply a cluster.conf. Services may restart or move; preview with quorate config diff FILE.")
         {
             file, requestId, json,
         };
@@ -58,15 +65,16 @@ internal static class LiveConfiguration
     /// <summary><c>quorate config show</c>.</summary>
     public static Command Show()
     {
-        Option<int?> version = new("--version") { Description = "An earlier one; without this, the one in force." };
+        Option<int?> version = new("--version") { Description = "The version to print. Default: the active one." };
         Option<bool> json = Json("version, digest, time and text");
-        Command show = new("show", "Print the cluster.conf in force, or an earlier one, as it was given.") { version, json };
+        Command show = new("show", "Print the active cluster.conf, or an earlier version.") { version, json };
         show.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
             if (await api.GetConfigurationAsync(parsed.GetValue(version), cancellation) is not { } found)
             {
-                await Console.Error.WriteLineAsync($"quorate: version {parsed.GetValue(version)} was never in force; quorate config history lists those that were");
+                await Console.Error.WriteLineAsync(
+                    $"quorate: version {parsed.GetValue(version)} does not exist; see quorate config history");
                 return ExitCode.Refused;
             }
 
@@ -81,7 +89,7 @@ internal static class LiveConfiguration
     public static Command History()
     {
         Option<bool> json = Json("the versions");
-        Command history = new("history", "List every configuration that was in force, newest first.") { json };
+        Command history = new("history", "List all applied configuration versions, newest first.") { json };
         history.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
@@ -110,5 +118,5 @@ internal static class LiveConfiguration
         return string.Create(CultureInfo.InvariantCulture, $"{version.Version,6}  {version.Since.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {version.Digest[..12]}  {mark,-8}  {by}");
     }
 
-    private static Option<bool> Json(string what) => new("--json") { Description = $"Print {what} as JSON and nothing else." };
+    private static Option<bool> Json(string what) => new("--json") { Description = $"Print {what} as JSON." };
 }

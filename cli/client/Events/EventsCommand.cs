@@ -23,9 +23,14 @@ internal static class EventsCommand
     /// <summary><c>quorate events [--follow] [--service SERVICE] [--last N] [--json]</c>.</summary>
     public static Command Create()
     {
-        Option<bool> follow = new("--follow", "-f") { Description = "Go on, and print each event as it happens, until interrupted." };
-        Option<string?> service = new("--service") { Description = "Only those about this service; without a type, 'service:' is meant.", HelpName = "SERVICE" };
-        Option<int> last = new("--last") { Description = $"How many of the newest, 0 to {EventsMax}. Default: {EventsShown}.", HelpName = "N", DefaultValueFactory = _ => EventsShown };
+        Option<bool> follow = new("--follow", "-f") { Description = "Print new events until interrupted." };
+        Option<string?> service = new("--service") { Description = "Show only events of this service.", HelpName = "SERVICE" };
+        Option<int> last = new("--last")
+        {
+            Description = $"The number of recent events, 0 to {EventsMax}.",
+            HelpName = "N",
+            DefaultValueFactory = _ => EventsShown,
+        };
         last.Validators.Add(result =>
         {
             if (OptionNumber.Of(result) is < 0 or > EventsMax)
@@ -33,8 +38,9 @@ internal static class EventsCommand
                 result.AddError($"--last takes 0 to {EventsMax}");
             }
         });
-        Option<bool> json = new("--json") { Description = "Print each event as a line of JSON and nothing else." };
-        Command command = new("events", "Show what happened in the cluster: nodes, services, commands, fencing, numbered messages.") { follow, service, last, json };
+        Option<bool> json = new("--json") { Description = "Print each event as a line of JSON." };
+        Command command = new("events",
+            "Show cluster events: nodes, services, commands, fencing, numbered messages.") { follow, service, last, json };
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName? about = parsed.GetValue(service) is { Length: > 0 } name ? ServiceName.Parse(name) : null;
@@ -82,7 +88,7 @@ internal static class EventsCommand
                 }
                 catch (NoAnswerException silence) when (heard is not null && silence is not AccessRefusedException)
                 {
-                    await Console.Error.WriteLineAsync($"quorate: {silence.Message}; trying again");
+                    await Console.Error.WriteLineAsync($"quorate: {silence.Message}; retrying");
                 }
 
                 await Task.Delay(ConnectAgainAfter, cancellation);

@@ -18,10 +18,10 @@ internal sealed record Face(string Word, string Description, Func<IReadOnlyList<
     /// <summary>All that the client runs itself.</summary>
     public static IReadOnlyList<Face> All { get; } =
     [
-        new("clustat", "The cluster's state as clustat(8) shows it.", ClustatFace.RunAsync),
-        new("clusvcadm", "Commands to services as clusvcadm(8) takes them.", ClusvcadmFace.RunAsync),
-        new("clufindhostname", "The host name of an address, or a name's full name.", ClufindhostnameFace.RunAsync),
-        new("clulog", "Write a line to the system's log.", ClulogFace.RunAsync),
+        new("clustat", "Show the cluster's status, like rgmanager's clustat.", ClustatFace.RunAsync),
+        new("clusvcadm", "Control services, like rgmanager's clusvcadm.", ClusvcadmFace.RunAsync),
+        new("clufindhostname", "Resolve an address or a short name to a full host name.", ClufindhostnameFace.RunAsync),
+        new("clulog", "Write a message to the system log.", ClulogFace.RunAsync),
     ];
 
     /// <summary>The version that <c>-v</c> prints.</summary>

@@ -15,8 +15,12 @@ internal static class FenceCommand
     /// <summary>The subcommand with its own ones.</summary>
     public static Command Create()
     {
-        Argument<string> node = new("NODE") { Description = "The node to cut off, alive or not. Its services start elsewhere once it is proven off." };
-        Command command = new("fence", "Cut a node off by its fence devices, now; or say that it is off; or show what devices answered.") { Acknowledge(), Log() };
+        Argument<string> node = new("NODE")
+        {
+            Description = "The node to fence, even if it is online. Its services start elsewhere once fencing is confirmed.",
+        };
+        Command command = new("fence",
+            "Fence a node with its fence devices, confirm manual fencing, or show fencing attempts.") { Acknowledge(), Log() };
         command.Arguments.Add(node);
         AddOrder(command, "fence", node, (api, name, request, wait, cancellation) => api.FenceAsync(name, request, wait, cancellation));
         return command;
@@ -24,8 +28,10 @@ internal static class FenceCommand
 
     private static Command Acknowledge()
     {
-        Argument<string> node = new("NODE") { Description = "The lost node. Make sure that its power is off before you say so." };
-        Command acknowledge = new("ack", "Confirm that a lost node is off: its services may then start elsewhere.") { node };
+        Argument<string> node = new("NODE") { Description = "The lost node." };
+        Command acknowledge = new("ack",
+            "Confirm that a lost node is powered off, so that its services can start elsewhere. Check first: "
+            + "if it is still running, shared data can be corrupted.") { node };
         AddOrder(acknowledge, "fence ack", node, (api, name, request, wait, cancellation) => api.AcknowledgeFenceAsync(name, request, wait, cancellation));
         return acknowledge;
     }
@@ -35,7 +41,7 @@ internal static class FenceCommand
     {
         Option<string?> incarnation = new("--incarnation")
         {
-            Description = "The incarnation meant (status --json). Default: the one that is there now.",
+            Description = "The node's incarnation, from status --json. Default: the current one.",
             HelpName = "ID",
         };
         WaitOptions waiting = new();
@@ -54,8 +60,8 @@ internal static class FenceCommand
 
     private static Command Log()
     {
-        Argument<string?> node = new("NODE") { Description = "Only of this node.", Arity = ArgumentArity.ZeroOrOne };
-        Command log = new("log", "Show what fence agents were told, and what they came to.") { node };
+        Argument<string?> node = new("NODE") { Description = "Show only attempts to fence this node.", Arity = ArgumentArity.ZeroOrOne };
+        Command log = new("log", "Show fence agent calls and their results.") { node };
         log.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
@@ -67,7 +73,7 @@ internal static class FenceCommand
 
             if (attempts.Count == 0)
             {
-                await Console.Error.WriteLineAsync("Nobody was fenced by a device yet.");
+                await Console.Error.WriteLineAsync("No fencing attempts are recorded.");
             }
 
             return ExitCode.Done;

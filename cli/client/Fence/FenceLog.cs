@@ -18,7 +18,7 @@ internal static class FenceLog
     {
         "isOff" => "it is off",
         "isOn" => "it is still on",
-        "timedOut" => "no answer in time",
+        "timedOut" => "timed out",
         "unstartable" => "cannot be run",
         _ => outcome,
     };

@@ -23,16 +23,17 @@ internal static class HealthCommand
     {
         Argument<string> address = new("ADDRESS")
         {
-            Description = $"Where it serves HTTP (Quorate:Urls). Default: {AddressDefault}",
+            Description = $"The daemon's HTTP address (Quorate:Urls). Default: {AddressDefault}",
             HelpName = "http://HOST:PORT",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Command health = new("health", "Ask one program (quorum, scheduler, executor, rmtab) whether it is ready, and why not. 0 ready, 1 not ready, 3 no answer.") { address };
+        Command health = new("health",
+            "Check whether a daemon (quorum, scheduler, executor, rmtab) is ready. Exit: 0 ready, 1 not ready, 3 no answer.") { address };
         health.Validators.Add(typed =>
         {
             if (typed.GetValue(address) is { } given && !IsAddress(given))
             {
-                typed.AddError($"'{given}' is no address like {AddressDefault}");
+                typed.AddError($"'{given}' is not an address like {AddressDefault}");
             }
         });
         health.SetAction((parsed, cancellation) => AskAsync(parsed.GetValue(address) ?? AddressDefault, cancellation));
@@ -49,7 +50,7 @@ internal static class HealthCommand
             using HttpResponseMessage response = await client.GetAsync(new Uri($"{address.TrimEnd('/')}/health/ready"), cancellation);
             if (response.StatusCode is not (HttpStatusCode.OK or HttpStatusCode.ServiceUnavailable))
             {
-                throw new NoAnswerException($"{address} answered {(int)response.StatusCode}: is it a program of Quorate?");
+                throw new NoAnswerException($"{address} returned HTTP {(int)response.StatusCode}; check that it is a Quorate daemon");
             }
 
             await Console.Out.WriteLineAsync(TextOf(await response.Content.ReadAsStringAsync(cancellation)));
@@ -61,7 +62,7 @@ internal static class HealthCommand
         }
         catch (JsonException foreign)
         {
-            throw new NoAnswerException($"{address} answered something else: is it a program of Quorate?", foreign);
+            throw new NoAnswerException($"{address} returned an invalid response; check that it is a Quorate daemon", foreign);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

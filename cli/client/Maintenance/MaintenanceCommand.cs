@@ -12,15 +12,15 @@ namespace Quorate.Cli.Maintenance;
 internal static class MaintenanceCommand
 {
     /// <summary>The subcommand with its two words.</summary>
-    public static Command Create() => new("maintenance", "Suspend self-stop and recovery of the whole cluster while you work on it, or resume them.")
+    public static Command Create() => new("maintenance", "Turn cluster-wide maintenance mode on or off.")
     {
-        Switch("on", "From now on nothing is stopped, recovered or fenced but on your order."),
-        Switch("off", "Everything is looked at again: what does not run as it should is recovered."),
+        Switch("on", "Suspend automatic stops, recovery and fencing."),
+        Switch("off", "Resume normal operation: check all services and recover failed ones."),
     };
 
     private static Command Switch(string word, string description)
     {
-        Option<bool> json = new("--json") { Description = "Print the answer as JSON and nothing else." };
+        Option<bool> json = new("--json") { Description = "Print the result as JSON." };
         WaitOptions waiting = new();
         Command command = new(word, description) { json };
         waiting.AddTo(command);

@@ -24,8 +24,8 @@ internal static partial class MessagesCommand
     /// <summary><c>quorate messages [--json]</c>.</summary>
     public static Command Messages()
     {
-        Option<bool> json = new("--json") { Description = "Print all of every message as JSON and nothing else." };
-        Command messages = new("messages", "List every numbered message. See what to do about one: quorate explain NUMBER.") { json };
+        Option<bool> json = new("--json") { Description = "Print the messages as JSON, with causes and remedies." };
+        Command messages = new("messages", "List the numbered messages. For details, run quorate explain NUMBER.") { json };
         messages.SetAction(parsed =>
         {
             Console.Out.WriteLine(parsed.GetValue(json) ? Json(MessageCatalogue.All) : string.Join(Environment.NewLine, MessageCatalogue.All.Select(Line)));
@@ -38,7 +38,7 @@ internal static partial class MessagesCommand
     public static Command Explain()
     {
         Argument<string> number = new("NUMBER") { Description = "The number after '#', such as 33 or '#33'." };
-        Command explain = new("explain", "Say what a numbered message means, why it happens and what to do.") { number };
+        Command explain = new("explain", "Show the cause and remedy of a numbered message.") { number };
         explain.SetAction(async (parsed, cancellation) =>
         {
             string typed = parsed.GetRequiredValue(number);
@@ -65,13 +65,13 @@ internal static partial class MessagesCommand
         }
         catch (NoAnswerException silence)
         {
-            return $"When it came last is not known: {silence.Message}";
+            return $"Cannot list recent occurrences: {silence.Message}";
         }
     }
 
     /// <summary>The last occurrences as a person reads them, oldest first.</summary>
     public static string Occurrences(IReadOnlyList<MessageView> messages) => messages.Count == 0
-        ? "It has not been raised in this cluster, as far as that is kept."
+        ? "No occurrence is recorded in this cluster."
         : string.Join(Environment.NewLine, messages.Select(message =>
             $"{message.At.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {message.Component}{(message.Node is { } node ? $" {node}" : "")}  {message.Text}").Prepend("Last in this cluster:"));
 
@@ -80,12 +80,12 @@ internal static partial class MessagesCommand
 
     /// <summary>Why nothing is explained. From 1000 on a number may be the event id of a plain line in a log.</summary>
     public static string Unknown(string typed) => NumberOf(typed) is { } number and >= MessageCatalogue.OwnNumbersFrom
-        ? $"{number} is not in the catalogue; if a log shows it, its line there says what happened"
+        ? $"{number} is not in the catalogue; if it is a log event id, see the text of that log line"
         : $"there is no message {typed}; quorate messages lists them";
 
     /// <summary>One message on one line: severity, number, wording.</summary>
     public static string Line(MessageDefinition message) =>
-        $"{message.Severity.ToString().ToLowerInvariant(),-9}  {message.Headline}{(message.IsPossible ? "" : "  (cannot happen any more)")}";
+        $"{message.Severity.ToString().ToLowerInvariant(),-9}  {message.Headline}{(message.IsPossible ? "" : "  (obsolete)")}";
 
     /// <summary>All that is known of a message, for a person in a hurry: what it is, why, what to do.</summary>
     /// <param name="message">Which.</param>
@@ -101,7 +101,7 @@ internal static partial class MessagesCommand
         ];
         if (message.WhyImpossible is { } why)
         {
-            lines.Add(Folded("Not here:   ", why, columns));
+            lines.Add(Folded("Obsolete:   ", why, columns));
         }
 
         lines.Add(Folded("What to do: ", message.Remedy, columns));

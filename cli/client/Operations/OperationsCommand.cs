@@ -17,13 +17,18 @@ internal static class OperationsCommand
     /// <summary><c>quorate operations [--service SERVICE] [--node NODE] [--state STATE] [--command COMMAND] [--result RESULT] [--last N] [--before OPERATION] [--json]</c>.</summary>
     public static Command Create()
     {
-        Option<string?> service = Filter("--service", "SERVICE", "Only commands about this service; without a type, 'service:' is meant.");
-        Option<string?> node = Filter("--node", "NODE", "Only commands about this node, or with it as their target.");
-        Option<string?> state = Filter("--state", "STATE,...", "Only those that are accepted, taken or answered.");
-        Option<string?> verb = Filter("--command", "COMMAND,...", "Only these commands, as relocate or drain.");
-        Option<string?> result = Filter("--result", "RESULT,...", "Only those that ended so, as success, fail or noNode.");
-        Option<string?> before = Filter("--before", "OPERATION", "Only those before this one: the last one listed, to go on from there.");
-        Option<int> last = new("--last") { Description = $"How many of the newest, 1 to {OperationsMax}. Default: {OperationsShown}.", HelpName = "N", DefaultValueFactory = _ => OperationsShown };
+        Option<string?> service = Filter("--service", "SERVICE", "Show only commands for this service.");
+        Option<string?> node = Filter("--node", "NODE", "Show only commands that concern or target this node.");
+        Option<string?> state = Filter("--state", "STATE,...", "Show only these states: accepted, taken, answered.");
+        Option<string?> verb = Filter("--command", "COMMAND,...", "Show only these commands, such as relocate or drain.");
+        Option<string?> result = Filter("--result", "RESULT,...", "Show only these results, such as success, fail or noNode.");
+        Option<string?> before = Filter("--before", "OPERATION", "Show only operations older than this one, for paging.");
+        Option<int> last = new("--last")
+        {
+            Description = $"The number of recent operations, 1 to {OperationsMax}.",
+            HelpName = "N",
+            DefaultValueFactory = _ => OperationsShown,
+        };
         last.Validators.Add(given =>
         {
             if (OptionNumber.Of(given) is < 1 or > OperationsMax)
@@ -31,8 +36,9 @@ internal static class OperationsCommand
                 given.AddError($"--last takes 1 to {OperationsMax}");
             }
         });
-        Option<bool> json = new("--json") { Description = "Print the commands as JSON and nothing else." };
-        Command command = new("operations", "List the commands that were given and what became of them, newest first.") { service, node, state, verb, result, last, before, json };
+        Option<bool> json = new("--json") { Description = "Print the commands as JSON." };
+        Command command = new("operations",
+            "List submitted commands and their results, newest first.") { service, node, state, verb, result, last, before, json };
         command.SetAction((parsed, cancellation) =>
         {
             (string Name, string? Value)[] filters =

@@ -16,7 +16,7 @@ internal static class OperationsText
     {
         if (operations.Count == 0)
         {
-            return ["No such command was given, as far as that is kept."];
+            return ["No matching commands are recorded."];
         }
 
         IEnumerable<string> lines = operations.SelectMany(operation => isOnOneLine

@@ -13,7 +13,7 @@ internal static class QueuesCommand
     public static Command Create()
     {
         Option<bool> json = Json();
-        Command command = new("queues", "Show what waits in the queues, and what is parked because it failed.") { Show(), Replay(), Drop() };
+        Command command = new("queues", "Show queue lengths and parked (dead-lettered) messages.") { Show(), Replay(), Drop() };
         command.Options.Add(json);
         command.SetAction(async (parsed, cancellation) =>
         {
@@ -48,10 +48,11 @@ internal static class QueuesCommand
     private static Command Replay()
     {
         Argument<string?> id = new("ID") { Description = "The id that `quorate queues` shows.", Arity = ArgumentArity.ZeroOrOne };
-        Option<bool> all = new("--all") { Description = "All that is parked." };
-        Option<string?> queue = new("--queue") { Description = "With --all: only what failed in this queue.", HelpName = "QUEUE" };
+        Option<bool> all = new("--all") { Description = "Replay all parked messages." };
+        Option<string?> queue = new("--queue") { Description = "With --all: replay only this queue's messages.", HelpName = "QUEUE" };
         Option<bool> json = Json();
-        Command replay = new("replay", "Put a parked message back where it failed. It keeps its id: what was done once is not done twice.") { id, all, queue, json };
+        Command replay = new("replay",
+            "Return a parked message to its queue. It keeps its id, so completed work is not repeated.") { id, all, queue, json };
         replay.Validators.Add(typed =>
         {
             if ((typed.GetValue(id) is null) != typed.GetValue(all))
@@ -60,7 +61,7 @@ internal static class QueuesCommand
             }
             else if (typed.GetValue(queue) is not null && !typed.GetValue(all))
             {
-                typed.AddError("--queue goes with --all");
+                typed.AddError("--queue requires --all");
             }
         });
         replay.SetAction(async (parsed, cancellation) =>
@@ -80,9 +81,9 @@ internal static class QueuesCommand
     private static Command Drop()
     {
         Argument<string> id = Id();
-        Option<bool> yes = new("--yes") { Description = "Really. A dropped message is gone for good." };
+        Option<bool> yes = new("--yes") { Description = "Confirm the deletion, which cannot be undone." };
         Option<bool> json = Json();
-        Command drop = new("drop", "Remove a parked message for good.") { id, yes, json };
+        Command drop = new("drop", "Delete a parked message permanently.") { id, yes, json };
         drop.SetAction(async (parsed, cancellation) =>
         {
             string wanted = parsed.GetRequiredValue(id);
@@ -93,7 +94,8 @@ internal static class QueuesCommand
             }
 
             return await api.GetParkedAsync(wanted, cancellation) is { } message
-                ? await RefuseAsync([.. QueuesText.Details(message), $"Nothing was dropped. To remove it for good: quorate queues drop {wanted} --yes"])
+                ? await RefuseAsync([.. QueuesText.Details(message),
+                    $"Nothing was dropped. To delete it permanently: quorate queues drop {wanted} --yes"])
                 : await RefuseAsync(NotParked(wanted));
         });
         return drop;
@@ -101,7 +103,7 @@ internal static class QueuesCommand
 
     private static Argument<string> Id() => new("ID") { Description = "The id that `quorate queues` shows." };
 
-    private static Option<bool> Json() => new("--json") { Description = "Print JSON and nothing else." };
+    private static Option<bool> Json() => new("--json") { Description = "Print JSON." };
 
     private static string NotParked(string id) => $"quorate: no parked message has the id '{id}'; quorate queues lists them";
 

@@ -20,7 +20,7 @@ internal static class QueuesText
 
         if (view.Unavailable.Length > 0)
         {
-            yield return $"The queues of the bus are not shown: {view.Unavailable}";
+            yield return $"Cannot list the broker's queues: {view.Unavailable}";
         }
 
         yield return "";
@@ -37,7 +37,7 @@ internal static class QueuesText
     public static IReadOnlyList<string> Details(ParkedMessageView message) =>
     [
         $"Id:          {message.Id}",
-        $"Message id:  {message.MessageId ?? "none: each copy of it counts as a message of its own"}",
+        $"Message id:  {message.MessageId ?? "none: duplicates cannot be detected"}",
         $"Queue:       {message.Queue} ({message.Kind})",
         $"Parked at:   {At(message)}",
         $"Type:        {message.Type}",

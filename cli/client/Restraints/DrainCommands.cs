@@ -15,9 +15,10 @@ internal static class DrainCommands
 {
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
 
-    public static Command Drain() => Create("drain", isOn: true, "Take a node out of use: its services leave it, and nothing is started there until it is undrained. Waits until it runs nothing.");
+    public static Command Drain() => Create("drain", isOn: true,
+        "Move all services off a node and start none there until it is undrained. Waits until the node is empty.");
 
-    public static Command Undrain() => Create("undrain", isOn: false, "Put a drained node into use again.");
+    public static Command Undrain() => Create("undrain", isOn: false, "Allow a drained node to run services again.");
 
     /// <summary>What a node still has, by name.</summary>
     public static IReadOnlyList<ServiceView> On(ClusterView cluster, NodeName node) => [.. cluster.Services.Where(service => service.Owner == node)];
@@ -63,11 +64,12 @@ internal static class DrainCommands
         if (HeldOn(cluster, node) is { Count: > 0 } held)
         {
             await Console.Error.WriteLineAsync(
-                $"may still run on {node}: {Named(held)}; end it there, then quorate disable SERVICE (or disable SERVICE --confirm-stopped {node})");
+                $"may still run on {node}: {Named(held)}; stop it there manually, then run quorate disable "
+                + $"SERVICE (or disable SERVICE --confirm-stopped {node})");
             return ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync($"{node} runs nothing any more");
+        await Console.Out.WriteLineAsync($"{node} runs no services");
         return ExitCode.Done;
 
         async Task<ClusterView> PollAsync()

@@ -9,9 +9,10 @@ namespace Quorate.Cli.Restraints;
 /// <remarks>Source: clusvcadm(8) -l and -u; rgmanager.md 3.9.</remarks>
 internal static class LockCommands
 {
-    public static Command Lock() => Create("lock", isOn: true, "Keep the cluster from starting anything: what fails or loses its node waits. Ends with unlock, or when quorum forms anew.");
+    public static Command Lock() => Create("lock", isOn: true,
+        "Prevent all service starts, including recovery and failover, until unlock or until quorum is lost and regained.");
 
-    public static Command Unlock() => Create("unlock", isOn: false, "Let the cluster start services again; what waited is started.");
+    public static Command Unlock() => Create("unlock", isOn: false, "Allow service starts again, and start the waiting services.");
 
     private static Command Create(string word, bool isOn, string description)
     {

@@ -40,7 +40,8 @@ internal static class AgentDirectory
             results[index] = answers.TryGetValue(files[index], out AgentMetadataResult? answer) ? answer : answers[files[index]] = await AskAsync(files[index], cancellation));
 
         List<ResourceType> types = [];
-        List<string> problems = found.Length > AgentsMax ? [$"{directory}: it holds {found.Length} agents; only the first {AgentsMax} by name are asked"] : [];
+        List<string> problems = found.Length > AgentsMax ? [
+            $"{directory}: found {found.Length} agents; only the first {AgentsMax} by name are loaded"] : [];
         for (int index = 0; index < files.Length; index++)
         {
             problems.AddRange(results[index].Problems.Select(problem => $"{files[index]}: {problem}"));
@@ -95,7 +96,7 @@ internal static class AgentDirectory
             }
 
             agent.Kill(entireProcessTree: true);
-            return new(null, [$"it printed more than {AgentMetadata.CharactersMax} characters of metadata and was ended"]);
+            return new(null, [$"it printed more than {AgentMetadata.CharactersMax} characters of metadata and was killed"]);
         }
         catch (Win32Exception exception)
         {
@@ -104,7 +105,7 @@ internal static class AgentDirectory
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             agent.Kill(entireProcessTree: true);
-            return new(null, [$"it gave no metadata within {AnswerWithin.TotalSeconds} s and was ended"]);
+            return new(null, [$"it gave no metadata within {AnswerWithin.TotalSeconds} s and was killed"]);
         }
     }
 

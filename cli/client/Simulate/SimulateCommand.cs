@@ -16,16 +16,25 @@ internal static class SimulateCommand
     /// <summary>The subcommand with its options.</summary>
     public static Command Create()
     {
-        Argument<string?> file = new("CONF") { Description = "A cluster.conf to plan for, without a cluster. Without it a running cluster is asked.", Arity = ArgumentArity.ZeroOrOne };
-        Option<string[]> down = Names("--down", "NODE,...", "Nodes that are down and proven to run nothing.");
-        Option<string[]> running = Names("--running", "SERVICE=NODE,...", "With CONF: where services run, or ran until their node went down. Without it every service has never run.");
-        Option<string[]> enable = Names("--enable", "SERVICE", "Without CONF: a service that is enabled then.");
-        Option<string[]> disable = Names("--disable", "SERVICE", "Without CONF: a service that is disabled then.");
-        Option<string[]> relocate = Names("--relocate", "SERVICE", "Without CONF: a service that is relocated then, to the best other node.");
-        Option<string?> configuration = new("--config") { Description = "Without CONF: a cluster.conf that comes into force.", HelpName = "FILE" };
-        Option<bool> json = new("--json") { Description = "Print the plan as JSON and nothing else." };
+        Argument<string?> file = new("CONF")
+        {
+            Description = "A cluster.conf to simulate offline. Default: simulate the running cluster.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option<string[]> down = Names("--down", "NODE,...", "Nodes to treat as down and fenced.");
+        Option<string[]> running = Names("--running", "SERVICE=NODE,...",
+            "With CONF: the services' current owners, including nodes that are down. Default: no service has run yet.");
+        Option<string[]> enable = Names("--enable", "SERVICE", "Without CONF: simulate enabling this service.");
+        Option<string[]> disable = Names("--disable", "SERVICE", "Without CONF: simulate disabling this service.");
+        Option<string[]> relocate = Names("--relocate", "SERVICE", "Without CONF: simulate relocating this service.");
+        Option<string?> configuration = new("--config")
+        {
+            Description = "Without CONF: simulate applying this cluster.conf.",
+            HelpName = "FILE",
+        };
+        Option<bool> json = new("--json") { Description = "Print the plan as JSON." };
         Command command = new(
-            "simulate", "Show what would happen, with the score of every node: to a running cluster, from what it is now, changing nothing; or, with CONF, for a given membership.")
+            "simulate", "Preview service placement and node scores after a failure or command. Changes nothing.")
         {
             file, down, running, enable, disable, relocate, configuration, json,
         };
@@ -35,7 +44,8 @@ internal static class SimulateCommand
             Option[] foreign = isLive ? [running] : [enable, disable, relocate, configuration];
             foreach (Option option in foreign.Where(option => result.GetResult(option) is { Implicit: false }))
             {
-                result.AddError(isLive ? $"{option.Name} goes with CONF: a running cluster knows that itself" : $"{option.Name} asks a running cluster, and goes without CONF");
+                result.AddError(isLive ? $"{option.Name} requires CONF"
+                    : $"{option.Name} needs a running cluster and cannot be used with CONF");
             }
         });
         command.SetAction((parsed, cancellation) => parsed.GetValue(file) is { } path
@@ -54,7 +64,7 @@ internal static class SimulateCommand
     {
         if (ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, Console.Error) is not { } configuration)
         {
-            await Console.Error.WriteLineAsync($"quorate: {file} gave no configuration; nothing to simulate");
+            await Console.Error.WriteLineAsync($"quorate: cannot load {file}; nothing to simulate");
             return ExitCode.Refused;
         }
 

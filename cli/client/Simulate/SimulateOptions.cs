@@ -63,7 +63,7 @@ internal static class SimulateOptions
 
                 if (running.TryGetValue(service, out NodeName other) && other != node)
                 {
-                    problem = $"{service} is said to run on both {other} and {node}";
+                    problem = $"--running places {service} on both {other} and {node}";
                     return false;
                 }
 

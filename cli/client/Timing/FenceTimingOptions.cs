@@ -9,10 +9,10 @@ internal sealed class FenceTimingOptions
 {
     private readonly QuorateOptions _defaults = new();
     private readonly Option<int?> _timeout =
-        new("--fence-timeout") { Description = "Seconds, as Quorate:FenceTimeoutSeconds sets it. Default: 60.", HelpName = "S" };
+        new("--fence-timeout") { Description = "Quorate:FenceTimeoutSeconds of this cluster. Default: 60.", HelpName = "S" };
 
     private readonly Option<string?> _directories =
-        new("--fence-agents") { Description = "As Quorate:FenceAgentDirectories sets it. Default: /usr/sbin.", HelpName = "DIRS" };
+        new("--fence-agents") { Description = "Quorate:FenceAgentDirectories of this cluster. Default: /usr/sbin.", HelpName = "DIRS" };
 
     public FenceTimingOptions(Command command)
     {

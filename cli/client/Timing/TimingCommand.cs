@@ -16,10 +16,22 @@ internal static class TimingCommand
     public static Command Create()
     {
         Argument<string> file = new("FILE") { Description = "The cluster.conf." };
-        Option<int?> ttl = new("--ttl") { Description = "Milliseconds of a lease, as Quorate:TtlMilliseconds sets it. Default: totem/@token, else 10000.", HelpName = "MS" };
-        Option<int?> stopDeadline = new("--stop-deadline") { Description = "Milliseconds, as the guards were started with (--stop-deadline). Default: 5000, as theirs.", HelpName = "MS" };
-        Option<int?> watchdog = new("--watchdog-timeout") { Description = "Seconds, as the guards report their watchdogs. Default: no watchdog.", HelpName = "S" };
-        Command command = new("timing", "Show every time the cluster works with, and the worst cases they lead to.") { file, ttl, stopDeadline, watchdog };
+        Option<int?> ttl = new("--ttl")
+        {
+            Description = "The lease in milliseconds (Quorate:TtlMilliseconds). Default: totem/@token, else 10000.",
+            HelpName = "MS",
+        };
+        Option<int?> stopDeadline = new("--stop-deadline")
+        {
+            Description = "The guards' --stop-deadline, in milliseconds. Default: 5000.",
+            HelpName = "MS",
+        };
+        Option<int?> watchdog = new("--watchdog-timeout")
+        {
+            Description = "The nodes' watchdog timeout, in seconds. Default: no watchdog.",
+            HelpName = "S",
+        };
+        Command command = new("timing", "Show the cluster's timeouts and worst-case failover times.") { file, ttl, stopDeadline, watchdog };
         FenceTimingOptions fencing = new(command);
         command.SetAction(async (parsed, cancellation) =>
         {
@@ -84,9 +96,10 @@ internal static class TimingCommand
             Line("watchdog", watchdog);
         }
 
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{timing.Margin / (timing.Ttl + timing.StopDeadline + watchdog),9:0.0 %}     clocks may run faster or slower than another's by less than"));
-        Line("replicas look every", timing.TickInterval);
-        Line("silent bus forgiven for", timing.BusGrace);
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"{timing.Margin / (timing.Ttl + timing.StopDeadline + watchdog),9:0.0 %}     limit of clock rate drift between machines"));
+        Line("failure detection interval", timing.TickInterval);
+        Line("grace period for a bus outage", timing.BusGrace);
         if (hasDevices)
         {
             Line("post_fail_delay", configuration.Fencing.PostFailDelay);
@@ -94,21 +107,23 @@ internal static class TimingCommand
         }
 
         output.WriteLine("At worst, after a node died");
-        Line("it is called lost", worst.Lost);
+        Line("it is declared lost", worst.Lost);
         // Where a node can be cut off, its guard alone is not believed (rule S7).
         bool timeFences = watchdog > TimeSpan.Zero || !configuration.Nodes.All(node => node.HasFenceDevice) || configuration.Nodes.IsEmpty;
         if (timeFences)
         {
             string which = hasDevices && watchdog == TimeSpan.Zero ? "without a fence device: " : "";
-            Line($"{which}its guard {(watchdog > TimeSpan.Zero ? "or watchdog " : "")}has ended all it ran, its services start elsewhere", worst.FencedByTime);
+            Line(
+                $"{which}self-fencing by its guard {(watchdog > TimeSpan.Zero ? "or watchdog " : "")}is complete; "
+                + $"its services start elsewhere", worst.FencedByTime);
         }
 
         if (hasDevices)
         {
-            Line("its first fence agent runs; its services start elsewhere once a device is proven off", worst.FencingBegins);
+            Line("its first fence agent runs; its services start elsewhere once fencing is confirmed", worst.FencingBegins);
         }
 
-        output.WriteLine("At worst, after a node was cut off");
+        output.WriteLine("At worst, after a node lost its network connection");
         Line("it begins to stop its services", worst.StopBegins);
         output.WriteLine("At worst, after the database returns, for a node that failed during the outage (failsafe)");
         TimeSpan delay = WorstCase.DelayAfterOutage(timing);

@@ -11,29 +11,39 @@ internal static class TokenCommand
     private const string FileDefault = "tokens";
 
     /// <summary>The subcommand with its own one.</summary>
-    public static Command Create() => new("token", "Make a token for the HTTP API.") { New() };
+    public static Command Create() => new("token", "Create tokens for the HTTP API.") { New() };
 
     private static Command New()
     {
-        Option<string> role = new("--role") { Description = "What it allows.", HelpName = string.Join('|', ApiRole.All), Required = true };
-        Option<string> name = new("--name") { Description = "Whose it is, as logs call it: letters, digits and - _ . @", HelpName = "NAME", Required = true };
+        Option<string> role = new("--role")
+        {
+            Description = "The token's role.",
+            HelpName = string.Join('|', ApiRole.All),
+            Required = true,
+        };
+        Option<string> name = new("--name")
+        {
+            Description = "The token's name in logs: letters, digits and - _ . @",
+            HelpName = "NAME",
+            Required = true,
+        };
         Option<string> file = new("--file")
         {
-            Description = "The tokens file (Quorate:TokensFile) that gets a line with the token's hash.",
+            Description = "The tokens file (Quorate:TokensFile) to append the token's hash to.",
             HelpName = "FILE",
             DefaultValueFactory = _ => FileDefault,
         };
-        Command make = new("new", "Make a token, append its hash to the tokens file, and print it. It is shown this once and kept nowhere.") { role, name, file };
+        Command make = new("new", "Create and print a token. Only its hash is stored, so it cannot be shown again.") { role, name, file };
         make.Validators.Add(typed =>
         {
             if (typed.GetValue(role) is { } typedRole && !ApiRole.All.Contains(typedRole))
             {
-                typed.AddError($"--role is one of {string.Join(", ", ApiRole.All)}");
+                typed.AddError($"--role must be one of {string.Join(", ", ApiRole.All)}");
             }
 
             if (typed.GetValue(name) is { } typedName && !AccessToken.IsName(typedName))
             {
-                typed.AddError("--name takes 1 to 64 of letters, digits and - _ . @");
+                typed.AddError("--name takes 1 to 64 letters, digits and - _ . @");
             }
         });
         make.SetAction((parsed, cancellation) =>

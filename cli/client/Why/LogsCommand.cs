@@ -15,7 +15,7 @@ internal static class LogsCommand
 
     public static Command Create()
     {
-        Argument<string> service = new("SERVICE") { Description = "Name of the service; without a type, 'service:' is meant." };
+        Argument<string> service = new("SERVICE") { Description = "The service. The default type is 'service:'." };
         Option<bool> json = new("--json") { Description = "Print JSON." };
         Option<int> last = new("--last") { Description = "The number of actions.", HelpName = "N", DefaultValueFactory = _ => RunsDefault };
         last.Validators.Add(result =>

@@ -17,7 +17,7 @@ internal static class WhyCommand
     public static Command Why()
     {
         Argument<string> service = Named();
-        Option<bool> json = new("--json") { Description = "Print all of it as JSON and nothing else." };
+        Option<bool> json = new("--json") { Description = "Print JSON." };
         Command command = new("why", "Show the cause of a service's state, the next step, and each node's score.") { service, json };
         command.SetAction(async (parsed, cancellation) =>
         {
@@ -36,8 +36,13 @@ internal static class WhyCommand
     public static Command History()
     {
         Argument<string> service = Named();
-        Option<bool> json = new("--json") { Description = "Print the transitions as JSON and nothing else." };
-        Option<int> last = new("--last") { Description = $"How many of the newest transitions, 1 to {TransitionsMax}. Default: {TransitionsShown}.", HelpName = "N", DefaultValueFactory = _ => TransitionsShown };
+        Option<bool> json = new("--json") { Description = "Print the transitions as JSON." };
+        Option<int> last = new("--last")
+        {
+            Description = $"The number of recent transitions, 1 to {TransitionsMax}.",
+            HelpName = "N",
+            DefaultValueFactory = _ => TransitionsShown,
+        };
         last.Validators.Add(result =>
         {
             if (OptionNumber.Of(result) is < 1 or > TransitionsMax)
@@ -45,8 +50,9 @@ internal static class WhyCommand
                 result.AddError($"--last takes 1 to {TransitionsMax}");
             }
         });
-        Option<long?> before = new("--before") { Description = "Only those before this one: as the last line of what was shown says, to go on from there.", HelpName = "ID" };
-        Command command = new("history", "Show what became of a service and why, oldest first.") { service, last, before, json };
+        Option<long?> before = new("--before") { Description = "Show only transitions older than this id, for paging.", HelpName = "ID" };
+        Command command = new("history",
+            "Show a service's state transitions and their reasons, oldest first.") { service, last, before, json };
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
@@ -60,7 +66,7 @@ internal static class WhyCommand
         return command;
     }
 
-    private static Argument<string> Named() => new("SERVICE") { Description = "Name of the service; without a type, 'service:' is meant." };
+    private static Argument<string> Named() => new("SERVICE") { Description = "The service. The default type is 'service:'." };
 
     private static int Print(IEnumerable<string> lines)
     {

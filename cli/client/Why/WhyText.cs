@@ -14,9 +14,11 @@ internal static class WhyText
         return string.Join(Environment.NewLine,
         [
             $"{State(why.Service)}: {why.Service.Reason}",
-            $"The planner, asked now: {why.Reason}",
-            .. Lines(why.Nodes, why.Node, "it is the one", "it could take it"),
-            .. why.Last is { } placed ? [$"Last decided {Local(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node, "it was chosen", "it could have taken it")] : Array.Empty<string>(),
+            $"Current plan: {why.Reason}",
+            .. Lines(why.Nodes, why.Node, "selected", "eligible"),
+            .. why.Last is { } placed ? [$"Last decided {Local(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node,
+                "selected",
+                "eligible")] : Array.Empty<string>(),
         ]);
     }
 
@@ -40,7 +42,7 @@ internal static class WhyText
     /// <param name="history">Its transitions.</param>
     /// <param name="asked">How many were asked for.</param>
     public static string Of(ServiceName service, IReadOnlyList<TransitionView> history, int asked) => history.Count == 0
-        ? $"Nothing has become of {service} yet, as far as that is kept."
+        ? $"No transitions are recorded for {service}."
         : string.Join(Environment.NewLine, [.. history.Select(Line), .. history.Count < asked ? [] : new[] { string.Create(CultureInfo.InvariantCulture, $"Older ones, if there are any: --before {history[0].Id}") }]);
 
     private static string Line(TransitionView transition) => string.Create(

@@ -43,16 +43,16 @@ public sealed class When_a_script_of_the_original_runs(When_a_script_of_the_orig
         unlocked: 0
         drain: drain n1: Success
         drain:   n1 is drained: its services leave, and nothing is started there
-        drain: n1 runs nothing any more
+        drain: n1 runs no services
         drained: 1
         1
         undrain: undrain n1: Success
         undrain:   n1 may run services again
         diff: version 1 to 2
         diff: service:web is adjusted: it keeps running; of its resources 1 start
-        diff:   start ocf:mail: it now stands below service:web
+        diff:   start ocf:mail: it is now a child of service:web
         diff: service:mail is adjusted: it keeps running; of its resources 1 stop
-        diff:   stop ocf:mail: it no longer stands below service:mail
+        diff:   stop ocf:mail: it is no longer a child of service:mail
         apply: version 2 is in force, after version 1
         apply: service:web is adjusted: it keeps running; of its resources 1 start
         apply: service:mail is adjusted: it keeps running; of its resources 1 stop

@@ -11,11 +11,11 @@ public sealed class When_a_lab_cannot_be
     [InlineData("--ttl takes milliseconds, 200", "up", "--ttl", "-5")]
     [InlineData("--nodes takes 1 to 64", "up", "--nodes", "0")]
     [InlineData("--nodes takes 1 to 64", "up", "--nodes", "65")]
-    [InlineData("no file that can be read", "up", "--config", "/")]
-    [InlineData("--nodes does not go with --config", "up", "--config", "x", "--nodes", "3")]
+    [InlineData("not a readable file", "up", "--config", "/")]
+    [InlineData("--nodes cannot be used with --config", "up", "--config", "x", "--nodes", "3")]
     [InlineData("there is no verb 'jump'", "jump")]
     [InlineData("there is no option --quiet", "status", "--quiet")]
-    [InlineData("--keep goes with --fence", "up", "--keep")]
+    [InlineData("--keep requires --fence", "up", "--keep")]
     public async Task It_is_refused_as_bad_usage(string said, params string[] arguments)
     {
         string directory = Path.Combine(Path.GetTempPath(), $"quorate-no-lab-{Guid.NewGuid():N}");

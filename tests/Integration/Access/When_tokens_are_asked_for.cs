@@ -120,7 +120,7 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
 
         Assert.Equal([1, 1, 0, 0, 1, 1, 1], (int[])[bare.Code, wrong.Code, typed.Code, named.Code, refused.Code, absent.Code, face.Code]);
         Assert.Contains("asks for a token and none was given: set QUORATE_TOKEN or QUORATE_TOKEN_FILE, or add --token-file FILE", bare.Error, StringComparison.Ordinal);
-        Assert.Contains("does not take this token", wrong.Error, StringComparison.Ordinal);
+        Assert.Contains("rejected the token", wrong.Error, StringComparison.Ordinal);
         Assert.Contains("takes a token of role operator", refused.Error, StringComparison.Ordinal);
         Assert.Contains("observers-token-not cannot be read", absent.Error, StringComparison.Ordinal);
         Assert.Contains("asks for a token", face.Error, StringComparison.Ordinal);

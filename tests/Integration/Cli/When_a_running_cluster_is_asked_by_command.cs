@@ -70,9 +70,9 @@ public sealed class When_a_running_cluster_is_asked_by_command() : A_scheduler(n
     }
 
     [Theory]
-    [InlineData(2, "--running goes with CONF", "simulate", "--running", "web=n1")]
-    [InlineData(2, "--enable asks a running cluster", "simulate", "some.conf", "--enable", "web")]
-    [InlineData(2, "--config asks a running cluster", "simulate", "some.conf", "--config", "other.conf")]
+    [InlineData(2, "--running requires CONF", "simulate", "--running", "web=n1")]
+    [InlineData(2, "--enable needs a running cluster", "simulate", "some.conf", "--enable", "web")]
+    [InlineData(2, "--config needs a running cluster", "simulate", "some.conf", "--config", "other.conf")]
     [InlineData(2, "an empty name", "simulate", "--down", "n1,,n2")]
     [InlineData(3, "no cluster to ask", "simulate", "--down", "n1")]
     [InlineData(3, "no cluster to ask", "operations")]

@@ -30,7 +30,7 @@ public sealed class When_two_files_are_compared_by_command : IDisposable
             service:gone is removed: it is no longer configured
               stop service:gone: it is no longer configured
             vm:guest is changed: path was "/a", now "/b"; it runs on as it was started, and the change takes effect with its next start
-            service:kept is adjusted: it keeps running; of its resources 1 take over new values
+            service:kept is adjusted: it keeps running; of its resources 1 reconfigure
               reconfigure service:kept: exclusive was "0", now "1"
             service:locked stops and is placed anew: nfslock was "0", now "1"
               stop service:locked: nfslock was "0", now "1"
@@ -83,7 +83,7 @@ public sealed class When_two_files_are_compared_by_command : IDisposable
 
         Assert.StartsWith($"{broken}:1: error [Q1042]", Diff(old, broken).Error, StringComparison.Ordinal);
         Assert.Equal((3, ""), (Diff(old, junk) is var (code, output, _) ? (code, output) : default));
-        Assert.EndsWith($"quorate: {junk} gave no configuration; nothing to compare\n", Diff(junk, old).Error, StringComparison.Ordinal);
+        Assert.EndsWith($"quorate: cannot load {junk}; nothing to compare\n", Diff(junk, old).Error, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,7 +30,7 @@ public sealed class When_clurmtabd_cannot_begin
         CommandEnd end = await CommandProcess.RunAsync(["clurmtabd", .. words]);
 
         Assert.Equal(255, end.Code);
-        Assert.StartsWith("clurmtabd: an empty name leads nowhere\nusage: clurmtabd <mount-point>", end.Error, StringComparison.Ordinal);
+        Assert.StartsWith("clurmtabd: the path must not be empty\nusage: clurmtabd <mount-point>", end.Error, StringComparison.Ordinal);
     }
 
     [Theory, Trait("Message", "64"), Trait("Message", "65")]

@@ -124,7 +124,7 @@ public sealed class When_clurmtabd_keeps_a_mount_point
         await first.SignalAsync("USR1");
 
         Assert.Equal(0, await first.EndAsync());
-        await first.SaysAsync($"{place.Path} is kept by process {second.Id} now.");
+        await first.SaysAsync($"Process {second.Id} has taken over {place.Path}.");
         Assert.Equal(second.Id.ToString(CultureInfo.InvariantCulture), File.ReadAllText(place.PidFile));
     }
 
@@ -138,7 +138,7 @@ public sealed class When_clurmtabd_keeps_a_mount_point
         await process.SignalAsync("USR1");
 
         Assert.Equal(0, await process.EndAsync());
-        await process.SaysAsync($"{place.Path} is mounted no more.");
+        await process.SaysAsync($"{place.Path} is no longer mounted.");
         Assert.Empty(Directory.GetFileSystemEntries(place.Path));
     }
 
@@ -180,7 +180,7 @@ public sealed class When_clurmtabd_keeps_a_mount_point
         await using ClurmtabdProcess process = await ClurmtabdProcess.StartAsync(place, Seldom);
 
         Assert.Contains("#63: Couldn't write PID!", process.Said, StringComparison.Ordinal);
-        Assert.Contains("an unmount by force may kill it before its last write", process.Said, StringComparison.Ordinal);
+        Assert.Contains("a forced unmount may kill it before its last write", process.Said, StringComparison.Ordinal);
         File.AppendAllText(place.Table, place.Line("10.0.0.1"));
         await process.SignalAsync("TERM");
         Assert.Equal(0, await process.EndAsync());

@@ -27,7 +27,7 @@ public sealed class When_a_service_is_explained
         Assert.Equal(
             """
             service:web is stopped, last on n1 [held] since 2026-01-01 12:00:00: because
-            The planner, asked now: no node can take it
+            Current plan: no node can take it
               n1      illegal  it is lost
               longer  best     it may still run on n1
             """,
@@ -46,7 +46,7 @@ public sealed class When_a_service_is_explained
             Nodes = [new NodeScoreView { Node = new("n1"), Score = "good" }, new NodeScoreView { Node = new("n2"), Score = "good" }],
         };
 
-        Assert.Equal(["  n1  good     it could take it", "  n2  good     it is the one"], WhyText.Of(why).Split(Environment.NewLine)[2..]);
+        Assert.Equal(["  n1  good     eligible", "  n2  good     selected"], WhyText.Of(why).Split(Environment.NewLine)[2..]);
     }
 
     /// <summary>The nodes may look otherwise by now: who was drained then could take it today.</summary>
@@ -68,7 +68,7 @@ public sealed class When_a_service_is_explained
         };
 
         Assert.Equal(
-            ["  n2  good     it could take it", "Last decided 2026-01-01 12:00:00: starting on n3", "  n2  illegal  it is drained by an operator", "  n3  good     it was chosen"],
+            ["  n2  good     eligible", "Last decided 2026-01-01 12:00:00: starting on n3", "  n2  illegal  it is drained by an operator", "  n3  good     selected"],
             WhyText.Of(why).Split(Environment.NewLine)[2..]);
     }
 
@@ -83,7 +83,7 @@ public sealed class When_a_service_is_explained
         Assert.Equal(
             "2026-01-01 12:00:00  stopped       -> starting      n2  epoch 7  starting on n2 (best) (plan: Start)",
             WhyText.Of(new ServiceName("service:web"), [transition], asked: 2));
-        Assert.Equal("Nothing has become of service:web yet, as far as that is kept.", WhyText.Of(new ServiceName("service:web"), [], asked: 2));
+        Assert.Equal("No transitions are recorded for service:web.", WhyText.Of(new ServiceName("service:web"), [], asked: 2));
         Assert.EndsWith($"{Environment.NewLine}Older ones, if there are any: --before 1", WhyText.Of(new ServiceName("service:web"), [transition], asked: 1), StringComparison.Ordinal);
     }
 

@@ -39,6 +39,6 @@ public sealed class When_commands_are_listed
         Assert.Equal(
             [$"{Epoch}  drain n2: accepted  o1", $"{Epoch}  lock cluster: accepted  o1", $"{Epoch}  enable service:web on n2: accepted  o1"],
             OperationsText.Lines([drain, drain with { Command = "lock", Node = null }, enable], areMore: false, isOnOneLine: false));
-        Assert.Equal(["No such command was given, as far as that is kept."], OperationsText.Lines([], areMore: false, isOnOneLine: false));
+        Assert.Equal(["No matching commands are recorded."], OperationsText.Lines([], areMore: false, isOnOneLine: false));
     }
 }

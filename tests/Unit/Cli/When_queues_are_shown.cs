@@ -49,7 +49,7 @@ public sealed class When_queues_are_shown
     {
         QueuesView view = new() { Unavailable = "the bus is in memory", Queues = [], Parked = [] };
 
-        Assert.Equal(["Queue    Ready  Unacked  Consumers   Parked", "The queues of the bus are not shown: the bus is in memory", "", "Nothing is parked."], QueuesText.Lines(view));
+        Assert.Equal(["Queue    Ready  Unacked  Consumers   Parked", "Cannot list the broker's queues: the bus is in memory", "", "Nothing is parked."], QueuesText.Lines(view));
     }
 
     [Fact]

@@ -13,14 +13,14 @@ public sealed class When_the_arbiter_is_shown
 
         string[] lines = [.. ArbiterText.Lines(view)];
 
-        Assert.Contains("WENT BACK (#1130)", lines[0], StringComparison.Ordinal);
-        Assert.StartsWith("  quorum1: it stands at era 1, sequence 5; era 1, sequence 99 was seen before (not trusted, said at ", lines[1], StringComparison.Ordinal);
+        Assert.Contains("LOST COMMITTED DATA (#1130)", lines[0], StringComparison.Ordinal);
+        Assert.StartsWith("  quorum1: database at era 1, sequence 5; expected at least era 1, sequence 99 (not trusted, reported at ", lines[1], StringComparison.Ordinal);
         Assert.Equal(1, ArbiterText.EraToAccept(view));
     }
 
     [Theory]
-    [InlineData(false, "it stands at era 1, sequence 99, counted on since; quorate events shows with #1130 from where it went back (not trusted, ")]
-    [InlineData(true, "it stands at era 1, sequence 99 (trusted, ")]
+    [InlineData(false, "database at era 1, sequence 99, advanced since the loss; see #1130 in quorate events for the lost range (not trusted, ")]
+    [InlineData(true, "database at era 1, sequence 99 (trusted, ")]
     public void One_that_has_counted_on_is_not_compared_with_itself(bool isTrusted, string expected)
     {
         ArbiterView view = new() { IsTrusted = isTrusted, Replicas = [Replica("quorum1", isTrusted, stored: 99)] };

@@ -14,8 +14,8 @@ public sealed class When_times_are_shown : IDisposable
 
         Assert.Equal((ExitCode.Done, ""), (code, error));
         Assert.Contains("     1000 ms  lease (ttl)", output, StringComparison.Ordinal);
-        Assert.Contains("     1200 ms  it is called lost", output, StringComparison.Ordinal);
-        Assert.Contains("     6300 ms  its guard has ended all it ran", output, StringComparison.Ordinal);
+        Assert.Contains("     1200 ms  it is declared lost", output, StringComparison.Ordinal);
+        Assert.Contains("     6300 ms  self-fencing by its guard is complete", output, StringComparison.Ordinal);
         Assert.DoesNotContain("fence agent", output, StringComparison.Ordinal);
     }
 
@@ -35,7 +35,7 @@ public sealed class When_times_are_shown : IDisposable
 
         Assert.Equal(ExitCode.Done, code);
         Assert.Contains("     5000 ms  watchdog", output, StringComparison.Ordinal);
-        Assert.Contains("     7200 ms  its guard or watchdog has ended all it ran", output, StringComparison.Ordinal);
+        Assert.Contains("     7200 ms  self-fencing by its guard or watchdog is complete", output, StringComparison.Ordinal);
     }
 
     /// <summary>Rule S7: the guard of a node that can be cut off is not believed without a watchdog.</summary>
@@ -51,7 +51,7 @@ public sealed class When_times_are_shown : IDisposable
             """,
             watchdog: watchdog);
 
-        Assert.Equal(isShown, output.Contains("has ended all it ran", StringComparison.Ordinal));
+        Assert.Equal(isShown, output.Contains("self-fencing by its guard", StringComparison.Ordinal));
         Assert.Contains("its first fence agent runs", output, StringComparison.Ordinal);
     }
 

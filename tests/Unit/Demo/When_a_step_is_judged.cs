@@ -19,7 +19,7 @@ public sealed class When_a_step_is_judged
     {
         Finding finding = Observation.Started(Files.With("4 n2 alive web", "5 n2 start web", "6 n1 alive web"), Files.Beginning, "web", ["n2"]);
 
-        Assert.Equal("web started on n2 but gave no sign of life there", Assert.Single(finding.Missing));
+        Assert.Equal("web started on n2 but recorded no activity there", Assert.Single(finding.Missing));
     }
 
     [Fact]

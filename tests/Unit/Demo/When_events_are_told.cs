@@ -36,7 +36,7 @@ public sealed class When_events_are_told
     {
         IReadOnlyList<string> told = Narration.Of(Members((NodeState.Online, "a")), Members((NodeState.Lost, "a")));
 
-        Assert.Equal(["n1 is lost: no heartbeat for longer than its lease lasts. It might still run its services, so they wait"], told);
+        Assert.Equal(["n1 is lost: its heartbeat timed out. It might still run its services, so they wait for fencing"], told);
     }
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class When_events_are_told
     {
         IReadOnlyList<string> told = Narration.Of(Members((NodeState.Online, "a")), Members((NodeState.Online, "b")));
 
-        Assert.Equal(["n1 is back in a new life; what its old life ran is proven stopped"], told);
+        Assert.Equal(["n1 has rejoined; its previous services are verified stopped"], told);
     }
 
     [Fact]

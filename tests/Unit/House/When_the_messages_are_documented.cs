@@ -100,7 +100,7 @@ public sealed class When_the_messages_are_documented
     [Fact]
     public void A_number_that_only_a_log_knows_is_looked_up_there()
     {
-        Assert.Equal("1204 is not in the catalogue; if a log shows it, its line there says what happened", MessagesCommand.Unknown("#1204"));
+        Assert.Equal("1204 is not in the catalogue; if it is a log event id, see the text of that log line", MessagesCommand.Unknown("#1204"));
         Assert.Equal("there is no message 999; quorate messages lists them", MessagesCommand.Unknown("999"));
         Assert.Equal("there is no message x; quorate messages lists them", MessagesCommand.Unknown("x"));
     }
@@ -111,7 +111,7 @@ public sealed class When_the_messages_are_documented
         MessageView message = new() { Id = 7, Number = 33, Text = "#33: x", At = DateTimeOffset.UnixEpoch, Component = "scheduler", Node = new("n1") };
 
         Assert.Matches("^Last in this cluster:\r?\n1[0-9]{3}-.*  scheduler n1  #33: x$", MessagesCommand.Occurrences([message]));
-        Assert.Equal("It has not been raised in this cluster, as far as that is kept.", MessagesCommand.Occurrences([]));
+        Assert.Equal("No occurrence is recorded in this cluster.", MessagesCommand.Occurrences([]));
     }
 
     private static string Describe()

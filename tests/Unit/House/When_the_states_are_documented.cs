@@ -19,7 +19,7 @@ public sealed class When_the_states_are_documented
 
         This page is generated from the scheduler's state machine.
 
-        A service is in one of these states. `clustat` uses the same names, and `clustat -x` also shows the numbers.
+        A service is in one of these states. `clustat` uses the same names, and `clustat -s` exits with the number (0 for started).
 
         """;
 

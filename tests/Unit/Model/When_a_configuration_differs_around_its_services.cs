@@ -13,7 +13,7 @@ public sealed class When_a_configuration_differs_around_its_services
     public void Nodes_come_and_go()
     {
         Assert.Equal(
-            ["Removed node b: it is no longer configured: what runs there has to run elsewhere", "Added node c: it is new: services may run there once it has joined"],
+            ["Removed node b: it is no longer configured: its services must move to other nodes", "Added node c: it is new: services may run there once it has joined"],
             Elements(Nodes("a", "b"), Nodes("a", "c")));
     }
 
@@ -39,7 +39,7 @@ public sealed class When_a_configuration_differs_around_its_services
     {
         string text = $"""<clusternodes><clusternode name="a" nodeid="1"><fence><method name="1"><device name="apc"/></method></fence></clusternode></clusternodes>{Fenced}""";
 
-        Assert.Equal(["Changed node a: the way it is fenced differs"], Elements(text, text.Replace(old, present, StringComparison.Ordinal)));
+        Assert.Equal(["Changed node a: its fence methods changed"], Elements(text, text.Replace(old, present, StringComparison.Ordinal)));
         Assert.Empty(Elements(text, text));
     }
 
@@ -51,7 +51,7 @@ public sealed class When_a_configuration_differs_around_its_services
             """<failoverdomains><failoverdomain name="east"><failoverdomainnode name="n1"/></failoverdomain></failoverdomains><service name="s" domain="EAST"/>""");
 
         Assert.Equal(
-            ["Added failover domain east: it is new. Placed by it: service:s", "Removed failover domain west: it is no longer configured. No service of the new configuration is in it"],
+            ["Added failover domain east: it is new. Used by: service:s", "Removed failover domain west: it is no longer configured. No service uses it in the new configuration"],
             elements);
     }
 
@@ -65,7 +65,7 @@ public sealed class When_a_configuration_differs_around_its_services
             """<failoverdomains><failoverdomain name="West" ordered="1" restricted="1" nofailback="1"><failoverdomainnode name="n3"/><failoverdomainnode name="n1" priority="5"/></failoverdomain></failoverdomains>""" + Services);
 
         Assert.Equal(
-            ["Changed failover domain west: restricted was no, now yes; nofailback was no, now yes; n2 leaves it; n3 joins it, no priority; n1 had priority 1, now priority 5. Placed by it: service:s"],
+            ["Changed failover domain west: restricted was no, now yes; nofailback was no, now yes; n2 leaves it; n3 joins it, no priority; n1 had priority 1, now priority 5. Used by: service:s"],
             elements);
     }
 
@@ -76,7 +76,7 @@ public sealed class When_a_configuration_differs_around_its_services
 
         string element = Assert.Single(ElementsOfRm(services, $"""<failoverdomains><failoverdomain name="west"><failoverdomainnode name="n1"/></failoverdomain></failoverdomains>{services}"""));
 
-        Assert.EndsWith("Placed by it: service:s1, service:s2, service:s3, service:s4, service:s5 and 2 more", element, StringComparison.Ordinal);
+        Assert.EndsWith("Used by: service:s1, service:s2, service:s3, service:s4, service:s5 and 2 more", element, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -109,8 +109,8 @@ public sealed class When_a_configuration_differs_around_its_services
     {
         Assert.Equal(
             [
-                "Changed resource script:x: intervals or time-outs of its actions differ; nothing stops or starts for that",
-                "Changed resource ip:10.0.0.1: __enforce_timeouts was not set, now no; nothing stops or starts for that",
+                "Changed resource script:x: its action intervals or timeouts changed; no restart is needed",
+                "Changed resource ip:10.0.0.1: __enforce_timeouts was not set, now no; no restart is needed",
             ],
             ElementsOfRm(
                 """<service name="s"><script name="x" file="/x"/><ip address="10.0.0.1"/></service>""",
@@ -131,7 +131,7 @@ public sealed class When_a_configuration_differs_around_its_services
         string[] elements = ElementsOfRm(
             $"""<service name="s"><script name="x" file="/x" {old}/></service>""", $"""<service name="s"><script name="x" file="/x" {present}/></service>""");
 
-        Assert.Equal([$"Changed resource script:x: {difference}; nothing stops or starts for that"], elements);
+        Assert.Equal([$"Changed resource script:x: {difference}; no restart is needed"], elements);
     }
 
     /// <summary>Source: issue 4, deliverables 3 and 5: what services ask of each other decides where they run.</summary>
@@ -142,10 +142,10 @@ public sealed class When_a_configuration_differs_around_its_services
         const string Tie = """<dependencies><dependency name="a"><target name="b" require="always" colocate="never"/></dependency></dependencies>""";
 
         Assert.Equal(
-            ["Changed dependencies of service:a: service:b (require always, colocate never) counts from now on. It may be started, moved or stopped for that"],
+            ["Changed dependencies of service:a: service:b (require always, colocate never) is added. The service may be started, moved or stopped as a result"],
             ElementsOfRm(Services, Services + Tie));
         Assert.Equal(
-            ["Changed dependencies of service:a: service:b (require always, colocate never) no longer counts. It may be started, moved or stopped for that"],
+            ["Changed dependencies of service:a: service:b (require always, colocate never) is removed. The service may be started, moved or stopped as a result"],
             ElementsOfRm(Services + Tie, Services));
         Assert.Empty(ElementsOfRm(Services + Tie, Services + Tie));
     }

@@ -45,7 +45,7 @@ public sealed class When_a_configuration_replaces_another
 
         Assert.Equal(["stop nfsclient:b", "stop nfsclient:a", "stop nfsexport:export", "stop fs:data"], Down(delta));
         Assert.Equal(["start fs:data", "start nfsexport:export", "start nfsclient:a", "start nfsclient:b"], Up(delta));
-        Assert.Equal("it stands below fs:data, which stops", Only(delta).Down.Single(operation => operation.Node.Label == "nfsexport:export").Reason);
+        Assert.Equal("its parent fs:data stops", Only(delta).Down.Single(operation => operation.Node.Label == "nfsexport:export").Reason);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class When_a_configuration_replaces_another
 
         Assert.Equal((ServiceDeltaKind.Removed, true), (removed.Kind, removed.IsLeftRunning));
         Assert.Empty(removed.Down);
-        Assert.Equal("it is no longer configured; a vm without resources below it is not stopped for that", removed.Reason);
+        Assert.Equal("it is no longer configured; a vm without child resources keeps running", removed.Reason);
         Assert.Equal((ServiceDeltaKind.Added, true), (added.Kind, added.IsLeftAsFound));
         Assert.Equal(["start vm:guest"], added.Up.Select(Text));
     }
@@ -108,7 +108,7 @@ public sealed class When_a_configuration_replaces_another
         Assert.Equal((ServiceDeltaKind.Replaced, true, true), (changed.Kind, changed.IsLeftRunning, changed.IsLeftAsFound));
         Assert.Empty(changed.Down);
         Assert.Empty(changed.Up);
-        Assert.Equal("path was \"/a\", now \"/b\"; it runs on as it was started, and the change takes effect with its next start", changed.Reason);
+        Assert.Equal("path was \"/a\", now \"/b\"; it keeps running, and the change takes effect at its next start", changed.Reason);
     }
 
     /// <summary>Source: rgmanager.md 2.9, the exception is for roots without children only; 1.5, what migratory means.</summary>
@@ -173,8 +173,8 @@ public sealed class When_a_configuration_replaces_another
 
         Assert.Equal(["stop ip:10.0.0.1"], Down(delta));
         Assert.Equal(["start ip:10.0.0.1"], Up(delta));
-        Assert.Equal("it no longer stands below service:s", delta.Find(new("service:s"))!.Down[0].Reason);
-        Assert.Equal("it now stands below service:t", delta.Find(new("service:t"))!.Up[0].Reason);
+        Assert.Equal("it is no longer a child of service:s", delta.Find(new("service:s"))!.Down[0].Reason);
+        Assert.Equal("it is now a child of service:t", delta.Find(new("service:t"))!.Up[0].Reason);
     }
 
     [Fact]

@@ -25,8 +25,8 @@ internal static class ArbiterText
         yield return view.IsTrusted switch
         {
             true => "No loss of committed data has been detected.",
-            false => "The database LOST COMMITTED DATA (#1130). No leases are granted and services are stopped. "
-                + "Restore the data, or run quorate arbiter accept.",
+            false => "The database LOST COMMITTED DATA (#1130). No leases are granted and services are stopped "
+                + "until you run quorate arbiter accept.",
             null => "The database's state is unknown: no quorum replica has reported recently.",
         };
         foreach (ArbiterReplicaView replica in view.Replicas)

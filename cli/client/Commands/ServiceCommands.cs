@@ -34,7 +34,7 @@ internal static class ServiceCommands
         "Migrate a running virtual machine to another node. The vm must have no child resources.", takesNode: true);
 
     public static Command Freeze() => Create("freeze",
-        "Suspend status checks, recovery and relocation of a service until it is unfrozen.", takesNode: false);
+        "Suspend recovery and relocation of a service until it is unfrozen.", takesNode: false);
 
     public static Command Unfreeze() => Create("unfreeze", "Resume management of a frozen service.", takesNode: false);
 

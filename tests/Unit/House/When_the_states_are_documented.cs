@@ -19,7 +19,8 @@ public sealed class When_the_states_are_documented
 
         This page is generated from the scheduler's state machine.
 
-        A service is in one of these states. `clustat` uses the same names, and `clustat -s` exits with the number (0 for started).
+        A service is in one of these states. `clustat` uses the same names. `clustat -s` exits with the state's number,
+        or with 0 for starting, started and stopping.
 
         """;
 

@@ -24,7 +24,7 @@ public sealed class When_everything_goes_wrong
         "becomes Fenced: its guard has ended",
         "goes to the error queue",
         "quorum dissolved",
-        "asking again (attempt 2)",
+        "retrying (attempt 2)",
         "Failed",
         "refuses Start",
         "says goodbye",
@@ -38,8 +38,8 @@ public sealed class When_everything_goes_wrong
         "leases of the forgotten time may last",
         "no time ends what these nodes may run",
         "Success era 2 begins",
-        "(migrated to n", "could not migrate it", "a migration may have brought it", "frozen by an operator while",
-        "unfrozen by an operator", "it is frozen and stays where it is", "is drained by an operator; moving to",
+        "(migrated to n", "could not migrate it", "it may have migrated to", "frozen by an operator while",
+        "unfrozen by an operator", "the service is frozen: once it is unfrozen", "is drained by an operator; moving to",
     ];
 
     /// <summary>All schedules, played once for all tests that ask for them.</summary>

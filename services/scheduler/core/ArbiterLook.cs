@@ -20,8 +20,10 @@ public sealed record ArbiterLook(int Era, long Generation, bool IsTrusted)
     /// <param name="membership">The newest that is stored. One from before the look may be one from before the database went back.</param>
     public string? ReasonAgainst(MembershipView membership) => this switch
     {
-        _ when membership.Generation < Generation => $"quorum stands at generation {Generation}, and the stored membership at {membership.Generation}",
-        { IsTrusted: false } when membership.IsQuorate => "the database went back (#1130), and the stored membership does not know that quorum dissolved",
+        _ when membership.Generation < Generation =>
+            $"the stored membership is outdated: generation {membership.Generation}, expected {Generation}",
+        { IsTrusted: false } when membership.IsQuorate =>
+            "the database lost committed data (#1130), and the stored membership is still marked quorate",
         _ => null,
     };
 }

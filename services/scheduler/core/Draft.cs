@@ -149,7 +149,7 @@ internal sealed class Draft(ServiceSituation situation)
 
         if (Next.Receiver is { } receiver && (receiver.Node != node || receiver.Incarnation != incarnation))
         {
-            throw new InvariantViolation($"{Next.Name}: start on {node} while a migration may have brought it to {receiver.Node}");
+            throw new InvariantViolation($"{Next.Name}: start on {node} while it may have migrated to {receiver.Node}");
         }
 
         Next = Next with

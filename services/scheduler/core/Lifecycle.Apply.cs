@@ -78,7 +78,7 @@ public static partial class Lifecycle
         NodeName node = plan.Node ?? throw new InvariantViolation($"{plan.Service}: a start without a node");
         if (ObjectionToStart(draft, node) is { } objection)
         {
-            return draft.Done($"the plan no longer fits: {objection}");
+            return draft.Done($"the plan is outdated: {objection}");
         }
 
         if (UnverifiedMigration.ReattachTarget(draft) is { } unavailable)
@@ -93,7 +93,7 @@ public static partial class Lifecycle
 
         if (plan.StopsFirst && service.Hold is { } hold)
         {
-            return StopWhereHeld(draft, hold, $"it may still run on {hold.Node} by an older configuration: it is stopped there before it starts");
+            return StopWhereHeld(draft, hold, $"it may still run on {hold.Node} with an older configuration; stopping it there first");
         }
 
         Incarnation incarnation = draft.Situation.Membership.OnlineIncarnation(node)
@@ -116,11 +116,11 @@ public static partial class Lifecycle
     {
         if (draft.Next.Hold is { } hold)
         {
-            return StopWhereHeld(draft, hold, $"a migration may have brought it to {receiver.Node}: it is stopped on {hold.Node} and there before it starts");
+            return StopWhereHeld(draft, hold, $"it may have migrated to {receiver.Node}; stopping it there and on {hold.Node} first");
         }
 
         draft.Next = draft.Next with { Journey = draft.Next.Journey ?? new Journey(Intent.Start) };
-        StopAtReceiver(draft, receiver, "it is to start");
+        StopAtReceiver(draft, receiver, "a start is pending");
         return draft.Done(draft.Next.Reason);
     }
 
@@ -142,17 +142,17 @@ public static partial class Lifecycle
             _ when !membership.IsQuorate => "the cluster is not quorate",
             _ when membership.IsLocked => "the cluster is locked by an operator",
             _ when membership.IsDrained(node) => $"{node} {membership.WhyDrained(node)}",
-            _ when membership.Generation < service.Generation => "it was made from an older membership",
+            _ when membership.Generation < service.Generation => "the membership has changed",
             _ when membership.OnlineIncarnation(node) is null => $"{node} is not online",
             _ when !membership.CanStartOn(node) => $"{node} {membership.WhyUnhealthy(node)}",
             _ when draft.Situation.Definition is null => "the service is no longer configured",
             { IsFrozen: true } => "the service is frozen",
-            { Owner: { } owner } => $"{owner} may run it",
-            { IsIdle: false } => "an operation is under way",
+            { Owner: { } owner } => $"the service may still run on {owner}",
+            { IsIdle: false } => "an operation is in progress",
             { State: ServiceState.Failed } => "the service has failed",
             { State: ServiceState.Disabled, Journey: null, IsRemoved: false } => "the service is disabled",
             { Hold: { } hold } when hold.Node != node || membership.OnlineIncarnation(node) != hold.Incarnation => $"it may still run on {hold.Node}",
-            { Journey.Intent: Intent.Stop or Intent.Disable } => "it is to be stopped",
+            { Journey.Intent: Intent.Stop or Intent.Disable } => "a stop is pending",
             _ => null,
         };
     }
@@ -161,7 +161,7 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { State: ServiceState.Started, Pending: null, Journey: null, IsFrozen: false } || !draft.Situation.Membership.IsQuorate)
         {
-            return draft.Done("the plan no longer fits: it is not at rest on its owner");
+            return draft.Done("the plan is outdated: the service is busy, frozen or not started");
         }
 
         draft.Next = draft.Next with { Journey = new(Intent.Failback) { Target = plan.Node, Origin = draft.Next.Owner } };
@@ -173,7 +173,7 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { Owner: not null, State: ServiceState.Started, Pending: null, Journey: null, IsFrozen: false })
         {
-            return draft.Done("the plan no longer fits: it is not at rest on its owner");
+            return draft.Done("the plan is outdated: the service is busy, frozen or not started");
         }
 
         bool isRemoved = draft.Situation.Definition is null;
@@ -186,7 +186,7 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { Owner: null, Pending: null, Journey: null } || draft.Next is { WasEvaluated: true, IsRemoved: false })
         {
-            return draft.Done("the plan no longer fits: the service was evaluated already");
+            return draft.Done("the plan is outdated: the service was evaluated already");
         }
 
         draft.Next = draft.Next with { WasEvaluated = true, IsRemoved = false };
@@ -203,7 +203,7 @@ public static partial class Lifecycle
         ServiceRecord service = draft.Next;
         if (!service.AwaitsPlacement)
         {
-            return draft.Done("the plan no longer fits: nothing waits for a node");
+            return draft.Done("the plan is outdated: the service is not awaiting placement");
         }
 
         bool wasOnTheWay = service.State is ServiceState.Recovering || service.Journey is { Origin: not null } or { StartsFailed: > 0 };

@@ -12,7 +12,7 @@ public static partial class Lifecycle
     {
         if (draft.Next.Journey?.RequestIds.Contains(command.RequestId) == true)
         {
-            return draft.Done("this request is under way already");
+            return draft.Done("this request is already in progress");
         }
 
         // One that is parked never comes here.
@@ -40,12 +40,14 @@ public static partial class Lifecycle
         // The planner leaves everything alone then: what waited for its word would never be answered.
         if (draft.Situation.Configuration.ResourceManager.IsDisabled && command.Kind is not (CommandKind.Disable or CommandKind.Stop or CommandKind.StopHold or CommandKind.Freeze or CommandKind.Unfreeze or CommandKind.ConfirmStopped))
         {
-            return Refuse(draft, command, ResultCode.Invalid, "the resource manager is disabled in the configuration (rm/@disabled): nothing is started");
+            return Refuse(draft, command, ResultCode.Invalid,
+                "the resource manager is disabled in the configuration (rm/@disabled), so no service can start");
         }
 
         if (draft.Situation.Membership.IsLocked && command.Kind is (CommandKind.Enable or CommandKind.Restart or CommandKind.Relocate or CommandKind.Migrate))
         {
-            return Refuse(draft, command, ResultCode.Again, "the cluster is locked: nothing is started; unlock it first (quorate unlock)");
+            return Refuse(draft, command, ResultCode.Again,
+                "the cluster is locked, so no service can start; unlock it first (quorate unlock)");
         }
 
         if (command.Kind is CommandKind.Enable or CommandKind.Restart or CommandKind.Relocate or CommandKind.Migrate
@@ -78,19 +80,19 @@ public static partial class Lifecycle
             case ServiceState.Started or ServiceState.Starting:
                 return IsOwnerLost(draft)
                     ? Refuse(draft, command, ResultCode.FencePending, $"its owner {service.Owner} is lost and not fenced yet")
-                    : Refuse(draft, command, ResultCode.AlreadyRunning, $"it is {Text(service.State)} on {service.Owner}");
+                    : Refuse(draft, command, ResultCode.AlreadyRunning, $"the service is {Text(service.State)} on {service.Owner}");
             case ServiceState.Stopping or ServiceState.Recoverable:
-                return Refuse(draft, command, ResultCode.Deadlock, "it is being stopped; try again when that is done");
+                return Refuse(draft, command, ResultCode.Deadlock, "the service is stopping; try again later");
             case ServiceState.Failed:
                 draft.Raise(CatalogueMessage.StartRefusedServiceFailed, service.Name.Value);
-                return Refuse(draft, command, ResultCode.Abort, $"it has failed ({service.Reason}); disable it first");
+                return Refuse(draft, command, ResultCode.Abort, $"the service has failed ({service.Reason}); disable it first");
             case ServiceState.Migrating:
-                return Refuse(draft, command, ResultCode.AlreadyRunning, "it is on its way to another node");
+                return Refuse(draft, command, ResultCode.AlreadyRunning, "the service is migrating");
             case ServiceState.Stopped or ServiceState.Disabled or ServiceState.Uninitialized or ServiceState.Recovering:
                 return Seek(draft, command, Intent.Start);
             default:
                 draft.Raise(CatalogueMessage.StartInvalidState, service.Name.Value, (int)service.State);
-                return Refuse(draft, command, ResultCode.Fail, $"it cannot be started from state {service.State}");
+                return Refuse(draft, command, ResultCode.Fail, $"the service cannot be started from state {service.State}");
         }
     }
 
@@ -99,7 +101,7 @@ public static partial class Lifecycle
     {
         if (draft.Next.Journey is { Intent: not (Intent.Start or Intent.Recover) } other)
         {
-            return Refuse(draft, command, ResultCode.Deadlock, $"it is in the midst of another operation ({Text(other.Intent)})");
+            return Refuse(draft, command, ResultCode.Deadlock, $"another operation is in progress ({Text(other.Intent)})");
         }
 
         if (RefusalOfTarget(draft, command.Node) is var (code, reason))
@@ -136,7 +138,7 @@ public static partial class Lifecycle
             {
                 return (ResultCode.Domain, membership.IsHandingOver(node)
                     ? $"{node} {membership.WhyDrained(node)}; choose another node"
-                    : $"{node} is drained; put it into use first (quorate undrain {node})");
+                    : $"{node} is drained; undrain it first (quorate undrain {node})");
             }
 
             if (membership.WhyUnhealthy(node) is { } why)
@@ -153,12 +155,15 @@ public static partial class Lifecycle
         return draft.Next switch
         {
             { Hold: { } hold } when !membership.IsOnline(hold.Node) =>
-                (ResultCode.FencePending, $"it may still run on {hold.Node}, which is not online and not proven to have ended"),
+                (ResultCode.FencePending, $"it may still run on {hold.Node}, which is offline and not fenced"),
             // Its receiver proves the stop first, which one that is lost cannot.
             { State: not ServiceState.Migrating, Receiver: { } receiver } when !membership.IsOnline(receiver.Node) =>
-                (ResultCode.FencePending, $"a migration may have brought it to {receiver.Node}, which is not online and not proven to have ended (quorate fence ack {receiver.Node} once you know it is off)"),
+                (ResultCode.FencePending, $"it may have migrated to {receiver.Node}, which is offline and not fenced; "
+                    + $"if the node is powered off, run: quorate fence ack {receiver.Node}"),
             { Hold: { } hold } when target is { } wanted && wanted != hold.Node =>
-                (ResultCode.Fail, $"it may still run on {hold.Node}: a stop there was never proven, so it may start only there; disable it again, or look there and say so (quorate disable {draft.Next.Name} --confirm-stopped {hold.Node})"),
+                (ResultCode.Fail, $"it may still run on {hold.Node}, where its stop was not verified, so it can start only there; "
+                    + "disable it to retry the stop, or check the node and confirm "
+                    + $"(quorate disable {draft.Next.Name} --confirm-stopped {hold.Node})"),
             _ => null,
         };
     }
@@ -180,23 +185,24 @@ public static partial class Lifecycle
                 Supersede(draft, command);
                 draft.Next = draft.Next with { AwaitsTransition = !keeps, AwaitsOperator = keeps, RetryAt = null };
                 draft.Become(ServiceState.Stopped, keeps ? "stopped by an operator until it is enabled" : "stopped by an operator until the next node transition");
-                draft.Answer(command.RequestId, ResultCode.Success, ["it runs nowhere"]);
+                draft.Answer(command.RequestId, ResultCode.Success, ["the service is not running"]);
                 return draft.Done(draft.Next.Reason);
             case ServiceState.Disabled or ServiceState.Uninitialized:
                 return service.Journey is null ? StoppedAlready(draft, command) : DisableAtRest(draft, command);
             case ServiceState.Failed:
-                return Refuse(draft, command, ResultCode.Fail, $"it has failed ({service.Reason}); only disable leaves that state");
+                return Refuse(draft, command, ResultCode.Fail,
+                    $"the service has failed ({service.Reason}); disable it to clear the failure");
             case ServiceState.Migrating:
-                return Refuse(draft, command, ResultCode.Again, "it is on its way to another node");
+                return Refuse(draft, command, ResultCode.Again, "the service is migrating");
             default:
                 draft.Raise(CatalogueMessage.StopInvalidState, service.Name.Value, (int)service.State);
-                return Refuse(draft, command, ResultCode.Fail, $"it cannot be stopped in state {service.State}");
+                return Refuse(draft, command, ResultCode.Fail, $"the service cannot be stopped in state {service.State}");
         }
     }
 
     private static Decision StoppedAlready(Draft draft, ServiceEvent.CommandReceived command)
     {
-        string reason = $"it is {Text(draft.Next.State)} already";
+        string reason = $"the service is already {Text(draft.Next.State)}";
         draft.Answer(command.RequestId, ResultCode.Success, [reason]);
         return draft.Done(reason);
     }
@@ -259,7 +265,7 @@ public static partial class Lifecycle
 
         if (command.Node == service.Owner)
         {
-            return Refuse(draft, command, ResultCode.AlreadyRunning, $"it runs on {service.Owner} already");
+            return Refuse(draft, command, ResultCode.AlreadyRunning, $"the service is already running on {service.Owner}");
         }
 
         // The original stops the service first and finds out afterwards; we know before, and leave it running.
@@ -278,7 +284,8 @@ public static partial class Lifecycle
         {
             Journey = new(Intent.Relocate) { Target = command.Node, Origin = service.Owner, RequestIds = [command.RequestId] },
         };
-        draft.BeginStop(ServiceState.Stopping, $"an operator moves it from {service.Owner} to {command.Node?.Value ?? "another node"}");
+        draft.BeginStop(ServiceState.Stopping,
+            $"an operator requested relocation from {service.Owner} to {command.Node?.Value ?? "another node"}");
         return draft.Done(draft.Next.Reason);
     }
 
@@ -288,18 +295,18 @@ public static partial class Lifecycle
         ServiceRecord service = draft.Next;
         return service.State switch
         {
-            _ when service.Journey is { } journey => (ResultCode.Deadlock, $"it is in the midst of another operation ({Text(journey.Intent)})"),
-            ServiceState.Disabled or ServiceState.Uninitialized => (disabled, $"it is {Text(service.State)}; enable it first"),
-            ServiceState.Failed => (failed, $"it has failed ({service.Reason}); disable it first"),
+            _ when service.Journey is { } journey => (ResultCode.Deadlock, $"another operation is in progress ({Text(journey.Intent)})"),
+            ServiceState.Disabled or ServiceState.Uninitialized => (disabled, $"the service is {Text(service.State)}; enable it first"),
+            ServiceState.Failed => (failed, $"the service has failed ({service.Reason}); disable it first"),
             ServiceState.Started when IsOwnerLost(draft) => (ResultCode.FencePending, $"its owner {service.Owner} is lost and not fenced yet"),
             ServiceState.Started or ServiceState.Stopped => null,
-            _ => (ResultCode.Again, $"it is {Text(service.State)}; try again when that is done"),
+            _ => (ResultCode.Again, $"the service is {Text(service.State)}; try again later"),
         };
     }
 
     /// <summary>Answers the commands that waited for what this one ends.</summary>
     private static void Supersede(Draft draft, ServiceEvent.CommandReceived command) =>
-        draft.EndJourney(ResultCode.Abort, $"given up for a later command ({Text(command.Kind)})");
+        draft.EndJourney(ResultCode.Abort, $"superseded by a later command ({Text(command.Kind)})");
 
     private static string StopReason(Draft draft, ServiceEvent.CommandReceived command)
     {

@@ -15,21 +15,23 @@ public static partial class Lifecycle
         switch (service)
         {
             case { Journey: { } journey }:
-                return Refuse(draft, command, ResultCode.Again, $"it is in the midst of another operation ({Text(journey.Intent)}); try again when that is done");
+                return Refuse(draft, command, ResultCode.Again,
+                    $"another operation is in progress ({Text(journey.Intent)}); try again later");
             case { State: ServiceState.Started } when IsOwnerLost(draft):
                 return Refuse(draft, command, ResultCode.FencePending, $"its owner {service.Owner} is lost and not fenced yet");
             case { State: ServiceState.Started, IsPartial: false }:
-                return Refuse(draft, command, ResultCode.AlreadyRunning, $"all of it runs on {service.Owner}");
+                return Refuse(draft, command, ResultCode.AlreadyRunning, $"all resources are running on {service.Owner}");
             case { State: ServiceState.Started, Owner: { } owner, OwnerIncarnation: { } incarnation }:
-                string reason = $"an operator asked for it; starting what was left stopped of it on {owner}";
+                string reason = $"an operator asked for it; starting the failed non-critical resources on {owner}";
                 draft.Next = service with { Journey = new(Intent.Convalesce) { Target = owner, RequestIds = [command.RequestId] } };
                 draft.Become(ServiceState.Started, reason);
                 draft.Order(NodeAction.Convalesce, owner, incarnation, reason);
                 return draft.Done(reason);
             case { State: ServiceState.Stopped or ServiceState.Disabled or ServiceState.Failed or ServiceState.Uninitialized }:
-                return Refuse(draft, command, ResultCode.Invalid, $"it is {Text(service.State)}: only what runs can be repaired");
+                return Refuse(draft, command, ResultCode.Invalid,
+                    $"the service is {Text(service.State)}; convalesce requires a started service");
             default:
-                return Refuse(draft, command, ResultCode.Again, $"it is {Text(service.State)}; try again when that is done");
+                return Refuse(draft, command, ResultCode.Again, $"the service is {Text(service.State)}; try again later");
         }
     }
 
@@ -38,8 +40,8 @@ public static partial class Lifecycle
         bool isWhole = report.Outcome == OperationOutcome.Succeeded;
         draft.Next = draft.Next with { Pending = null, IsPartial = draft.Next.IsPartial && !isWhole };
         draft.Become(ServiceState.Started, isWhole
-            ? $"all of it runs on {report.Node} again"
-            : $"{report.Node} could not start what was left stopped of it{Culprit(report)}");
+            ? $"all resources are running on {report.Node} again"
+            : $"{report.Node} could not start the failed non-critical resources{Culprit(report)}");
         draft.EndJourney(isWhole ? ResultCode.Success : ResultCode.Fail, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty)
         {
@@ -57,9 +59,9 @@ public static partial class Lifecycle
         string? notStarted = IncompleteServices.IsNews(draft.Next, entry) ? entry.NotStarted : draft.Next.NotStarted;
         draft.Next = draft.Next with { IsPartial = entry.IsPartial, NotStarted = notStarted };
         draft.Become(ServiceState.Started, entry.IsPartial
-            ? $"runs on {draft.Next.Owner} without something that is not critical and has failed; convalesce starts that again"
+            ? $"runs on {draft.Next.Owner} without a failed non-critical resource; restart the resource with quorate convalesce"
             : entry.NotStarted is not null ? $"runs on {draft.Next.Owner}"
-            : $"all of it runs on {draft.Next.Owner}");
+            : $"all resources are running on {draft.Next.Owner}");
         return draft.Done(draft.Next.Reason);
     }
 }

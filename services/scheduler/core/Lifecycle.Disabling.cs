@@ -19,12 +19,12 @@ public static partial class Lifecycle
             case ServiceState.Stopping or ServiceState.Recoverable:
                 return TurnStop(draft, command, Intent.Disable);
             case ServiceState.Migrating:
-                return Refuse(draft, command, ResultCode.Again, "it is on its way to another node");
+                return Refuse(draft, command, ResultCode.Again, "the service is migrating");
             case ServiceState.Failed or ServiceState.Disabled or ServiceState.Stopped or ServiceState.Recovering or ServiceState.Uninitialized:
                 return DisableAtRest(draft, command);
             default:
                 draft.Raise(CatalogueMessage.StopInvalidState, service.Name.Value, (int)service.State);
-                return Refuse(draft, command, ResultCode.Fail, $"it cannot be stopped in state {service.State}");
+                return Refuse(draft, command, ResultCode.Fail, $"the service cannot be stopped in state {service.State}");
         }
     }
 
@@ -55,7 +55,8 @@ public static partial class Lifecycle
         if (!draft.Situation.Membership.IsOnline(hold.Node))
         {
             draft.Become(ServiceState.Disabled, $"disabled by an operator; some resources may still be allocated on {hold.Node}");
-            draft.Answer(command.RequestId, ResultCode.Warning, [$"{hold.Node} is not online: its stop stays unproven, and the service may start only there"]);
+            draft.Answer(command.RequestId, ResultCode.Warning,
+                [$"{hold.Node} is not online: the stop cannot be verified, so the service can start only there"]);
             return draft.Done(draft.Next.Reason);
         }
 
@@ -71,8 +72,10 @@ public static partial class Lifecycle
     {
         if (draft.Situation.Membership.OnlineIncarnation(receiver.Node) != receiver.Incarnation)
         {
-            draft.Become(ServiceState.Disabled, $"disabled by an operator; a migration may have brought it to {receiver.Node}");
-            draft.Answer(command.RequestId, ResultCode.Warning, [$"{receiver.Node} is not online: that it runs nothing there stays unproven until it is fenced (quorate fence ack {receiver.Node} once you know it is off)"]);
+            draft.Become(ServiceState.Disabled, $"disabled by an operator; it may have migrated to {receiver.Node}");
+            draft.Answer(command.RequestId, ResultCode.Warning,
+                [$"{receiver.Node} is not online: the service may run there until the node is fenced; if the node is powered off, run: "
+                + $"quorate fence ack {receiver.Node}"]);
             return draft.Done(draft.Next.Reason);
         }
 
@@ -91,7 +94,9 @@ public static partial class Lifecycle
         ServiceRecord service = draft.Next;
         if (service is { Hold: null, Receiver: { } receiver })
         {
-            return Refuse(draft, command, ResultCode.Invalid, $"a migration may have brought it to {receiver.Node}, which proves a stop when it is disabled, or ends when it is fenced (quorate fence ack {receiver.Node} once you know it is off)");
+            return Refuse(draft, command, ResultCode.Invalid,
+                $"it may have migrated to {receiver.Node}; disable it to stop it there or, if the node is powered off, run: "
+                + $"quorate fence ack {receiver.Node}");
         }
 
         if (UnverifiedMigration.TryConfirm(draft, command))
@@ -111,29 +116,32 @@ public static partial class Lifecycle
 
         if (service is { Hold: null, Pending: { Action: Contracts.V1.NodeAction.Stop } stop })
         {
-            return Refuse(draft, command, ResultCode.Again, $"{stop.Node} has not proven yet that it stopped; it is asked again by itself: end there what is left of it");
+            return Refuse(draft, command, ResultCode.Again,
+                $"the stop on {stop.Node} is not verified yet and will be retried; stop any remaining resources there");
         }
 
         if (service.Hold is not { } hold)
         {
-            draft.Answer(command.RequestId, ResultCode.Success, ["nothing holds it: it is proven stopped where it does not run"]);
-            return draft.Done("nothing holds it");
+            draft.Answer(command.RequestId, ResultCode.Success, ["the service has no unverified stop to confirm"]);
+            return draft.Done("no unverified stop to confirm");
         }
 
         if (command.Node != hold.Node)
         {
-            return Refuse(draft, command, ResultCode.Invalid, $"it may still run on {hold.Node}: say so of that node, after you have looked there");
+            return Refuse(draft, command, ResultCode.Invalid,
+                $"it may still run on {hold.Node}; check that node and name it in the confirmation");
         }
 
         if (!service.IsIdle || service.Owner is not null)
         {
-            return Refuse(draft, command, ResultCode.Again, $"an operation is under way on {service.Pending?.Node ?? hold.Node}; try again when that is done");
+            return Refuse(draft, command, ResultCode.Again,
+                $"an operation is in progress on {service.Pending?.Node ?? hold.Node}; try again later");
         }
 
         draft.Next = service with { Hold = null, Pending = null };
         StopConfirmation.Record(draft, hold);
         ServiceState next = service.State == ServiceState.Failed ? ServiceState.Disabled : service.State;
-        draft.Become(next, $"an operator says that it does not run on {hold.Node}; it may start anywhere");
+        draft.Become(next, $"an operator confirmed the stop on {hold.Node}; the service may start on any node");
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);
         return draft.Done(draft.Next.Reason);
     }

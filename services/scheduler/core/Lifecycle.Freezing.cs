@@ -13,22 +13,24 @@ public static partial class Lifecycle
         ServiceRecord service = draft.Next;
         if (service.IsFrozen)
         {
-            draft.Answer(command.RequestId, ResultCode.Success, ["it is frozen already"]);
-            return draft.Done("it is frozen already");
+            draft.Answer(command.RequestId, ResultCode.Success, ["the service is already frozen"]);
+            return draft.Done("the service is already frozen");
         }
 
         if (service.Journey is { } journey || !service.IsIdle)
         {
-            return Refuse(draft, command, ResultCode.Again, $"it is in the midst of an operation ({Text(service.Journey?.Intent ?? Intent.Stop)}); try again when that is done");
+            return Refuse(draft, command, ResultCode.Again,
+                $"another operation is in progress ({Text(service.Journey?.Intent ?? Intent.Stop)}); try again later");
         }
 
         if (service.State is not (ServiceState.Started or ServiceState.Stopped or ServiceState.Disabled))
         {
-            return Refuse(draft, command, ResultCode.Again, $"it is {Text(service.State)}; only what is started, stopped or disabled can be frozen");
+            return Refuse(draft, command, ResultCode.Again,
+                $"the service is {Text(service.State)}; only a started, stopped or disabled service can be frozen");
         }
 
         draft.Next = service with { IsFrozen = true };
-        draft.Become(service.State, $"frozen by an operator while {Text(service.State)}: it is neither checked, recovered nor moved until it is unfrozen");
+        draft.Become(service.State, $"frozen by an operator while {Text(service.State)}: recovery and relocation are suspended");
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);
         return draft.Done(draft.Next.Reason);
     }
@@ -37,8 +39,8 @@ public static partial class Lifecycle
     {
         if (!draft.Next.IsFrozen)
         {
-            draft.Answer(command.RequestId, ResultCode.Success, ["it was not frozen"]);
-            return draft.Done("it was not frozen");
+            draft.Answer(command.RequestId, ResultCode.Success, ["the service was not frozen"]);
+            return draft.Done("the service was not frozen");
         }
 
         draft.Next = draft.Next with { IsFrozen = false };
@@ -57,8 +59,9 @@ public static partial class Lifecycle
     /// <summary>What an operator who thinks of unfreezing wants to know.</summary>
     private static string WhatUnfreezingDoes(Draft draft) => draft.Next switch
     {
-        { State: ServiceState.Started } when IsOwnerLost(draft) => $"its owner {draft.Next.Owner} is lost: it starts elsewhere once that node is proven off",
-        { State: ServiceState.Started } service => $"it is checked on {service.Owner} again",
+        { State: ServiceState.Started } when IsOwnerLost(draft) =>
+            $"its owner {draft.Next.Owner} is lost: it starts elsewhere once that node is fenced",
+        { State: ServiceState.Started } service => $"monitoring resumes on {service.Owner}",
         { State: ServiceState.Stopped, AwaitsTransition: false } => "the best node starts it",
         { State: ServiceState.Stopped } => "it stays stopped until the next node transition",
         _ => "it stays disabled until it is enabled",

@@ -31,7 +31,7 @@ public static partial class Lifecycle
         ServiceRecord service = draft.Next;
         if (command.Node is not { } target)
         {
-            return Refuse(draft, command, ResultCode.Invalid, "a migration needs the node to migrate to");
+            return Refuse(draft, command, ResultCode.Invalid, "migrate requires a target node");
         }
 
         if ((RefusalOfMove(draft, disabled: ResultCode.Invalid, failed: ResultCode.Fail) ?? RefusalOfTarget(draft, target)) is var (code, reason))
@@ -41,30 +41,32 @@ public static partial class Lifecycle
 
         if (!IsMigratory(draft.Situation.Definition!)) // there: checked for every command that moves
         {
-            return Refuse(draft, command, ResultCode.Invalid, "it cannot be moved while it runs: only a service whose own agent migrates, with no resources below it, can; relocate it");
+            return Refuse(draft, command, ResultCode.Invalid,
+                "live migration requires an agent that supports it and no child resources; relocate it instead");
         }
 
         if (service.State != ServiceState.Started)
         {
-            return Refuse(draft, command, ResultCode.Invalid, $"it is {Text(service.State)}: only what runs can be migrated; enable it on {target}");
+            return Refuse(draft, command, ResultCode.Invalid,
+                $"the service is {Text(service.State)} and cannot be migrated; enable it on {target}");
         }
 
         if (target == service.Owner)
         {
-            return Refuse(draft, command, ResultCode.AlreadyRunning, $"it runs on {target} already");
+            return Refuse(draft, command, ResultCode.AlreadyRunning, $"the service is already running on {target}");
         }
 
         // The planner knows who else is there.
         draft.Next = service with { Journey = new(Intent.Migrate) { Target = target, Origin = service.Owner, RequestIds = [command.RequestId] } };
         draft.SeekPlacement();
-        return draft.Done($"an operator asked for it (migrate); looking whether {target} can take it");
+        return draft.Done($"an operator asked for it (migrate); checking whether {target} can take it");
     }
 
     private static Decision ApplyMigrate(Draft draft, ServicePlan plan)
     {
         if (ObjectionToMigration(draft, plan) is { } objection)
         {
-            return draft.Done($"the plan no longer fits: {objection}");
+            return draft.Done($"the plan is outdated: {objection}");
         }
 
         NodeName target = plan.Node ?? throw new InvariantViolation($"{plan.Service}: a migration without a node");
@@ -81,9 +83,10 @@ public static partial class Lifecycle
 
     private static string? ObjectionToMigration(Draft draft, ServicePlan plan) => draft switch
     {
-        { Next: not { State: ServiceState.Started, Pending: null, IsFrozen: false, Owner: not null, Receiver: null, Hold: null, Journey: null or { Intent: Intent.Migrate } } } => "it is not at rest on its owner",
+        { Next: not { State: ServiceState.Started, Pending: null, IsFrozen: false, Owner: not null,
+            Receiver: null, Hold: null, Journey: null or { Intent: Intent.Migrate } } } => "the service is busy, frozen or not started",
         { Situation.OwnerStanding: not OwnerStanding.Online } => "its owner is not online",
-        { Situation.Membership: not { IsQuorate: true, IsLocked: false } } => "the cluster is not quorate or locked",
+        { Situation.Membership: not { IsQuorate: true, IsLocked: false } } => "the cluster is locked or not quorate",
         _ when plan.Node is not { } node || draft.Situation.Membership.OnlineIncarnation(node) is null || draft.Situation.Membership.IsDrained(node) => $"{plan.Node} cannot take it any more",
         _ => null,
     };
@@ -93,19 +96,19 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { Owner: { } owner, OwnerIncarnation: { } incarnation })
         {
-            throw new InvariantViolation($"{draft.Next.Name}: a receiver answered, and nobody owns it");
+            throw new InvariantViolation($"{draft.Next.Name}: a migration target responded, but there is no owner");
         }
 
         if (report.Outcome == OperationOutcome.Succeeded)
         {
-            string reason = $"moving it from {owner} to {report.Node} while it runs";
+            string reason = $"migrating from {owner} to {report.Node}";
             draft.Become(ServiceState.Migrating, reason);
             draft.Order(NodeAction.Migrate, owner, incarnation, reason, peer: report.Node);
             draft.Next = draft.Next with { UnverifiedTarget = report.Node };
             return;
         }
 
-        StayAt(draft, owner, ResultCode.Fail, $"{report.Node} could not prepare for it{Culprit(report)}", isAgentsWord: false);
+        StayAt(draft, owner, ResultCode.Fail, $"{report.Node} could not prepare for the migration{Culprit(report)}", isAgentsWord: false);
     }
 
     private static void OnMigrated(Draft draft, OperationEnded report)
@@ -113,7 +116,7 @@ public static partial class Lifecycle
         NodeName source = report.Node;
         if (report is { Outcome: OperationOutcome.Succeeded, IsRunning: false })
         {
-            string left = $"{source} has moved it and proves that it runs there no more";
+            string left = $"migrated from {source} and verified stopped there";
             draft.ReleaseOwner();
             if (draft.Next.Receiver is { } receiver)
             {
@@ -121,7 +124,7 @@ public static partial class Lifecycle
                 return;
             }
 
-            SeekAfterMigration(draft, $"{left}; the node that it went to has ended");
+            SeekAfterMigration(draft, $"{left}; the target node has since left, restarted or been fenced");
             return;
         }
 
@@ -177,7 +180,7 @@ public static partial class Lifecycle
             };
         }
 
-        draft.Become(ServiceState.Started, $"{reason}; it runs on {owner} as before");
+        draft.Become(ServiceState.Started, $"{reason}; it is still running on {owner}");
         draft.EndJourney(result, draft.Next.Reason);
     }
 
@@ -204,7 +207,8 @@ public static partial class Lifecycle
         draft.Next = draft.Next with { Owner = receiver.Node, OwnerIncarnation = receiver.Incarnation, Receiver = null };
         draft.Next = draft.Next with { Journey = draft.Next.Journey ?? new Journey(Intent.Recover) };
         bool isWanted = draft.Next.Journey is { Intent: Intent.Disable or Intent.Stop };
-        draft.BeginStop(isWanted ? ServiceState.Stopping : ServiceState.Recoverable, $"{reason}; a migration may have brought it to {receiver.Node}: stopping it there");
+        draft.BeginStop(isWanted ? ServiceState.Stopping : ServiceState.Recoverable,
+            $"{reason}; it may have migrated to {receiver.Node}: stopping it there");
     }
 
     /// <summary>
@@ -216,14 +220,14 @@ public static partial class Lifecycle
         switch (report.Entry)
         {
             case { IsBusy: true }:
-                return draft.Done("an operation is under way there");
+                return draft.Done("an operation is in progress there");
             case { IsRunning: true } entry:
-                string reason = $"the migration to {report.Node} was given up; stopping what arrived there";
+                string reason = $"the migration to {report.Node} was aborted; stopping the instance there";
                 draft.StopBeside(report.Node, report.Incarnation, entry.Epoch, reason);
                 return draft.Done(reason);
             default:
                 // What it lists may be older than the order to receive, and a list is no monitor (rule S9).
-                return draft.Done($"that {report.Node} does not list it proves nothing; it is stopped there before it starts anywhere");
+                return draft.Done($"not listed by {report.Node}, but a verified stop there is required before the next start");
         }
     }
 
@@ -235,7 +239,7 @@ public static partial class Lifecycle
         if (isUnanswered && draft.Next.Owner is { } owner)
         {
             draft.Next = draft.Next with { Pending = null };
-            draft.Become(ServiceState.Started, $"{receiver} ended before anything was moved; it runs on {owner} as before");
+            draft.Become(ServiceState.Started, $"{receiver} went down before the migration began; it is still running on {owner}");
             draft.EndJourney(ResultCode.Fail, draft.Next.Reason);
         }
     }
@@ -251,7 +255,7 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { State: ServiceState.Started, Pending: null, Journey.Intent: Intent.Migrate })
         {
-            return draft.Done("the plan no longer fits: no migration waits");
+            return draft.Done("the plan is outdated: no migration is pending");
         }
 
         draft.EndJourney(plan.Result, plan.Reason);

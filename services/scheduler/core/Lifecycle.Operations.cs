@@ -40,11 +40,12 @@ public static partial class Lifecycle
             case NodeAction.Stop when service.Pending is { AwaitsFencing: true } failed:
                 return draft.Done($"{failed.Node} is being fenced for this stop already; ignored");
             case NodeAction.Stop when report.Outcome == OperationOutcome.Refused:
-                AskAgainLater(draft, report, $"{report.Node} refused to stop it{Because(report.Detail)}; asking again");
+                AskAgainLater(draft, report, $"{report.Node} refused to stop it{Because(report.Detail)}; retrying");
                 break;
             // Its guard kills what does not stop, and proves it, or the node is destroyed: that takes neither a person nor a fence device.
             case NodeAction.Stop when draft.Situation.Membership.IsHandingOver(report.Node):
-                AskAgainLater(draft, report, $"{report.Node} did not prove it stopped{Culprit(report)}; it ends with {report.Node}, which was told to stop");
+                AskAgainLater(draft, report,
+                    $"could not verify the stop on {report.Node}{Culprit(report)}; waiting for {report.Node} to shut down");
                 break;
             case NodeAction.Stop when MayFence(draft, report.Node, report.RequestsFencing):
                 FenceForStop(draft, report);
@@ -191,7 +192,7 @@ public static partial class Lifecycle
             case { Intent: Intent.Stop }:
                 bool isOperators = journey.IsOperators || !journey.RequestIds.IsEmpty;
                 draft.Next = draft.Next with { AwaitsTransition = isOperators && !journey.KeepsStopped, AwaitsOperator = journey.KeepsStopped };
-                draft.Become(ServiceState.Stopped, journey.KeepsStopped ? $"{reason}; it stays so until it is enabled" : reason);
+                draft.Become(ServiceState.Stopped, journey.KeepsStopped ? $"{reason}; it stays stopped until it is enabled" : reason);
                 draft.EndJourney(ResultCode.Success, reason);
                 return;
         }
@@ -225,11 +226,11 @@ public static partial class Lifecycle
     /// <remarks>Source: rule S6 before S8; <c>on_stop_failure="fence"</c>.</remarks>
     private static void FenceForStop(Draft draft, OperationEnded report)
     {
-        string reason = $"could not prove that it stopped on {report.Node}{Culprit(report)}; {report.Node} is being fenced";
+        string reason = $"could not verify the stop on {report.Node}{Culprit(report)}; {report.Node} is being fenced";
         draft.Become(draft.Next.State, reason);
         // However long the stop took to fail: the devices have their minute before it is ordered again.
         draft.Next = draft.Next with { Pending = draft.Next.Pending! with { Attempt = 1, IsFencingRequested = report.RequestsFencing } };
-        draft.Fence($"{draft.Next.Name}: could not prove that it stopped on {report.Node}{Culprit(report)}");
+        draft.Fence($"{draft.Next.Name}: could not verify the stop on {report.Node}{Culprit(report)}");
     }
 
     /// <remarks>Rule S11, messages #12, #13, #2, #3, #4; scenarios 6, 35 and 36.</remarks>
@@ -239,7 +240,7 @@ public static partial class Lifecycle
         Journey? journey = service.Journey;
         bool wasHeld = service.Owner is null;
         bool afterFailedStart = journey is { StartsFailed: > 0 } && journey.Tried[^1] == report.Node;
-        string reason = $"{report.Node} did not prove it stopped{Culprit(report)}";
+        string reason = $"could not verify the stop on {report.Node}{Culprit(report)}";
         draft.Raise(CatalogueMessage.StopFailed, service.Name.Value);
         draft.ReleaseOwner();
         draft.Next = draft.Next with { Hold = StopRetry.HoldAfter(draft, report), Restarts = 0 };
@@ -315,7 +316,7 @@ public static partial class Lifecycle
 
         if (isProven)
         {
-            draft.Next = draft.Next with { Hold = null, Reason = $"{draft.Next.Reason}; a probe has proven since that {report.Node} does not run it" };
+            draft.Next = draft.Next with { Hold = null, Reason = $"{draft.Next.Reason}; a later probe verified the stop on {report.Node}" };
             draft.SeekPlacement();
         }
         else

@@ -14,7 +14,7 @@ public static partial class Lifecycle
     {
         if (ObjectionToChange(draft) is { } objection)
         {
-            return draft.Done($"the plan no longer fits: {objection}");
+            return draft.Done($"the plan is outdated: {objection}");
         }
 
         (NodeName owner, Incarnation incarnation) = (draft.Next.Owner!.Value, draft.Next.OwnerIncarnation!.Value); // there: it is started
@@ -35,7 +35,7 @@ public static partial class Lifecycle
     {
         if (ObjectionToChange(draft) is { } objection)
         {
-            return draft.Done($"the plan no longer fits: {objection}");
+            return draft.Done($"the plan is outdated: {objection}");
         }
 
         draft.Next = draft.Next with { Journey = new(Intent.Restart) };
@@ -48,7 +48,7 @@ public static partial class Lifecycle
     {
         if (ObjectionToChange(draft) is { } objection)
         {
-            return draft.Done($"the plan no longer fits: {objection}");
+            return draft.Done($"the plan is outdated: {objection}");
         }
 
         Hold hold = new(draft.Next.Owner!.Value, draft.Next.OwnerIncarnation!.Value); // there: it is started
@@ -62,7 +62,7 @@ public static partial class Lifecycle
     {
         if (draft.Next is not { Owner: null, IsIdle: true, Hold: null, IsRemoved: false } || draft.Situation.Definition is not null)
         {
-            return draft.Done("the plan no longer fits: it is not at rest, or back in the configuration");
+            return draft.Done("the plan is outdated: the service is active or configured again");
         }
 
         draft.EndJourney(ResultCode.NoService, plan.Reason);
@@ -73,9 +73,11 @@ public static partial class Lifecycle
 
     private static string? ObjectionToChange(Draft draft) => draft switch
     {
-        { Next: not { State: ServiceState.Started, Pending: null, Journey: null, IsFrozen: false, Owner: not null } } => "it is not at rest on its owner",
+        { Next: not { State: ServiceState.Started, Pending: null, Journey: null, IsFrozen: false, Owner: not null } } =>
+            "the service is busy, frozen or not started",
         { Situation.OwnerStanding: not OwnerStanding.Online } => "its owner is not online",
-        { Situation.Membership: not { IsQuorate: true, IsMaintenance: false, IsLocked: false } } => "the cluster is not quorate, locked or in maintenance",
+        { Situation.Membership: not { IsQuorate: true, IsMaintenance: false, IsLocked: false } } =>
+            "the cluster is locked, in maintenance or not quorate",
         _ => null,
     };
 
@@ -85,7 +87,7 @@ public static partial class Lifecycle
         {
             case OperationOutcome.Succeeded:
                 draft.Next = draft.Next with { Pending = null, Journey = null, PrunedFor = digest, RefusedFor = null, StartFailures = 0, RetryAt = null };
-                draft.Become(ServiceState.Started, $"stopped on {report.Node} what the new configuration no longer has of it");
+                draft.Become(ServiceState.Started, $"stopped removed or changed resources on {report.Node}");
                 // Others may have waited for what it gave up.
                 draft.SeekSweep();
                 break;
@@ -93,7 +95,7 @@ public static partial class Lifecycle
                 PutOff(draft, report);
                 break;
             default:
-                Recover(draft, $"{report.Node} could not stop what the new configuration no longer has of it{Culprit(report)}");
+                Recover(draft, $"{report.Node} could not stop removed or changed resources{Culprit(report)}");
                 break;
         }
     }
@@ -104,7 +106,7 @@ public static partial class Lifecycle
         {
             case OperationOutcome.Succeeded:
                 draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = order.ConfigurationDigest, PrunedFor = null, RefusedFor = null, StartFailures = 0, RetryAt = null };
-                draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
+                draft.Become(ServiceState.Started, $"runs on {report.Node} with configuration version {order.ConfigurationVersion}");
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)
                 {
                     draft.SeekPlacement();
@@ -115,7 +117,7 @@ public static partial class Lifecycle
                 PutOff(draft, report);
                 break;
             default:
-                Recover(draft, $"{report.Node} could not run it by configuration version {order.ConfigurationVersion}{Culprit(report)}");
+                Recover(draft, $"{report.Node} could not apply configuration version {order.ConfigurationVersion}{Culprit(report)}");
                 break;
         }
     }
@@ -126,6 +128,7 @@ public static partial class Lifecycle
         int refusals = draft.Next.StartFailures + 1;
         string? runsBy = draft.Next.Pending is { Action: NodeAction.Condstart, RanBy: { } before } ? before : draft.Next.RunsBy;
         draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = runsBy, RefusedFor = draft.Next.Pending?.ConfigurationDigest, StartFailures = refusals, RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(refusals) };
-        draft.Become(ServiceState.Started, $"runs on {report.Node} by an older configuration, which refused to change it now{Because(report.Detail)}; it is asked again");
+        draft.Become(ServiceState.Started,
+            $"runs on {report.Node} with an older configuration; the node refused the change{Because(report.Detail)}; retrying later");
     }
 }

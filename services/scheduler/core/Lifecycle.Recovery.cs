@@ -60,14 +60,14 @@ public static partial class Lifecycle
         // Without quorum the nodes stop what they run and the stored state stays as it is (#69): that is no failure of the service.
         if (!draft.Situation.Membership.IsQuorate)
         {
-            return draft.Done("the cluster is not quorate; what its nodes run says nothing now");
+            return draft.Done("the cluster is not quorate; inventory ignored");
         }
 
         Settle(draft);
         ServiceRecord service = draft.Next;
         if (draft.Situation.Membership.Of(report.Node, report.Incarnation, service.Generation) != OwnerStanding.Online)
         {
-            return draft.Done($"{report.Node} ({report.Incarnation}) is not a member; its inventory proves nothing");
+            return draft.Done($"{report.Node} ({report.Incarnation}) is not a member; inventory ignored");
         }
 
         NoteProgress(draft, report);
@@ -96,7 +96,7 @@ public static partial class Lifecycle
 
         if (isBusy || service.IsFrozen || !service.IsIdle)
         {
-            return draft.Done("an operation is under way or the service is frozen; the inventory says nothing new");
+            return draft.Done("an operation is in progress or the service is frozen; inventory ignored");
         }
 
         if (service.Owner == report.Node && service.OwnerIncarnation == report.Incarnation)
@@ -115,13 +115,13 @@ public static partial class Lifecycle
         {
             bool mustWait = hold.ProbeAt is { } probeAt && !OperationTimeouts.IsRetryDue(probeAt, draft.Situation.Now);
             return (runs && !service.IsRetryingStop) || service.Pending is not null || mustWait
-                ? draft.Done("held, and nothing is known to have changed there")
+                ? draft.Done("the stop is still unverified")
                 : ProbeHold(draft, hold);
         }
 
         return runs && service is { Owner: null, Hold: null } && report.Entry?.Epoch >= service.Epoch
             ? StopStray(draft, report)
-            : draft.Done("nothing that changes this service");
+            : draft.Done("no change for this service");
     }
 
     /// <summary>Records that a start has reached its node, or that a flapping service has become stable.</summary>
@@ -163,7 +163,7 @@ public static partial class Lifecycle
         int attempt = pending.Attempt + 1;
         DateTimeOffset deadline = draft.Situation.Now + draft.Situation.Timeouts.After(pending.Action, attempt);
         draft.Next = draft.Next with { Pending = pending with { Attempt = attempt, Deadline = deadline } };
-        string reason = $"{node} is not at work on it; asking again (attempt {attempt})";
+        string reason = $"{node} is not running the operation; retrying (attempt {attempt})";
         draft.Send(reason);
         return draft.Done(reason);
     }
@@ -184,7 +184,7 @@ public static partial class Lifecycle
     private static Decision StopSecondCopy(Draft draft, ServiceEvent.InventoryReported report)
     {
         string recorded = (draft.Next.Owner ?? draft.Next.Hold?.Node)?.Value ?? "";
-        string reason = $"{report.Node} runs it although {recorded} is recorded; stopping it on {report.Node}";
+        string reason = $"{report.Node} runs it although {recorded} is the recorded owner; stopping it on {report.Node}";
         draft.StopBeside(report.Node, report.Incarnation, report.Entry?.Epoch ?? 0, reason);
         return draft.Done(reason);
     }
@@ -198,7 +198,7 @@ public static partial class Lifecycle
 
     private static Decision LostWithoutNotice(Draft draft, NodeName node)
     {
-        Recover(draft, $"{node} reports that it does not run there");
+        Recover(draft, $"{node} reports that the service is not running");
         return draft.Done(draft.Next.Reason);
     }
 

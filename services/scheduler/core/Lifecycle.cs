@@ -80,7 +80,7 @@ public static partial class Lifecycle
             draft.Next = draft.Next with { Pending = null };
             if (service.State == ServiceState.Stopping)
             {
-                AfterStop(draft, pending.Node, $"{pending.Node} runs nothing any more: that incarnation ended");
+                AfterStop(draft, pending.Node, $"{pending.Node} left, restarted or was fenced, which confirms the stop");
             }
         }
     }
@@ -91,7 +91,7 @@ public static partial class Lifecycle
     /// <remarks>Source: rgmanager.md 3.5, "owner node down"; scenarios 30 and 31.</remarks>
     private static void ReleaseEndedOwner(Draft draft, NodeName owner)
     {
-        string reason = $"its owner {owner} is gone and runs nothing any more";
+        string reason = $"its owner {owner} left, restarted or was fenced";
         Journey? journey = draft.Next.Journey;
         draft.ReleaseOwner();
         if (draft.Next.Receiver is { } receiver)
@@ -117,7 +117,7 @@ public static partial class Lifecycle
         };
         if (draft.Next.IsFrozen)
         {
-            draft.Become(ServiceState.Stopped, $"{reason}; it is frozen and stays where it is: once it is unfrozen, the best node starts it");
+            draft.Become(ServiceState.Stopped, $"{reason}; the service is frozen: once it is unfrozen, the best node starts it");
             return;
         }
 
@@ -132,7 +132,7 @@ public static partial class Lifecycle
         Settle(draft);
         return draft.Done(draft.IsChanged
             ? draft.Next.Reason
-            : $"{ended.Node} ({ended.Incarnation}) is not proven to have ended, or does not matter to this service");
+            : $"{ended.Node} ({ended.Incarnation}) is not confirmed down, or does not affect this service");
     }
 
     /// <remarks>Rule S8: a deadline asks again, with the same epoch; it never replaces an owner.</remarks>
@@ -165,11 +165,11 @@ public static partial class Lifecycle
                 return StopAgain(draft, pending);
             }
 
-            draft.Fence($"{draft.Next.Name}: could not prove that it stopped on {pending.Node}");
+            draft.Fence($"{draft.Next.Name}: could not verify the stop on {pending.Node}");
             return draft.Done(draft.Next.Reason);
         }
 
-        string reason = $"{pending.Node} has not answered in time; asking again (attempt {attempt})";
+        string reason = $"{pending.Node} did not respond in time; retrying (attempt {attempt})";
         if (draft.Next.Pending is { AwaitsDelivery: true } start && draft.Situation.Now - draft.Next.Since >= draft.Situation.Timeouts.Start)
         {
             draft.Next = draft.Next with { Pending = start with { AwaitsDelivery = false } };
@@ -189,7 +189,8 @@ public static partial class Lifecycle
     private static Decision StopAgain(Draft draft, PendingOperation failed)
     {
         NodeName node = failed.Node;
-        string reason = $"could not prove that it stopped on {node}, and {node} is not fenced yet (quorate fence log {node} tells why); stopping it there again";
+        string reason =
+            $"could not verify the stop on {node}, and {node} is not fenced yet (see quorate fence log {node}); retrying the stop";
         if (draft.Next.Journey is { Intent: Intent.Stop, RequestIds.IsEmpty: false } journey)
         {
             draft.Next = draft.Next with { Journey = journey with { IsOperators = true } };
@@ -203,14 +204,15 @@ public static partial class Lifecycle
 
     /// <summary>Nobody knows how long a person takes: who asked is told what is waited for, and what follows.</summary>
     private static void AnswerBeforeFencing(Draft draft, NodeName node) => draft.AnswerWaiting(
-        ResultCode.FencePending, $"{node} is lost and not fenced yet; once it is (quorate fence ack {node} when you know it is off), {Afterwards(draft)}");
+        ResultCode.FencePending,
+        $"{node} is lost and not fenced yet (if it is powered off, run: quorate fence ack {node}); after fencing, {Afterwards(draft)}");
 
     private static string Afterwards(Draft draft) => draft.Next.Journey switch
     {
         { Intent: Intent.Disable } or { Intent: Intent.Stop, KeepsStopped: true } => "it stays stopped",
         // A stop lasts until the next node transition, and fencing is one.
         { Intent: Intent.Stop } => "it starts on another node; disable it if it must not",
-        _ => "it is recovered, and you can ask again",
+        _ => "it is recovered, and you can repeat the command",
     };
 
     private static bool IsMoving(ServiceRecord service) => service.Journey is { Intent: Intent.Relocate or Intent.Failback };
@@ -229,7 +231,7 @@ public static partial class Lifecycle
             && service.Epoch == report.Epoch && service.Owner == report.Node && service.OwnerIncarnation == report.Incarnation;
         if (!isOurs)
         {
-            return draft.Done($"not the start that runs here now (epoch {report.Epoch} on {report.Node}); ignored");
+            return draft.Done($"the status failure does not apply to the current state (epoch {report.Epoch} on {report.Node}); ignored");
         }
 
         // Told again at each check, so that it counts as soon as maintenance is over.
@@ -241,7 +243,8 @@ public static partial class Lifecycle
         // A machine that shuts down takes what its services stand on: no policy is to judge them by that, and they leave it anyway.
         if (draft.Situation.Membership.IsHandingOver(report.Node))
         {
-            return draft.Done($"{report.Resource} failed on {report.Node}{Because(report.Detail)}, which was told to stop; it moves, or ends with its node");
+            return draft.Done($"{report.Resource} failed on {report.Node}{Because(report.Detail)}; "
+                + "the node is shutting down, so the service moves or stops with it");
         }
 
         Recover(draft, $"{report.Resource} failed on {report.Node}{Because(report.Detail)}");
@@ -249,7 +252,7 @@ public static partial class Lifecycle
     }
 
     private static Decision RefuseFull(Draft draft, ServiceEvent.CommandReceived command) =>
-        Refuse(draft, command, ResultCode.Again, $"{Journey.RequestsMax} commands wait for it already; try again when that is done");
+        Refuse(draft, command, ResultCode.Again, $"{Journey.RequestsMax} commands are already waiting for this service; try again later");
 
     private static Decision Refuse(Draft draft, ServiceEvent.CommandReceived command, ResultCode code, string reason)
     {

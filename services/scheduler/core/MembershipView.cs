@@ -77,7 +77,7 @@ public sealed class MembershipView
     public bool IsHandingOver(NodeName node) => _byName.GetValueOrDefault(node) is { IsHandingOver: true };
 
     /// <summary>Why services are kept from a drained node, as what follows its name.</summary>
-    public string WhyDrained(NodeName node) => IsHandingOver(node) ? "was told to stop" : "is drained by an operator";
+    public string WhyDrained(NodeName node) => IsHandingOver(node) ? "is shutting down" : "is drained by an operator";
 
     /// <summary>True for a node that services may be started on, and that no healthier node outranks.</summary>
     public bool IsAvailable(NodeName node) => CanStartOn(node) && (!_hasHealthyNode || ProblemsOf(node).Count == 0);

@@ -25,7 +25,9 @@ public sealed record ServiceChange(ServiceChangeKind Kind, ImmutableSortedSet<st
     public static ServiceChange? Of(ServiceRecord record, ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta) =>
         Between(before, after, delta, record.Name)
         // What has stopped for one configuration is still to start when the next one is as the first was.
-        ?? (record.PrunedFor is null ? null : new ServiceChange(ServiceChangeKind.Adjust, [], [], "what stopped for a configuration since replaced starts again"));
+        ?? (record.PrunedFor is null
+            ? null
+            : new ServiceChange(ServiceChangeKind.Adjust, [], [], "restarting resources that were stopped for a superseded configuration"));
 
     private static ServiceChange? Between(ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, ServiceName service)
     {
@@ -33,7 +35,9 @@ public sealed record ServiceChange(ServiceChangeKind Kind, ImmutableSortedSet<st
         {
             bool isAlike = before.FindService(service) is not { } old || after.FindService(service) is not { } present
                 || TreeLikeness.AreAlike(old.Tree, present.Tree);
-            return isAlike ? null : new ServiceChange(ServiceChangeKind.Adjust, [], [], "it keeps running; how it is checked or recovered changes");
+            return isAlike
+                ? null
+                : new ServiceChange(ServiceChangeKind.Adjust, [], [], "it keeps running; its monitoring or recovery settings change");
         }
 
         ImmutableSortedSet<string> down = [.. found.Down.Select(operation => operation.Node.Label)];

@@ -9,17 +9,18 @@ internal static partial class Log
     [LoggerMessage(EventId = 1200, Level = LogLevel.Information, Message = "{Service} epoch {Epoch}: {Reason} ({Cause})")]
     public static partial void DecisionApplied(this ILogger logger, ServiceName service, long epoch, string cause, string reason);
 
-    [LoggerMessage(EventId = 1201, Level = LogLevel.Debug, Message = "{Service}: nothing changes on {Cause}: {Reason}")]
+    [LoggerMessage(EventId = 1201, Level = LogLevel.Debug, Message = "{Service}: no change after {Cause}: {Reason}")]
     public static partial void EventIgnored(this ILogger logger, ServiceName service, string cause, string reason);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ServiceParked, EventName = nameof(CatalogueMessage.ServiceParked), Level = LogLevel.Critical,
         Message = "#1203: Service {Service} is parked, nothing moves it: {Why}. This is a defect; keep the history and report it")]
     public static partial void ServiceParked(this ILogger logger, ServiceName service, string why);
 
-    [LoggerMessage(EventId = 1204, Level = LogLevel.Warning, Message = "{Service} is parked and was left alone: {Why}")]
+    [LoggerMessage(EventId = 1204, Level = LogLevel.Warning,
+        Message = "Skipped {Service}, which is parked (quarantined): {Why}. Check where it runs, then run quorate unpark")]
     public static partial void ParkedServiceSkipped(this ILogger logger, ServiceName service, string why);
 
-    [LoggerMessage(EventId = 1205, Level = LogLevel.Warning, Message = "deadlines could not be looked at, tried again in a moment: {Error}")]
+    [LoggerMessage(EventId = 1205, Level = LogLevel.Warning, Message = "Cannot check operation deadlines; retrying: {Error}")]
     public static partial void TickFailed(this ILogger logger, string error);
 
     [LoggerMessage(EventId = 1206, Level = LogLevel.Information, Message = "configuration version {Version} of cluster {Cluster}: {Services} services, {Nodes} nodes")]
@@ -36,75 +37,83 @@ internal static partial class Log
     public static partial void StoredConfigurationIsNewer(this ILogger logger, int stored, string file, int offered);
 
     [LoggerMessage(EventId = 1225, Level = LogLevel.Error,
-        Message = "{File} (version {Offered}) is not taken, and version {InForce} stays in force: {Objection}. "
-            + "Once that is settled put it into force with quorate config apply {File}, or start a scheduler again")]
+        Message = "{File} (version {Offered}) was rejected; version {InForce} remains active: {Objection}. "
+            + "Fix the cause, then run quorate config apply {File}")]
     public static partial void ConfigurationFileRefused(this ILogger logger, string file, int offered, int inForce, string objection);
 
     [LoggerMessage(EventId = 1210, Level = LogLevel.Warning,
-        Message = "{Node} asked for configuration {Digest}, which is not stored here: it must ask again after the next apply")]
+        Message = "{Node} requested configuration {Digest}, which is not in the database; request ignored")]
     public static partial void ConfigurationUnknown(this ILogger logger, NodeName node, string digest);
 
-    [LoggerMessage(EventId = 1224, Level = LogLevel.Warning, Message = "{Service} is taken up again by an operator; it was parked after: {Why}")]
+    [LoggerMessage(EventId = 1224, Level = LogLevel.Warning, Message = "{Service} was unparked by an operator; it was parked after: {Why}")]
     public static partial void ServiceUnparked(this ILogger logger, ServiceName service, string why);
 
     [LoggerMessage(EventId = 1221, Level = LogLevel.Information, Message = "configuration request {Request} {Result}: {Reason}")]
     public static partial void ConfigurationApplied(this ILogger logger, string request, ResultCode result, string reason);
 
     [LoggerMessage(EventId = 1222, Level = LogLevel.Error,
-        Message = "the stored configuration (version {Version}) cannot be read by this program and the one before stays in force: start the same version of every scheduler")]
+        Message = "Cannot read stored configuration version {Version}; this scheduler keeps the previous one. "
+            + "Upgrade all schedulers to the same release")]
     public static partial void StoredConfigurationUnreadable(this ILogger logger, int version);
 
     [LoggerMessage(EventId = 1223, Level = LogLevel.Warning,
-        Message = "services run by configuration {Digest}, which is not stored here: they stay as they are until they are started anew")]
+        Message = "Some services use configuration {Digest}, which is not in the database; restart them to apply changes")]
     public static partial void OldConfigurationUnknown(this ILogger logger, string digest);
 
-    [LoggerMessage(EventId = 1212, Level = LogLevel.Warning, Message = "the evaluation did not end and is tried again: {Error}")]
+    [LoggerMessage(EventId = 1212, Level = LogLevel.Warning, Message = "Cannot complete service placement; retrying: {Error}")]
     public static partial void EvaluationFailed(this ILogger logger, string error);
 
     [LoggerMessage(EventId = 1226, Level = LogLevel.Error,
-        Message = "the evaluation ended with an error of our own and is tried again in {Pause}; nothing is placed meanwhile. This is a defect; keep the log and report it")]
+        Message = "Placement is paused by an internal error; retrying in {Pause}. This is a defect; keep the log and report it")]
     public static partial void EvaluationBroke(this ILogger logger, Exception failure, TimeSpan pause);
 
     [LoggerMessage(EventId = 1227, Level = LogLevel.Error,
-        Message = "{Service} was left out of the evaluation after an error of our own, the others are placed. This is a defect; keep the log and report it")]
+        Message = "Cannot place {Service} because of an internal error; placement of other services continues. This is a defect; "
+            + "keep the log and report it")]
     public static partial void PlanBroke(this ILogger logger, Exception failure, ServiceName service);
 
-    [LoggerMessage(EventId = 1213, Level = LogLevel.Error, Message = "the deadline of {Service} could not be looked at: {Error}")]
+    [LoggerMessage(EventId = 1213, Level = LogLevel.Error, Message = "Cannot check the operation deadline of {Service}: {Error}")]
     public static partial void DeadlineSkipped(this ILogger logger, ServiceName service, string error);
 
-    [LoggerMessage(EventId = 1214, Level = LogLevel.Warning, Message = "{Service}: an event failed ({Step}) and is tried again or put aside: {Error}")]
+    [LoggerMessage(EventId = 1214, Level = LogLevel.Warning,
+        Message = "{Service}: cannot process an event ({Step}); it will be retried or dead-lettered: {Error}")]
     public static partial void EventFailed(this ILogger logger, ServiceName service, string step, string error);
 
     [LoggerMessage(EventId = 1215, Level = LogLevel.Information,
-        Message = "{Command} {Subject} (request {RequestId}) was accepted and never arrived, or its answer did not: it is sent again")]
+        Message = "{Command} {Subject} (request {RequestId}) was accepted but has no result yet; resending the command")]
     public static partial void CommandSentAgain(this ILogger logger, string command, string subject, string requestId);
 
-    [LoggerMessage(EventId = 1217, Level = LogLevel.Warning, Message = "{Path} was answered 503, the database does not answer: {Error}")]
+    [LoggerMessage(EventId = 1217, Level = LogLevel.Warning,
+        Message = "Request {Path} failed with status 503; the database is unavailable: {Error}")]
     public static partial void RequestWithoutDatabase(this ILogger logger, string path, string error);
 
-    [LoggerMessage(EventId = 1216, Level = LogLevel.Warning, Message = "{Service} was left out when an inventory was compared: {Error}")]
+    [LoggerMessage(EventId = 1216, Level = LogLevel.Warning, Message = "Cannot compare {Service} with a node's inventory: {Error}")]
     public static partial void InventorySkips(this ILogger logger, ServiceName service, string error);
 
-    [LoggerMessage(EventId = 1219, Level = LogLevel.Warning, Message = "an inventory of {Node} was dropped, the next one counts: {Error}")]
+    [LoggerMessage(EventId = 1219, Level = LogLevel.Warning,
+        Message = "Cannot process an inventory of {Node}; waiting for the next one: {Error}")]
     public static partial void InventoryDropped(this ILogger logger, NodeName node, string error);
 
     [LoggerMessage(EventId = 1229, Level = LogLevel.Warning,
-        Message = "quorum counts votes by configuration version {Quorum}, and services are placed by version {Own}: quorate config apply a version of {Next} or more, and both follow it")]
+        Message = "The quorum service uses configuration version {Quorum}, but the scheduler uses version {Own}. "
+            + "Run quorate config apply with config_version {Next} or higher")]
     public static partial void QuorumCountsByAnother(this ILogger logger, int quorum, long own, int next);
 
-    [LoggerMessage(EventId = 1228, Level = LogLevel.Warning, Message = "events are told late, because the database does not ring: {Error}")]
+    [LoggerMessage(EventId = 1228, Level = LogLevel.Warning,
+        Message = "Cannot receive database notifications; events are delayed: {Error}")]
     public static partial void EventsNotHeard(this ILogger logger, string error);
 
-    [LoggerMessage(EventId = 1218, Level = LogLevel.Warning, Message = "old history could not be removed, tried again in ten minutes: {Error}")]
+    [LoggerMessage(EventId = 1218, Level = LogLevel.Warning, Message = "Cannot delete old history; retrying in 10 minutes: {Error}")]
     public static partial void CleaningFailed(this ILogger logger, string error);
 
     [LoggerMessage(EventId = 1240, Level = LogLevel.Warning,
-        Message = "the views of schema quorate, for reading by SQL, were not made: {Error}. Services and the HTTP API do without them. Where a right is missing, run as the "
-            + "database's administrator: CREATE SCHEMA quorate AUTHORIZATION \"{User}\"; and start a scheduler again (docs/sql.md)")]
+        Message = "Cannot create the SQL views in schema quorate: {Error}. Services and the HTTP API are unaffected. "
+            + "If a privilege is missing, run as the database administrator: "
+            + "CREATE SCHEMA quorate AUTHORIZATION \"{User}\"; then restart a scheduler (docs/sql.md)")]
     public static partial void ViewsNotMade(this ILogger logger, string error, string user);
 
     [LoggerMessage(EventId = 1241, Level = LogLevel.Information,
-        Message = "there is no role quorate_reader, and this user may not make one: for others to read by SQL, run as the database's administrator: "
-            + "CREATE ROLE quorate_reader NOLOGIN; and start a scheduler again (docs/sql.md)")]
+        Message = "No privilege to create the role quorate_reader. To allow SQL read access, run as the database administrator: "
+            + "CREATE ROLE quorate_reader NOLOGIN; then restart a scheduler (docs/sql.md)")]
     public static partial void ReaderRoleMissing(this ILogger logger);
 }

@@ -90,7 +90,7 @@ public static class SchedulerHost
         app.MapOpenApi();
         app.MapQuorateMetrics();
         app.MapQuorateHealth(services =>
-            services.GetRequiredService<ConfigurationHolder>().IsLoaded ? null : "the configuration was not loaded yet");
+            services.GetRequiredService<ConfigurationHolder>().IsLoaded ? null : "the configuration is not loaded yet");
     }
 
     private static void AddDecisions(IServiceCollection services)

@@ -53,11 +53,11 @@ public sealed class When_a_script_of_the_original_runs(When_a_script_of_the_orig
         diff:   start ocf:mail: it is now a child of service:web
         diff: service:mail is adjusted: it keeps running; of its resources 1 stop
         diff:   stop ocf:mail: it is no longer a child of service:mail
-        apply: version 2 is in force, after version 1
+        apply: version 2 is active, replacing version 1
         apply: service:web is adjusted: it keeps running; of its resources 1 start
         apply: service:mail is adjusted: it keeps running; of its resources 1 stop
         followed: 2
-        older: its config_version is 1, and version 2 is in force: raise it above that
+        older: config_version 1 must be greater than the active version 2
         versions: 2
 
         """;

@@ -112,7 +112,7 @@ public sealed class When_a_running_cluster_is_asked_by_command() : A_scheduler(n
         Assert.Equal(["id of relocate", "id of unfreeze"], newest.RootElement.EnumerateArray().Select(told => told.GetProperty("requestId").GetString()));
         Assert.Equal(["id of freeze"], oldest.RootElement.EnumerateArray().Select(told => told.GetProperty("requestId").GetString()));
         Assert.Equal((1, ""), (wrong.Code, wrong.Output));
-        Assert.Contains("'splendid' is no result; it is one of success, fail", wrong.Error, StringComparison.Ordinal);
+        Assert.Contains("unknown result 'splendid'; expected one of success, fail", wrong.Error, StringComparison.Ordinal);
         Assert.Contains("-> started", history.Output, StringComparison.Ordinal);
         Assert.Contains("-> starting", older.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(history.Output.Split('\n')[0], older.Output, StringComparison.Ordinal);

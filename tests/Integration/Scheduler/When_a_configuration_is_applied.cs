@@ -31,7 +31,7 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         Assert.Equal((HttpStatusCode.OK, 0), (reply.Status, reply.Code));
         Assert.Equal(
             [
-                "version 2 is in force, after version 1",
+                "version 2 is active, replacing version 1",
                 "service:web is adjusted: it keeps running; of its resources 1 stop, 1 start",
                 "service:off is removed: it is no longer configured",
                 "service:idle is added, not started: autostart is off, so it waits until it is enabled",
@@ -122,19 +122,20 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         Reply reply = await Cluster.First.ApplyAsync((await Cluster.First.ConfigurationAsync()).Text!); // one that is asked for alone has its text
 
         Assert.Equal(HttpStatusCode.OK, reply.Status);
-        Assert.Equal(["version 1 is in force already"], reply.Reasons);
+        Assert.Equal(["version 1 is already active"], reply.Reasons);
         Assert.Single(await Cluster.First.ConfigurationHistoryAsync());
     }
 
     [Theory]
-    [InlineData("config_version=\"2\"", "config_version=\"1\"", "its config_version is 1, and version 1 is in force: raise it above that")]
-    [InlineData("name=\"test\"", "name=\"prod\"", "it is the configuration of cluster 'prod', and this is 'test'; the name of a cluster never changes")]
-    [InlineData("</cluster>", "", "it has errors, and nothing was changed: mend them (quorate validate FILE) and apply it again")]
-    [InlineData("<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>", "", "n3 is taken out, and is online: stop its executor first, which hands over its services")]
+    [InlineData("config_version=\"2\"", "config_version=\"1\"", "config_version 1 must be greater than the active version 1")]
+    [InlineData("name=\"test\"", "name=\"prod\"", "the file is for cluster 'prod', not 'test'; a cluster cannot be renamed")]
+    [InlineData("</cluster>", "", "the configuration has errors and was not applied; check it with quorate validate FILE")]
+    [InlineData("<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>",
+        "", "cannot remove n3 while it is online: stop its executor first, which hands over its services")]
     [InlineData(
         "<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>",
         "<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/><clusternode name=\"n4\" nodeid=\"4\" votes=\"5\"/>",
-        "the nodes that are online would have 3 of 5 votes needed: quorum would dissolve and every service stop")]
+        "the nodes that are online would have 3 of 5 votes needed, so all services would stop")]
     public async Task What_would_harm_is_refused_and_nothing_changes(string part, string instead, string reason)
     {
         await StartAsync(Web);
@@ -152,13 +153,13 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
 
     /// <summary>Previously whatever was newer came into force: a file with a node left out took that node from the cluster while it ran services.</summary>
     [Theory]
-    [InlineData("name=\"test\"", "name=\"prod\"", "it is the configuration of cluster 'prod', and this is 'test'")]
-    [InlineData("<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>", "", "n3 is taken out, and is online: stop its executor first")]
+    [InlineData("name=\"test\"", "name=\"prod\"", "the file is for cluster 'prod', not 'test'")]
+    [InlineData("<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>", "", "cannot remove n3 while it is online: stop its executor first")]
     [InlineData("<clusternode name=\"n3\"", "<clusternode name=\"n2\"", "it has errors, the first in line ")]
     [InlineData(
         "<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/>",
         "<clusternode name=\"n3\" nodeid=\"3\" votes=\"1\"/><clusternode name=\"n4\" nodeid=\"4\" votes=\"5\"/>",
-        "the nodes that are online would have 3 of 5 votes needed: quorum would dissolve")]
+        "the nodes that are online would have 3 of 5 votes needed, so all services would stop")]
     public async Task What_would_harm_is_refused_in_a_newer_file_at_start_too(string part, string instead, string reason)
     {
         await StartAsync(Web);
@@ -169,8 +170,8 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         await ReadFileAsAtStartAsync();
 
         string said = Assert.Single(Cluster.First.Logs.Logged(1225));
-        Assert.StartsWith($"{file} (version 2) is not taken, and version 1 stays in force: {reason}", said, StringComparison.Ordinal);
-        Assert.EndsWith($"put it into force with quorate config apply {file}, or start a scheduler again", said, StringComparison.Ordinal);
+        Assert.StartsWith($"{file} (version 2) was rejected; version 1 remains active: {reason}", said, StringComparison.Ordinal);
+        Assert.EndsWith($"Fix the cause, then run quorate config apply {file}", said, StringComparison.Ordinal);
         Assert.Equal(1, (await Cluster.First.ConfigurationAsync()).Version);
         Assert.Single(await Cluster.First.ConfigurationHistoryAsync());
         Assert.Equal(0, await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_service WHERE name = 'service:idle'"));
@@ -215,7 +216,8 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
 
         Reply reply = await Cluster.First.ApplyAsync(WithoutThird(2));
 
-        Assert.Equal((HttpStatusCode.Conflict, "n3 is taken out, and is lost: it has to be fenced first"), (reply.Status, reply.Reasons[0]));
+        Assert.Equal((HttpStatusCode.Conflict,
+            "cannot remove n3 while it is lost: it has to be fenced first"), (reply.Status, reply.Reasons[0]));
     }
 
     [Fact]
@@ -229,7 +231,8 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
 
         Reply reply = await Cluster.First.ApplyAsync(WithoutThird(2));
 
-        Assert.Equal((HttpStatusCode.Conflict, "n3 is taken out, and service:web may still run there: see quorate status"), (reply.Status, reply.Reasons[0]));
+        Assert.Equal((HttpStatusCode.Conflict,
+            "cannot remove n3 while service:web may still run there: see quorate status"), (reply.Status, reply.Reasons[0]));
     }
 
     [Fact]
@@ -292,7 +295,8 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         await Cluster.First.Bus.TryPublishAsync(command);
         CommandAnswered second = (await AnsweredAsync("my-id", 2))[1];
 
-        Assert.Equal((ResultCode.Success, false, "version 2 is in force, after version 1"), (first.Result, first.IsRefused, first.Reasons[0]));
+        Assert.Equal((ResultCode.Success, false,
+            "version 2 is active, replacing version 1"), (first.Result, first.IsRefused, first.Reasons[0]));
         Assert.Equal((first.Operation, first.Reasons[0]), (second.Operation, second.Reasons[0]));
         Assert.Equal([2, 1], (await Cluster.First.ConfigurationHistoryAsync()).Select(view => view.Version));
     }

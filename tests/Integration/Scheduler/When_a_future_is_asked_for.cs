@@ -139,7 +139,7 @@ public abstract class When_a_future_is_asked_for(RealEngines? servers) : A_sched
 
         (HttpStatusCode answered, string detail) = await Cluster.First.SimulateBadlyAsync("{}");
 
-        Assert.Equal((HttpStatusCode.BadRequest, "no membership is known yet: quorum has not spoken"), (answered, detail));
+        Assert.Equal((HttpStatusCode.BadRequest, "no membership is known yet: check that a quorum replica is running"), (answered, detail));
     }
 
     [Fact]

@@ -28,17 +28,19 @@ public abstract class When_lists_are_asked_for_in_part(RealEngines? servers) : A
     }
 
     [Theory]
-    [InlineData("/api/services?state=running", "'running' is no state; it is one of uninitialized, stopped, starting, started, stopping, recoverable, recovering, failed, disabled, migrating")]
-    [InlineData("/api/services?node=n9", "'n9' is no node; it is one of n1, n2, n3")]
-    [InlineData("/api/services?domain=none", "'none' is no failover domain; it is one of one, order, stay")]
-    [InlineData("/api/nodes?state=up", "'up' is no state; it is one of absent, online, lost, fenced, left")]
+    [InlineData("/api/services?state=running",
+        "unknown state 'running'; expected one of uninitialized, stopped, starting, started, stopping, recoverable, recovering, failed, "
+        + "disabled, migrating")]
+    [InlineData("/api/services?node=n9", "unknown node 'n9'; expected one of n1, n2, n3")]
+    [InlineData("/api/services?domain=none", "unknown failover domain 'none'; expected one of one, order, stay")]
+    [InlineData("/api/nodes?state=up", "unknown state 'up'; expected one of absent, online, lost, fenced, left")]
     [InlineData("/api/services/web/history?before=x", "before must be the id of a transition, such as ?before=1234")]
-    [InlineData("/api/operations?state=done", "'done' is no state; it is one of accepted, taken, answered")]
-    [InlineData("/api/operations?command=jump", "'jump' is no command; it is one of enable, disable, ")]
-    [InlineData("/api/operations?result=good", "'good' is no result; it is one of success, fail, ")]
+    [InlineData("/api/operations?state=done", "unknown state 'done'; expected one of accepted, taken, answered")]
+    [InlineData("/api/operations?command=jump", "unknown command 'jump'; expected one of enable, disable, ")]
+    [InlineData("/api/operations?result=good", "unknown result 'good'; expected one of success, fail, ")]
     [InlineData("/api/operations?last=many", "last must be a whole number, such as ?last=20")]
-    [InlineData("/api/operations?before=nothing", "before is the operation of a command that was listed; there is none 'nothing', or not any more")]
-    [InlineData("/api/operations?service=%00", "service, node and before are names, without control characters")]
+    [InlineData("/api/operations?before=nothing", "before must be an operation id; 'nothing' is unknown or has expired")]
+    [InlineData("/api/operations?service=%00", "service, node and before must not contain control characters")]
     public async Task What_is_not_understood_is_answered_with_what_there_is(string path, string says)
     {
         await StartAsync("""<service name="web" domain="order"/>""");

@@ -44,7 +44,7 @@ public abstract class When_quorum_has_not_looked(RealEngines? servers) : A_sched
 
         await Cluster.PublishMembershipAsync(isQuorate: false);
         await Cluster.PublishMembershipAsync();
-        await UntilRefusedAsync("went back");
+        await UntilRefusedAsync("lost committed data");
 
         Assert.Empty(n1.Orders);
         Quorum.Find(era: 2, generation: 3, isTrusted: true);

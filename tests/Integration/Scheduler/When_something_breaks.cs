@@ -192,7 +192,7 @@ public abstract class When_something_breaks(RealEngines? servers) : A_scheduler(
         Reply again = await Cluster.PostAsync("web", "unpark", wait: 20);
 
         Assert.Contains("quorate unpark", refused.Reasons[0], StringComparison.Ordinal);
-        Assert.Equal((0, "it is taken up again; it was parked after: an invariant broke"), (reply.Code, reply.Reasons[0]));
+        Assert.Equal((0, "unparked by an operator; it was parked after: an invariant broke"), (reply.Code, reply.Reasons[0]));
         Assert.Equal((0, "it is not parked"), (again.Code, again.Reasons[0]));
         ServiceView web = await Cluster.UntilAsync("web", ServiceState.Started, "n1");
         Assert.DoesNotContain("parked", web.Flags);

@@ -50,7 +50,7 @@ public sealed class When_what_was_foretold_happens() : A_scheduler(null)
         }
 
         await HappensAsync(foretold, story);
-        Assert.DoesNotContain(future.Warnings, warning => warning.Contains("come to rest", StringComparison.Ordinal));
+        Assert.DoesNotContain(future.Warnings, warning => warning.Contains("did not converge", StringComparison.Ordinal));
     }
 
     private static string Service(Random chance, string[] names, string name, int index)

@@ -20,9 +20,9 @@ public sealed class When_a_failed_stop_is_to_be_fenced
 
         FenceNode fence = Assert.IsType<FenceNode>(decision.Fences());
         Assert.Equal(("a", Cluster.Life("a")), (fence.Node.Value, fence.Incarnation));
-        Assert.Equal("service:s: could not prove that it stopped on a", fence.Reason);
+        Assert.Equal("service:s: could not verify the stop on a", fence.Reason);
         Assert.Equal(("a", Cluster.Life("a"), null), (decision.Next.Owner?.Value, decision.Next.OwnerIncarnation, decision.Next.Hold));
-        Assert.Equal("could not prove that it stopped on a; a is being fenced", decision.Next.Reason);
+        Assert.Equal("could not verify the stop on a; a is being fenced", decision.Next.Reason);
         Assert.Empty(decision.Raised());
         Assert.Null(decision.Answered());
         Assert.Null(cluster.Place("s").Order());
@@ -73,7 +73,8 @@ public sealed class When_a_failed_stop_is_to_be_fenced
         Decision decision = AfterAMinute(cluster);
 
         Assert.Equal(ResultCode.FencePending, decision.Answered());
-        Assert.Equal("could not prove that it stopped on a, and a is not fenced yet (quorate fence log a tells why); stopping it there again", cluster["s"].Reason);
+        Assert.Equal(
+            "could not verify the stop on a, and a is not fenced yet (see quorate fence log a); retrying the stop", cluster["s"].Reason);
         Assert.Equal(("a", Cluster.Life("a")), (cluster["s"].Owner?.Value, cluster["s"].OwnerIncarnation));
         Assert.Null(cluster.Place("s").Order());
         cluster.Node("a", NodeState.Fenced);
@@ -159,7 +160,7 @@ public sealed class When_a_failed_stop_is_to_be_fenced
         Decision word = cluster.Command("s", CommandKind.ConfirmStopped, "a", "r2");
 
         Assert.Equal((ResultCode.Again, false), (word.Answered("r2"), word.IsChanged));
-        Assert.Equal("a has not proven yet that it stopped; it is asked again by itself: end there what is left of it", word.Reason);
+        Assert.Equal("the stop on a is not verified yet and will be retried; stop any remaining resources there", word.Reason);
     }
 
     /// <summary>Lost is not ended: only what the membership calls fenced lets it start elsewhere.</summary>

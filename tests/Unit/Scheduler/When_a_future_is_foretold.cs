@@ -34,7 +34,8 @@ public sealed class When_a_future_is_foretold
 
         Assert.Equal(["service:cold Stop ", "service:held None ", "service:off None ", "service:only Stop "], outcome.Services.Select(Text));
         Assert.Equal(
-            ["frozen by an operator", "it has failed; only disable leaves that state", "it is disabled", "restricted domain unavailable: no node that may run it is online"],
+            ["frozen by an operator", "the service has failed; disable it to clear the failure",
+                "it is disabled", "restricted domain unavailable: no node that may run it is online"],
             outcome.Services.Select(service => service.Reason));
     }
 

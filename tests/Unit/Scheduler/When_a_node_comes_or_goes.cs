@@ -43,7 +43,7 @@ public sealed class When_a_node_comes_or_goes
 
         Decision decision = cluster.Keep("s", Lifecycle.Apply(cluster.Situation("s"), cluster.PlanOf("s", new PlacementEvent.Sweep())));
 
-        Assert.Equal(new Passage(ServiceState.Stopped, null, "its owner a is gone and runs nothing any more"), Assert.Single(decision.Through));
+        Assert.Equal(new Passage(ServiceState.Stopped, null, "its owner a left, restarted or was fenced"), Assert.Single(decision.Through));
         Assert.Equal((ServiceState.Starting, "b"), (decision.Next.State, decision.Next.Owner?.Value));
     }
 

@@ -28,9 +28,9 @@ public sealed class When_a_node_is_drained
 
         Decision refused = cluster.Command("t", CommandKind.Enable, "a");
 
-        Assert.Equal("a was told to stop; moving to b (best)", cluster.PlanOf("s", Cluster.Down("a")).Reason);
+        Assert.Equal("a is shutting down; moving to b (best)", cluster.PlanOf("s", Cluster.Down("a")).Reason);
         Assert.Equal(ResultCode.Domain, refused.Answered());
-        Assert.Contains("a was told to stop; choose another node", refused.Effects.OfType<Effect.Answer>().Single().Reasons);
+        Assert.Contains("a is shutting down; choose another node", refused.Effects.OfType<Effect.Answer>().Single().Reasons);
     }
 
     /// <summary>Its guard kills what does not stop: nobody has to clear that up, and no device has to cut the power of a machine that goes down anyway.</summary>

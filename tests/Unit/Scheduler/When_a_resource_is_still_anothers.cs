@@ -11,7 +11,7 @@ namespace Quorate.Tests.Unit.Scheduler;
 /// </summary>
 public sealed class When_a_resource_is_still_anothers
 {
-    private const string Waits = "it waits until service:old has stopped ip:10.0.0.1, as the new configuration wants";
+    private const string Waits = "it waits until service:old has stopped ip:10.0.0.1, as the new configuration requires";
     private const string Before = """<service name="old"><ip address="10.0.0.1"/></service><service name="new"/>""";
     private const string Moved = """<service name="old"/><service name="new"><ip address="10.0.0.1"/></service>""";
 

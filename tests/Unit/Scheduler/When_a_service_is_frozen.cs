@@ -111,7 +111,7 @@ public sealed class When_a_service_is_frozen
         Decision decision = cluster.Command("s", CommandKind.Unfreeze, request: "r2");
 
         Assert.Equal((ServiceState.Started, "a"), (cluster["s"].State, cluster["s"].Owner?.Value));
-        Assert.Contains("once that node is proven off", decision.Next.Reason, StringComparison.Ordinal);
+        Assert.Contains("once that node is fenced", decision.Next.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -169,7 +169,7 @@ public sealed class When_a_service_is_parked
         cluster.Node("n1", NodeState.Fenced);
 
         Assert.Equal(PlacementAction.LeaveAlone, whileItRuns.Action);
-        Assert.EndsWith("; nothing moves service:old for now, see quorate status", whileItRuns.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("; service:old is excluded from placement, see quorate status", whileItRuns.Reason, StringComparison.Ordinal);
         Assert.Equal(PlacementAction.Condstart, cluster.PlanOf("new", Sweep).Action);
     }
 }

@@ -15,7 +15,7 @@ public sealed class When_a_service_is_partial
         cluster.Decide("s", Inventory(isPartial: true));
 
         Assert.Equal((ServiceState.Started, true), (cluster["s"].State, cluster["s"].IsPartial));
-        Assert.Contains("convalesce starts that again", cluster["s"].Reason, StringComparison.Ordinal);
+        Assert.Contains("restart the resource with quorate convalesce", cluster["s"].Reason, StringComparison.Ordinal);
         Assert.False(cluster.Decide("s", Inventory(isPartial: true)).IsChanged);
     }
 

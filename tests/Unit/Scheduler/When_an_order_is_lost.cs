@@ -39,7 +39,7 @@ public sealed class When_an_order_is_lost
         Assert.Equal((NodeAction.Start, "a"), decision.Ordered());
         Assert.Equal(cluster["s"].Epoch, decision.Order()?.Epoch);
         Assert.Equal(2, decision.Order()?.Attempt);
-        Assert.Equal("a is not at work on it; asking again (attempt 2)", decision.Reason);
+        Assert.Equal("a is not running the operation; retrying (attempt 2)", decision.Reason);
     }
 
     /// <summary>The order was carried out and the answer was lost: asked again, the node repeats it.</summary>

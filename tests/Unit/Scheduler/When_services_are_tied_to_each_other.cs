@@ -84,7 +84,7 @@ public sealed class When_services_are_tied_to_each_other
         Assert.Equal((PlacementAction.Relocate, "n3"), Of(plan, "b"));
         ServicePlan a = plan.Services.Single(service => service.Service.Name == "a");
         Assert.Equal((PlacementAction.LeaveAlone, null), (a.Action, a.Node?.Value));
-        Assert.Contains("it is to start on n4 as soon as that can take it", a.Reason, StringComparison.Ordinal);
+        Assert.Contains("waiting to start on n4", a.Reason, StringComparison.Ordinal);
 
         cluster.Keep("b", Lifecycle.Apply(cluster.Situation("b"), plan.Services.Single(service => service.Service.Name == "b")));
         Decision left = cluster.Ends("b", OperationOutcome.Succeeded, isRunning: false);
@@ -150,7 +150,7 @@ public sealed class When_services_are_tied_to_each_other
         PlacementPlan plan = cluster.Plan(new PlacementEvent.Sweep());
 
         ServicePlan moved = Assert.Single(plan.Services, service => service.Action == PlacementAction.Relocate);
-        Assert.Contains("so that what depends on it", moved.Reason, StringComparison.Ordinal);
+        Assert.Contains("to satisfy placement constraints", moved.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -112,7 +112,7 @@ internal sealed class Board
             if (_held.TryGetValue(label, out List<ServiceName>? holders)
                 && holders.FirstOrDefault(holder => holder != definition.Name && (gained.Contains(label) || !HaveShared(record, holder))) is { Value: not null } holder)
             {
-                return $"it waits until {holder} has stopped {label}, as the new configuration wants{Aside(holder)}";
+                return $"it waits until {holder} has stopped {label}, as the new configuration requires{Aside(holder)}";
             }
         }
 
@@ -120,7 +120,7 @@ internal sealed class Board
     }
 
     /// <summary>What to add where something waits for a service that is parked; empty for all others.</summary>
-    public string Aside(ServiceName other) => IsParked(other) ? $"; nothing moves {other} for now, see quorate status" : "";
+    public string Aside(ServiceName other) => IsParked(other) ? $"; {other} is excluded from placement, see quorate status" : "";
 
     /// <summary>
     /// What it starts although the configurations do not differ there: all of it where it runs nowhere, and where it gave up some of it for one that was replaced
@@ -251,9 +251,11 @@ internal sealed class Board
         NodeName? soon = WillBe(other);
         return bond switch
         {
-            { ExcludesOther: true } when (now ?? soon) is { } there => $"{bond.Other} runs on {there}, and both never run at once",
-            { Colocate: Colocation.Never } when now == node || soon == node => $"{bond.Other} is there, and both never run on one node",
-            { Colocate: Colocation.Always } when soon is { } there && there != node => $"{bond.Other} is on {there}, and both run on one node only",
+            { ExcludesOther: true } when (now ?? soon) is { } there =>
+                $"{bond.Other} runs on {there}, and the two must not run at the same time",
+            { Colocate: Colocation.Never } when now == node || soon == node => $"{bond.Other} is there, and the two must not share a node",
+            { Colocate: Colocation.Always } when soon is { } there && there != node =>
+                $"{bond.Other} is on {there}, and the two must share a node",
             _ => null,
         };
     }

@@ -123,7 +123,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         {
             return (ResultCode.Domain, domain is { IsRestricted: true }
                 ? "restricted domain unavailable: no node that may run it is online"
-                : Scores.Any(score => Membership.IsDrained(score.Node)) ? "no node is online that is neither drained nor told to stop" : "no node is online");
+                : Scores.Any(score => Membership.IsDrained(score.Node)) ? "all online nodes are drained or shutting down"
+                : "no node is online");
         }
 
         if (Arrangements.NoteOf(Record.Name) is { Length: > 0 } note)
@@ -133,7 +134,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
 
         if (Record.Hold is { } hold)
         {
-            return (ResultCode.Fail, $"no node can take it: {Objections()}; disable it again, or look on {hold.Node} and say so (quorate disable {Record.Name} --confirm-stopped {hold.Node})");
+            return (ResultCode.Fail, $"no node can take it: {Objections()}; disable it to retry the stop, "
+                + $"or check {hold.Node} and confirm (quorate disable {Record.Name} --confirm-stopped {hold.Node})");
         }
 
         bool allExclusive = Scores.All(score => score.Score == Score.Illegal || Board.IsAboutExclusive(score.Objection));
@@ -176,7 +178,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     {
         bool isMigratory = Lifecycle.IsMigratory(Definition);
         return isMigratory && MustRest && IsAskedAgain
-            ? LeaveBusy($"it could not be migrated the last time, which is tried again later: {reason}")
+            ? LeaveBusy($"the last migration failed and will be retried: {reason}")
             : PutOn(node, isMigratory ? PlacementAction.Migrate : PlacementAction.Relocate, reason) with { MustLeave = mustLeave };
     }
 

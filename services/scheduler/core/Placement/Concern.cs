@@ -47,7 +47,7 @@ internal static class Concern
             // The row of a parked one is not told when its owner has ended.
             if (dependency.Require == Requirement.Never && other is { State: ServiceState.Started } && (!board.IsParked(other.Name) || board.MayRun(other)))
             {
-                return $"{dependency.Target} runs, and both never run at once";
+                return $"{dependency.Target} runs, and the two must not run at the same time";
             }
         }
 

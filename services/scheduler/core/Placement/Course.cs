@@ -64,7 +64,8 @@ internal sealed class Course
             (CommandKind command, ServiceName service) = commands[index];
             if (IsAside(service))
             {
-                _answers[RequestOf(index)] = new Effect.Answer(RequestOf(index), ResultCode.Abort, null, ["it is parked, and nothing moves it"]) { IsRefused = true };
+                _answers[RequestOf(index)] = new Effect.Answer(RequestOf(index), ResultCode.Abort, null,
+                    ["it is parked (quarantined) after an internal error"]) { IsRefused = true };
                 continue;
             }
 
@@ -87,7 +88,8 @@ internal sealed class Course
     [
         .. commands.Select((order, index) => _answers.TryGetValue(RequestOf(index), out Effect.Answer? answer)
             ? new ForecastAnswer(order.Command, order.Service, answer.Result, answer.IsRefused, answer.Reasons)
-            : new ForecastAnswer(order.Command, order.Service, ResultCode.Again, IsRefused: false, ["it would still be under way"])),
+            : new ForecastAnswer(order.Command, order.Service, ResultCode.Again, IsRefused: false,
+                ["the command would still be in progress"])),
     ];
 
     /// <summary>What would become of each service.</summary>

@@ -83,6 +83,7 @@ internal sealed class CourseOfService(ServiceRecord before)
     private (ForecastAction Action, NodeName? Node, string Reason) WithoutQuorum(NodeName? node, MembershipView membership) =>
         node is not { } owner ? (before.Owner is null ? ForecastAction.None : ForecastAction.Stop, null, "the cluster is not quorate: nothing is started")
         : membership.Nodes.FirstOrDefault(known => known.Name == owner) is not { State: NodeState.Online } member ? (ForecastAction.Wait, owner, $"the cluster is not quorate, and {owner} is not online")
-        : member.OnLeaseLoss == OnLeaseLoss.Stop ? (ForecastAction.Stop, null, $"the cluster is not quorate: {owner} stops what it runs when its lease ends")
-        : (ForecastAction.Stay, owner, $"the cluster is not quorate: {owner} goes on running it without a lease, and nothing recovers it");
+        : member.OnLeaseLoss == OnLeaseLoss.Stop
+            ? (ForecastAction.Stop, null, $"the cluster is not quorate: {owner} stops its services when its lease expires")
+        : (ForecastAction.Stay, owner, $"the cluster is not quorate: {owner} keeps the service running without a lease or recovery");
 }

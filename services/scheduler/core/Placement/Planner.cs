@@ -39,8 +39,8 @@ public static class Planner
             ?? throw new InvariantViolation($"{record.Name} is displaced and not configured");
         Case @case = new(board, record, definition, cause, Scores(board, record, definition));
         return @case.Choose(above: Score.Illegal) is { } node && node != record.Owner
-            ? @case.Moved(node, $"{by} is exclusive with a better priority and needs {record.Owner}; moving to {node}")
-            : @case.Stopped($"{by} is exclusive with a better priority and needs {record.Owner}; no other node can take this one");
+            ? @case.Moved(node, $"{by} is exclusive with a higher priority and needs {record.Owner}; moving to {node}")
+            : @case.Stopped($"{by} is exclusive with a higher priority and needs {record.Owner}; no other node can take this one");
     }
 
     /// <summary>Looks for places for those together that are tied to each other. Nothing is done where no service names another.</summary>
@@ -118,7 +118,7 @@ public static class Planner
 
         if (!record.IsIdle && @case.Standing is OwnerStanding.Online or null)
         {
-            return @case.LeaveBusy($"an operation is under way on {record.Pending?.Node}");
+            return @case.LeaveBusy($"an operation is in progress on {record.Pending?.Node}");
         }
 
         return @case.Standing switch
@@ -126,9 +126,9 @@ public static class Planner
             OwnerStanding.Lost => @case.With(PlacementAction.AwaitFencing, null, $"its owner {record.Owner} is lost and not fenced yet"),
             OwnerStanding.Online => Running(@case),
             OwnerStanding.Ended when record.Journey is { Intent: Intent.Stop or Intent.Disable } =>
-                @case.LeaveAlone($"it was being stopped when {record.Owner} ended", null),
+                @case.LeaveAlone($"it was being stopped when {record.Owner} went down", null),
             OwnerStanding.Ended => Placed(@case, PlacementAction.TakeOver),
-            OwnerStanding.Unknown => @case.LeaveAlone($"nothing certain is known about its owner {record.Owner}"),
+            OwnerStanding.Unknown => @case.LeaveAlone($"the state of its owner {record.Owner} is unknown"),
             _ => AtRest(@case),
         };
     }
@@ -178,7 +178,7 @@ public static class Planner
             // Answered first: the next look stops it.
             Action = isAsked ? PlacementAction.Stay : runs ? isLetGo ? PlacementAction.Release : PlacementAction.Stop : isAtRest ? PlacementAction.MarkRemoved : isAwaited ? PlacementAction.GiveUp : PlacementAction.LeaveAlone,
             Scores = [.. board.Nodes.Select(node => new NodeScore(node.Name, Score.Illegal, "the service is not configured"))],
-            Reason = isLetGo ? $"it is no longer in the configuration, and runs on by itself: a {record.Name.Type} is not stopped for that" : "it is no longer in the configuration",
+            Reason = "it is no longer in the configuration" + (isLetGo ? $"; the {record.Name.Type} keeps running unmanaged" : ""),
             Result = ResultCode.NoService,
         };
     }
@@ -211,7 +211,7 @@ public static class Planner
 
         if (record is not { State: ServiceState.Started, Journey: null, Owner: { } owner })
         {
-            return @case.LeaveBusy($"an operation is under way on {record.Owner}");
+            return @case.LeaveBusy($"an operation is in progress on {record.Owner}");
         }
 
         ServicePlan plan = Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
@@ -225,7 +225,7 @@ public static class Planner
         ServiceRecord record = @case.Record;
         if (@case.MustRest && record.RefusedFor == @case.Board.Situation.Configuration.Digest)
         {
-            return @case.LeaveBusy("its node refused to change it; it is asked again later");
+            return @case.LeaveBusy("its owner refused the configuration change; retrying later");
         }
 
         if (change.Kind == ServiceChangeKind.Replace)
@@ -252,7 +252,7 @@ public static class Planner
 
         if (@case.Arrangements.TryGet(record.Name, out NodeName? arranged) && arranged is { } place && place != owner)
         {
-            string reason = $"moving from {owner} to {place}, so that what depends on it, or must not be beside it, can run";
+            string reason = $"moving from {owner} to {place} to satisfy placement constraints";
             if (@case.CanTake(place))
             {
                 return @case.Moved(place, reason);
@@ -275,7 +275,7 @@ public static class Planner
         Score present = @case.ScoreOf(owner);
         if (present > Score.Illegal && !@case.HasBetterNewcomer(present))
         {
-            return @case.LeaveAlone($"it runs on {owner}, and no node that came up suits it better") with { Newcomers = [] };
+            return @case.LeaveAlone($"it runs on {owner}, and no newly available node is preferred") with { Newcomers = [] };
         }
 
         if (isDrained && @case.Board.DependentOn(record.Name, owner) is { } dependent)
@@ -308,7 +308,7 @@ public static class Planner
         {
             { IsRetryingStop: true } => @case.LeaveAlone("its stop verification timed out and is being retried"),
             { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest => @case.LeaveAlone(Flapping.Reason(record)),
-            { State: ServiceState.Failed } => @case.LeaveAlone("it has failed; only disable leaves that state"),
+            { State: ServiceState.Failed } => @case.LeaveAlone("the service has failed; disable it to clear the failure"),
             { State: ServiceState.Disabled, Journey: null, IsRemoved: false } => @case.LeaveAlone("it is disabled"),
             { Journey: null } when (!record.WasEvaluated || record.IsRemoved) && !@case.Definition.IsAutostart =>
                 @case.With(PlacementAction.MarkDisabled, null, "autostart is off and it never ran"),
@@ -318,7 +318,7 @@ public static class Planner
                 record.Journey is null ? @case.LeaveAlone(incomplete) : @case.GaveUp(ResultCode.Invalid, incomplete),
             // Named by one it is tied to, it need not wait less: two that nobody can start would wake each other for ever (rule S13).
             { Journey: null } when @case.IsAskedAgain && @case.MustRest =>
-                @case.LeaveAlone("its last start failed everywhere; it is tried again later"),
+                @case.LeaveAlone("the last start did not succeed on any node; retrying later"),
             { Hold: { } hold } when !@case.Board.IsVoid(record, hold) && !IsOnlineAs(@case.Board, hold) =>
                 @case.With(PlacementAction.AwaitFencing, null, $"it may still run on {hold.Node}, which is not fenced yet"),
             _ => null,
@@ -349,7 +349,7 @@ public static class Planner
 
         if (journey?.Target is { } target && @case.CanTake(target) && @case.Membership.IsAvailable(target))
         {
-            return @case.PutOn(target, action, $"{target} was asked for ({Text(@case.ScoreOf(target))})");
+            return @case.PutOn(target, action, $"{target} is the requested node ({Text(@case.ScoreOf(target))})");
         }
 
         if (@case.Choose(above: Score.Illegal) is { } node)
@@ -385,9 +385,9 @@ public static class Planner
 
         string note = @case.Arrangements.NoteOf(@case.Record.Name) is { Length: > 0 } said ? $"; {said}" : "";
         return @case.CanTake(node)
-            ? @case.PutOn(node, action, $"starting on {node} ({Text(@case.ScoreOf(node))}), as fits the services it is tied to{note}")
+            ? @case.PutOn(node, action, $"starting on {node} ({Text(@case.ScoreOf(node))}) to satisfy placement constraints{note}")
             // Others have to leave or arrive first; each that has done so asks for this again.
-            : @case.LeaveAlone($"it is to start on {node} as soon as that can take it: {@case.Scores.First(score => score.Node == node).Objection}{note}", null);
+            : @case.LeaveAlone($"waiting to start on {node}: {@case.Scores.First(score => score.Node == node).Objection}{note}", null);
     }
 
     private static string Text(Score score) => score switch

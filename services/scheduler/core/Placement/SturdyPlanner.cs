@@ -44,7 +44,7 @@ public static class SturdyPlanner
             Action = isMigration ? PlacementAction.Stay : PlacementAction.GiveUp,
             Node = record.Owner,
             Scores = [],
-            Reason = $"an internal error keeps it from being placed: {broken[record.Name].Message}",
+            Reason = $"an internal error prevents placement: {broken[record.Name].Message}",
         };
 
     /// <summary>Those that make it fail although it plans for nobody else.</summary>

@@ -99,7 +99,7 @@ public static class WhatIf
     /// <summary>Without quorum nothing starts, and a node that is still there stops what it runs (#1, #69).</summary>
     private static ServicePlan WithoutPermission(ServicePlan plan, MembershipView membership, ServiceRecord record) =>
         record.Owner is { } owner && membership.IsOnline(owner)
-            ? plan with { Action = PlacementAction.Stop, Node = null, Reason = $"{plan.Reason}: {owner} stops what it runs" }
+            ? plan with { Action = PlacementAction.Stop, Node = null, Reason = $"{plan.Reason}: {owner} stops its services" }
             : plan with { Action = PlacementAction.LeaveAlone, Node = null, Reason = $"{plan.Reason}: nothing is started" };
 
     private static MembershipView Membership(ClusterConfiguration configuration, ImmutableHashSet<NodeName> down)

@@ -20,7 +20,8 @@ internal static class ApiInput
     public const string LastExpected = "last must be a whole number, such as ?last=20";
 
     /// <summary>What the body of every command has in common.</summary>
-    public const string CommandRules = "no field may be there twice, contractVersion is 1 where it is given, and expiresAt is for messages on the bus alone";
+    public const string CommandRules =
+        "fields must be unique, contractVersion must be 1 if present, and expiresAt is allowed only on the bus";
 
     /// <summary>How every body is read: of two fields of one name the bus would take neither.</summary>
     public static readonly JsonSerializerOptions Reading = new(JsonSerializerOptions.Web) { AllowDuplicateProperties = false };
@@ -59,7 +60,7 @@ internal static class ApiInput
     {
         string[] typed = [.. (given ?? []).SelectMany(text => (text ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))];
         return Array.Find(typed, word => !allowed.Contains(word, StringComparer.OrdinalIgnoreCase)) is { } unknown
-            ? ([], $"'{unknown}' is no {name}; it is one of {string.Join(", ", allowed)}")
+            ? ([], $"unknown {name} '{unknown}'; expected one of {string.Join(", ", allowed)}")
             : ([.. allowed.Where(word => typed.Contains(word, StringComparer.OrdinalIgnoreCase))], null);
     }
 

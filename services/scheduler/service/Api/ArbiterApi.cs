@@ -13,9 +13,9 @@ internal static class ArbiterApi
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/arbiter", (ArbiterSights sights) => sights.View())
-            .WithSummary("Whether the database may have forgotten something, as each quorum replica sees it.");
+            .WithSummary("Whether the database lost committed data, as reported by each quorum replica.");
         api.MapPost("/arbiter/accept", PostAcceptAsync)
-            .WithSummary("Take a database that went back for the truth: a new era begins, and every node joins anew.")
+            .WithSummary("Accept a database that lost committed data. A new era begins, and every node rejoins.")
             .AnswersCommand().HasBody<ArbiterRequest>("The era, as GET /api/arbiter shows it.");
     }
 

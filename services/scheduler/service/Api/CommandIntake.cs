@@ -23,8 +23,8 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
 
     /// <summary>What the caller of one too many is told.</summary>
     public static readonly string TooManyWait =
-        $"{WaitingMax} commands wait to be carried out already, as when the message bus is away or the schedulers are behind; "
-        + "nothing was accepted: try again in a while";
+        $"{WaitingMax} commands waiting: the broker may be unavailable or the schedulers overloaded. "
+        + "This command was not accepted; try again later";
 
     /// <inheritdoc cref="OperationRow.Cluster"/>
     public const string Cluster = OperationRow.Cluster;
@@ -48,7 +48,7 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
     /// <summary>What the caller of such a mistake is told.</summary>
     public static string UsedForAnother(OperationRow stored) =>
         $"requestId {stored.RequestId} was used for another command: {stored.Command} {(stored.Service.Length > 0 ? stored.Service : stored.Node ?? Cluster)}"
-        + (stored is { Incarnation: { } life, Node.Length: > 0 } ? $" in its life {life}" : "");
+        + (stored is { Incarnation: { } life, Node.Length: > 0 } ? $", incarnation {life}" : "");
 
     /// <summary>A request id for a caller who gave none.</summary>
     public static string NewRequestId() => Guid.NewGuid().ToString("N");

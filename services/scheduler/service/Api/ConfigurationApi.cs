@@ -20,12 +20,12 @@ internal static class ConfigurationApi
     public static void Map(RouteGroupBuilder api)
     {
         // The text holds the passwords of fence devices, and who has those can do more than an operator.
-        api.MapGet("/config", GetAsync).WithSummary("The configuration in force with its text; ?version=N for an earlier one.")
+        api.MapGet("/config", GetAsync).WithSummary("The active configuration with its text; ?version=N for an earlier one.")
             .RequireAuthorization(ApiRole.Operator);
-        api.MapGet("/config/history", GetHistoryAsync).WithSummary("Every configuration that was in force, newest first; ?last=N.");
+        api.MapGet("/config/history", GetHistoryAsync).WithSummary("All applied configurations, newest first; ?last=N.");
         api.MapPost("/config", PostAsync)
-            .WithSummary("Put a cluster.conf into force: the file itself as the body (?requestId=ID), or JSON {\"requestId\", \"text\"}. Answered at once.")
-            .AnswersCommand().HasBody<ConfigurationRequest>("The file itself, or this.");
+            .WithSummary("Apply a cluster.conf synchronously. The body is the file (?requestId=ID), or JSON {\"requestId\", \"text\"}.")
+            .AnswersCommand().HasBody<ConfigurationRequest>("The file itself, or this JSON object.");
         ConfigurationPreviewApi.Map(api);
         AgentsApi.Map(api);
     }
@@ -35,7 +35,7 @@ internal static class ConfigurationApi
         !CommandIntake.IsUsable(command.RequestId) ? $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character"
         : string.IsNullOrWhiteSpace(command.Text) ? "text must be a whole cluster.conf"
         : command.Text.Length > ConfigurationChange.TextLengthMax ? $"the file is longer than {ConfigurationChange.TextLengthMax} characters"
-        : command.Text.Contains('\0', StringComparison.Ordinal) ? "the file holds a NUL character: it is no text"
+        : command.Text.Contains('\0', StringComparison.Ordinal) ? "the file contains a NUL character"
         : null;
 
     private static async Task<Results<Ok<ConfigurationView>, NotFound<ProblemDetails>, BadRequest<ProblemDetails>>> GetAsync(
@@ -54,7 +54,7 @@ internal static class ConfigurationApi
             ? TypedResults.NotFound(new ProblemDetails
             {
                 Title = "no such version",
-                Detail = $"version {number} was never in force; GET /api/config/history lists those that were",
+                Detail = $"version {number} was never applied; GET /api/config/history lists the versions",
                 Status = StatusCodes.Status404NotFound,
             })
             : TypedResults.Ok(found.View(inForce, withText: true));
@@ -92,7 +92,7 @@ internal static class ConfigurationApi
             {
                 { IsRefused: true } refused => TypedResults.Conflict(CommandResponse.From(refused)),
                 { } answer => TypedResults.Ok(CommandResponse.From(answer)),
-                null => throw new InvariantViolation($"request {command.RequestId} was carried out and has no answer"),
+                null => throw new InvariantViolation($"request {command.RequestId} was executed but has no result"),
             };
     }
 

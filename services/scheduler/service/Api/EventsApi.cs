@@ -15,7 +15,8 @@ internal static class EventsApi
     private const string EventStreamType = "text/event-stream";
 
     public static void Map(RouteGroupBuilder api) => api.MapGet("/events", GetAsync)
-        .WithSummary("What happened, oldest first: ?last=N, ?after=ID, ?service=NAME. With Accept: text/event-stream it goes on, and is resumed by Last-Event-ID.");
+        .WithSummary("Cluster events, oldest first: ?last=N, ?after=ID, ?service=NAME. Accept: text/event-stream streams them; "
+            + "Last-Event-ID resumes a stream.");
 
     private static async Task<Results<Ok<IReadOnlyList<EventView>>, ServerSentEventsResult<EventView?>, BadRequest<ProblemDetails>, JsonHttpResult<ProblemDetails>>> GetAsync(
         HttpRequest http, EventStream stream, IDatabase database, CancellationToken ct, string? service = null, string? last = null, string? after = null)
@@ -26,13 +27,13 @@ internal static class EventsApi
         }
         if (service is not null && !CommandIntake.IsText(service))
         {
-            return ApiInput.BadRequest("service is the name of a service, without control characters");
+            return ApiInput.BadRequest("service must be a service name without control characters");
         }
         string resumed = http.Headers["Last-Event-ID"] is [{ Length: > 0 } header] ? header : after ?? "";
         EventPosition? known = EventPosition.Parse(resumed);
         if (resumed.Length > 0 && known is null)
         {
-            return ApiInput.BadRequest("after, or Last-Event-ID, is the id of an event that was told before");
+            return ApiInput.BadRequest("after and Last-Event-ID must be the id of an event");
         }
         ServiceName? about = string.IsNullOrEmpty(service) ? null : ServiceName.Parse(service);
         int rows = (int)Math.Min(wanted, EventStore.PageMax - 1);
@@ -47,7 +48,12 @@ internal static class EventsApi
         if (!stream.HasRoom)
         {
             return TypedResults.Json(
-                new ProblemDetails { Title = "too many listeners", Detail = $"{EventStream.ListenersMax} listen here already: ask another scheduler, or end one", Status = StatusCodes.Status503ServiceUnavailable },
+                new ProblemDetails
+                {
+                    Title = "too many listeners",
+                    Detail = $"the limit of {EventStream.ListenersMax} event streams is reached; close one or use another scheduler",
+                    Status = StatusCodes.Status503ServiceUnavailable,
+                },
                 statusCode: StatusCodes.Status503ServiceUnavailable);
         }
         IAsyncEnumerable<SseItem<EventView?>> events = stream.FollowAsync(known ?? await BeforeLastAsync(database, rows, about, ct), about, ct);

@@ -25,11 +25,11 @@ internal static class MessagesApi
         }
         if (ApiInput.NumberOf(number, 0) is not { } wanted || wanted != Math.Floor(wanted) || wanted is < 0 or > int.MaxValue)
         {
-            return ApiInput.BadRequest("number must be that of a message, such as ?number=33");
+            return ApiInput.BadRequest("number must be a message number, such as ?number=33");
         }
         if (service is not null && !CommandIntake.IsText(service))
         {
-            return ApiInput.BadRequest("service is the name of a service, without control characters");
+            return ApiInput.BadRequest("service must be a service name without control characters");
         }
         await using DbConnection connection = await database.OpenAsync(ct);
         return TypedResults.Ok(await MessageStore.ReadAsync(

@@ -16,25 +16,25 @@ internal static class NodesApi
     public static void Map(RouteGroupBuilder api)
     {
         api.MapPost("/nodes/{name}/acknowledge-fence", PostAcknowledgeFenceAsync)
-            .WithSummary("An operator's word that a lost node runs nothing any more.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted.")
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
         api.MapPost("/nodes/{name}/fence", PostFenceAsync)
-            .WithSummary("Cut a node off by its fence devices now; answered when that is accepted or refused.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Fence a node with its fence devices. Success means that fencing was accepted, not that it has completed.")
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
         api.MapPost("/maintenance/{state}", PostMaintenanceAsync)
-            .WithSummary("Switch maintenance of the whole cluster on or off; answered when every node that is online has confirmed it.")
-            .AnswersCommand().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Turn maintenance mode on or off. Completes when every online node has confirmed the change.")
+            .AnswersCommand().HasBody<CommandRequest>("Optional.");
         api.MapPost("/lock/{state}", PostLockAsync)
-            .WithSummary("Lock the cluster, so that nothing is started until it is unlocked: on or off.")
-            .AnswersCommand().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Lock (on) or unlock (off) the cluster. No service starts while the cluster is locked.")
+            .AnswersCommand().HasBody<CommandRequest>("Optional.");
         api.MapPost("/nodes/{name}/drain", PostDrainAsync)
-            .WithSummary("Take a node out of use: its services leave it, and nothing is started there until it is undrained.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Move all services off a node, and start none there until it is undrained.")
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
         api.MapPost("/nodes/{name}/undrain", PostUndrainAsync)
-            .WithSummary("Put a drained node into use again.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("Let a drained node run services again.")
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
         api.MapGet("/fencing", GetFencingAsync)
-            .WithSummary("What fence agents were told and came to, oldest first; ?node=NAME for one node, ?last=N for the last N.");
+            .WithSummary("Fencing attempts and their results, oldest first; ?node=NAME for one node, ?last=N for the last N.");
     }
 
     private static Task<IResult> PostAcknowledgeFenceAsync(
@@ -67,7 +67,7 @@ internal static class NodesApi
     {
         if (state is not ("on" or "off"))
         {
-            return ApiInput.BadRequest($"{what} is switched on or off: POST /api/{what}/on or /api/{what}/off");
+            return ApiInput.BadRequest($"{what} must be on or off: POST /api/{what}/on or /api/{what}/off");
         }
         if (ApiInput.NumberOf(wait, 0) is not { } seconds)
         {
@@ -96,7 +96,7 @@ internal static class NodesApi
         }
         if (node is not null && !CommandIntake.IsText(node))
         {
-            return ApiInput.BadRequest("node is the name of a node, without control characters");
+            return ApiInput.BadRequest("node must be a node name without control characters");
         }
         await using DbConnection connection = await database.OpenAsync(ct);
         NodeName? named = string.IsNullOrEmpty(node) ? null : new NodeName(node);
@@ -129,7 +129,7 @@ internal static class NodesApi
         }
         if (body.Incarnation is { Length: > 0 } life && !CommandIntake.IsUsable(life))
         {
-            return ApiInput.BadRequest("incarnation is one that GET /api/nodes shows, without control characters");
+            return ApiInput.BadRequest("incarnation must be a value from GET /api/nodes, without control characters");
         }
         if (Refusal(command, node, body, member) is { } refusal)
         {

@@ -26,8 +26,8 @@ internal static class OperationsApi
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/operations", GetAllAsync)
-            .WithSummary("The commands with their answers, newest first; a Link header names the page of older ones. Answered ones are kept for 30 days.");
-        api.MapGet("/operations/{id}", GetAsync).WithSummary("One command by its request id or its operation.");
+            .WithSummary("Commands and their results, newest first, paginated by the Link header. Results are kept for 30 days.");
+        api.MapGet("/operations/{id}", GetAsync).WithSummary("One command by its request id or operation id.");
     }
 
     private static async Task<Results<Ok<IReadOnlyList<OperationView>>, BadRequest<ProblemDetails>>> GetAllAsync(
@@ -40,7 +40,7 @@ internal static class OperationsApi
         }
         if (new[] { service, node, before }.Any(text => text is not null && !CommandIntake.IsText(text)))
         {
-            return ApiInput.BadRequest("service, node and before are names, without control characters");
+            return ApiInput.BadRequest("service, node and before must not contain control characters");
         }
         (IReadOnlyList<string> states, string? stateProblem) = ApiInput.WordsOf(nameof(state), state, States);
         (IReadOnlyList<string> commands, string? commandProblem) = ApiInput.WordsOf(nameof(command), command, Commands);
@@ -62,7 +62,7 @@ internal static class OperationsApi
         // One more than is shown tells whether there is another page.
         if (await OperationList.ReadAsync(database, filter, wanted + 1, ct) is not { } found)
         {
-            return ApiInput.BadRequest($"before is the operation of a command that was listed; there is none '{before}', or not any more");
+            return ApiInput.BadRequest($"before must be an operation id; '{before}' is unknown or has expired");
         }
         if (found.Count > wanted)
         {
@@ -79,7 +79,8 @@ internal static class OperationsApi
             : TypedResults.NotFound(new ProblemDetails
             {
                 Title = "no such command",
-                Detail = $"no command has the request id or operation '{wanted}'; GET /api/operations lists them, and those answered more than {HistoryCleaning.AnswerRetention.TotalDays} days ago are forgotten",
+                Detail = $"no command has the request id or operation '{wanted}'; GET /api/operations lists them. "
+                    + $"Results are kept for {HistoryCleaning.AnswerRetention.TotalDays} days",
                 Status = StatusCodes.Status404NotFound,
             });
     }

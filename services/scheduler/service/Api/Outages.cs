@@ -19,9 +19,9 @@ internal sealed class Outages(ILogger<Outages> logger) : IEndpointFilter
             return TypedResults.Json(
                 new ProblemDetails
                 {
-                    Title = "the database does not answer",
+                    Title = "the database is unavailable",
                     Detail = $"{failure.Message}. See `quorate status`. "
-                        + "Try again in a moment; a command sent again with the same requestId is carried out once",
+                        + "Try again in a moment; a command sent again with the same requestId is executed only once",
                     Status = StatusCodes.Status503ServiceUnavailable,
                 },
                 statusCode: StatusCodes.Status503ServiceUnavailable);

@@ -51,7 +51,9 @@ internal sealed class PlacementQueries(
             Action = plan?.Action.ToString().ToLowerInvariant() ?? "none",
             Node = plan?.Node,
             Reason = plan?.Reason
-                ?? (asked.Parked is null ? $"the planner failed over it: {together.LeftOut.GetValueOrDefault(name)?.Message}" : $"it is parked, and nothing moves it: {asked.Parked}"),
+                ?? (asked.Parked is null
+                    ? $"placement failed with an internal error: {together.LeftOut.GetValueOrDefault(name)?.Message}"
+                    : $"it is parked (quarantined) after an internal error: {asked.Parked}"),
             Nodes = [.. plan?.Scores.Select(score => View(score, situation.Membership)) ?? []],
         };
     }

@@ -18,7 +18,7 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
     {
         api.MapGet("/queues", (QueuesApi queues, ClaimsPrincipal asking, CancellationToken ct) => AnswerAsync(
                 async () => TypedResults.Ok(await queues.ListAsync(mayReadBodies: asking.IsInRole(ApiRole.Operator), ct))))
-            .WithSummary("Every queue of the cluster's services, every outbox, and what is parked; bodies are for operators.")
+            .WithSummary("All queues, outboxes and parked (dead-lettered) messages. Message bodies require the operator role.")
             .Produces<QueuesView>();
         api.MapGet("/queues/{id}", (string id, QueuesApi queues, CancellationToken ct) => AnswerAsync(
                 async () => await queues.FindAsync(id, ct) is { } message ? TypedResults.Ok(message) : NotParked(id)))
@@ -28,15 +28,15 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
             .Produces<ParkedMessageView>().ProducesProblem(StatusCodes.Status404NotFound);
         api.MapPost("/queues/{id}/replay", (string id, QueuesApi queues, CancellationToken ct) => AnswerAsync(
                 () => queues.ActAsync(id, isReplay: true, ct)))
-            .WithSummary("Put a parked message back where it failed, with the same message id.")
+            .WithSummary("Replay a parked message to its original queue, with the same message id.")
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound).Produces<ParkedActionView>(StatusCodes.Status409Conflict);
         api.MapPost("/queues/{id}/drop", (string id, QueuesApi queues, CancellationToken ct) => AnswerAsync(
                 () => queues.ActAsync(id, isReplay: false, ct)))
-            .WithSummary("Remove a parked message for good.")
+            .WithSummary("Delete a parked message permanently.")
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound).Produces<ParkedActionView>(StatusCodes.Status409Conflict);
         api.MapPost("/queues/replay", (QueuesApi queues, CancellationToken ct, string? queue = null) => AnswerAsync(
                 () => queues.ReplayAllAsync(queue, ct)))
-            .WithSummary("Put all parked messages back where they failed; ?queue=NAME for those of one queue.")
+            .WithSummary("Replay all parked messages; ?queue=NAME for those of one queue.")
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound);
     }
 
@@ -93,7 +93,7 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
     private static IResult NotParked(string id) => TypedResults.NotFound(new ProblemDetails
     {
         Title = "no such parked message",
-        Detail = $"no parked message has the id '{id}'; GET /api/queues lists them. It may have been put back or dropped already",
+        Detail = $"no parked message has the id '{id}'; GET /api/queues lists them. It may already have been replayed or dropped",
         Status = StatusCodes.Status404NotFound,
     });
 
@@ -105,11 +105,12 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
         }
         catch (BusUnavailableException away)
         {
-            return Unavailable("the broker does not answer", $"{away.Message}. Nothing was lost; what was not put back stays parked. Try again in a moment");
+            return Unavailable("the broker is unavailable",
+                $"{away.Message}. Nothing was lost; any message not yet replayed stays parked. Try again in a moment");
         }
         catch (TimeoutException busy)
         {
-            return Unavailable("somebody else is at the queues", $"{busy.Message}. Try again in a moment");
+            return Unavailable("another queue operation is in progress", $"{busy.Message}. Try again in a moment");
         }
     }
 

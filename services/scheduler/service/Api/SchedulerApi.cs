@@ -25,15 +25,16 @@ internal static class SchedulerApi
             .WithSummary("The cluster with its control plane; the last known state while the database is unavailable.");
         api.MapGet("/nodes", GetNodesAsync).WithSummary("Every configured node; ?state=lost,left for those in one of these states.");
         api.MapGet("/services", GetServicesAsync)
-            .WithSummary("Every configured service; ?state=failed,stopped for those in one of these states, ?node=NAME for those that run there, ?domain=NAME for those of a failover domain.");
+            .WithSummary("Every configured service; filter with ?state=failed,stopped, ?node=NAME or ?domain=NAME.");
         // A service's name may hold slashes; a client percent-encodes them and routing keeps the segment whole.
         api.MapGet("/services/{name}", GetServiceAsync).WithSummary("One service. A name without ':' means service:NAME.");
         api.MapGet("/services/{name}/history", GetHistoryAsync)
-            .WithSummary("The transitions of one service, newest last; ?last=N of the newest, ?before=ID of those before that one. A Link header names the page of older ones.");
+            .WithSummary("The transitions of one service, newest last. Paginated by ?last=N, ?before=ID and the Link header.");
         DiagnosticsApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
-            .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, confirm-stopped or unpark; ?wait=SECONDS waits for the answer.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("May be missing.");
+            .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, "
+                + "confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
         OperationsApi.Map(api);
         SimulateApi.Map(api);
         PreviewApi.Map(api);
@@ -66,7 +67,7 @@ internal static class SchedulerApi
         ClusterView cluster = await queries.ClusterAsync(ct);
         NodeName? owner = string.IsNullOrEmpty(node) ? null : new NodeName(node);
         problem ??= owner is { } named && cluster.Nodes.All(known => known.Name != named) && cluster.Services.All(service => service.Owner != named)
-            ? $"'{node}' is no node; it is one of {string.Join(", ", cluster.Nodes.Select(known => known.Name))}"
+            ? $"unknown node '{node}'; expected one of {string.Join(", ", cluster.Nodes.Select(known => known.Name))}"
             : null;
         if (!string.IsNullOrEmpty(domain))
         {

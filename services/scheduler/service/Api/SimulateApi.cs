@@ -12,14 +12,14 @@ namespace Quorate.Scheduler.Service.Api;
 internal static class SimulateApi
 {
     private const string BodyExpected = "the body must be a JSON object such as {\"down\": [\"n2\"], \"enable\": [\"web\"], \"disable\": [], \"relocate\": [], "
-        + "\"configuration\": \"<cluster ...>\"}; every field may be missing";
+        + "\"configuration\": \"<cluster ...>\"}; all fields are optional";
 
     /// <summary>Names in one list; a cluster has fewer nodes, and whoever asks about more services asks about all.</summary>
     private const int NamesMax = 1000;
 
     public static void Map(RouteGroupBuilder api) => api.MapPost("/simulate", PostAsync)
-        .WithSummary("What would happen if nodes went down, services were enabled, disabled or relocated, or a configuration came into force. Changes nothing.")
-        .HasBody<SimulationRequest>("What would have happened; every field may be missing, and all count together.")
+        .WithSummary("Simulate node failures, service commands or a new configuration. Changes nothing.")
+        .HasBody<SimulationRequest>("The scenario. All fields are optional and can be combined.")
         // It is posted for its body alone, and reads.
         .RequireAuthorization(ApiRole.Observer);
 

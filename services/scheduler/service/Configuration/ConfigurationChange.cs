@@ -64,7 +64,8 @@ internal sealed class ConfigurationChange(
         (ResultCode result, ImmutableArray<string> reasons) = await DecideAsync(work, read, command, now, ct);
         logger.ConfigurationApplied(command.RequestId, result, reasons[0]);
         bool isRefused = result != ResultCode.Success;
-        await writer.AnswerAsync(work, new NodeName(CommandIntake.Cluster), new Effect.Answer(command.RequestId, result, null, reasons) { IsRefused = isRefused }, ct);
+        await writer.AnswerConfigurationAsync(
+            work, new Effect.Answer(command.RequestId, result, null, reasons) { IsRefused = isRefused }, ct);
         return (await OperationStore.ReadAsync(work.Connection, command.RequestId, ct) ?? stored, IsRepeated: false);
     }
 
@@ -105,7 +106,7 @@ internal sealed class ConfigurationChange(
     /// <param name="read">The newer one as it was read.</param>
     /// <param name="ct">Ends it.</param>
     public static async Task<string?> ObjectionAsync(UnitOfWork work, ClusterConfiguration current, ConfigurationResult read, CancellationToken ct) =>
-        read.Configuration is not { } offered ? "it holds no cluster"
+        read.Configuration is not { } offered ? "the file defines no cluster"
         : read.Problems.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error) is { } error ? $"it has errors, the first in {TextOf(error)}"
         : await ObjectionAsync(work, current, offered, ct);
 
@@ -115,14 +116,14 @@ internal sealed class ConfigurationChange(
         if (read.Configuration is not { } offered || read.Problems.Any(problem => problem.Severity == ConfigSeverity.Error))
         {
             return (ResultCode.Invalid, [
-                "it has errors, and nothing was changed: mend them (quorate validate FILE) and apply it again", .. FindingsOf(read)]);
+                "the configuration has errors and was not applied; check it with quorate validate FILE", .. FindingsOf(read)]);
         }
         StoredConfiguration? newest = await ConfigurationStore.NewestAsync(work, ct);
         ClusterConfiguration current = newest?.Digest == holder.Current.Digest ? holder.Current : newest?.Read() ?? holder.Current;
         if (offered.Digest == current.Digest
             || (command.BaseVersion is not null && ConfigurationVersion.IsOnlyDifference(command.Text, newest?.Text ?? "")))
         {
-            return (ResultCode.Success, [$"version {current.Version} is in force already"]);
+            return (ResultCode.Success, [$"version {current.Version} is already active"]);
         }
         if (ConflictOf(command.BaseVersion, current) is { } conflict)
         {
@@ -139,7 +140,7 @@ internal sealed class ConfigurationChange(
             holder.Replace(offered);
             signals.NeedSweep();
         });
-        string applied = $"version {offered.Version} is in force, after version {current.Version}";
+        string applied = $"version {offered.Version} is active, replacing version {current.Version}";
         return (ResultCode.Success, [.. Bounded([applied, .. ChangesOf(current, offered)], ReasonsMax), .. FindingsOf(read)]);
     }
 
@@ -162,21 +163,21 @@ internal sealed class ConfigurationChange(
         if (offered.Nodes.IsEmpty)
         {
             // Quorum would not take it, and go on by the one before.
-            return "it names no clusternode: a cluster without nodes runs nothing";
+            return "no clusternode is defined; a cluster without nodes cannot run services";
         }
         if (offered.ClusterName != current.ClusterName)
         {
-            return $"it is the configuration of cluster '{offered.ClusterName}', and this is '{current.ClusterName}'; the name of a cluster never changes";
+            return $"the file is for cluster '{offered.ClusterName}', not '{current.ClusterName}'; a cluster cannot be renamed";
         }
         if (offered.Version <= current.Version)
         {
-            return $"its config_version is {offered.Version}, and version {current.Version} is in force: raise it above that";
+            return $"config_version {offered.Version} must be greater than the active version {current.Version}";
         }
         MembershipChanged? membership = await MembershipStore.NewestAsync(work, ct);
         (int votes, int needed, _) = VoteCount.Of(offered, membership?.Nodes ?? [], VoteCount.UsesTieBreaker(current, membership));
         if (membership is { IsQuorate: true } && votes < needed)
         {
-            return $"the nodes that are online would have {votes} of {needed} votes needed: quorum would dissolve and every service stop; "
+            return $"the nodes that are online would have {votes} of {needed} votes needed, so all services would stop; "
                 + "add nodes with votes=\"0\" first, start them, and give them votes with a later version";
         }
         foreach (NodeName gone in current.Nodes.Select(node => node.Name).Where(node => offered.FindNode(node) is null))
@@ -184,12 +185,12 @@ internal sealed class ConfigurationChange(
             if (membership?.Nodes.FirstOrDefault(node => node.Name == gone) is { State: NodeState.Online or NodeState.Lost } member)
             {
                 string state = member.State.ToString().ToLowerInvariant();
-                return $"{gone} is taken out, and is {state}: "
+                return $"cannot remove {gone} while it is {state}: "
                     + (member.State == NodeState.Online ? "stop its executor first, which hands over its services" : "it has to be fenced first");
             }
             if ((await ServiceStore.OnNodeAsync(work.Connection, work.Transaction, gone, static _ => { }, ct)) is [var holding, ..])
             {
-                return $"{gone} is taken out, and {holding.Record.Name} may still run there: see quorate status";
+                return $"cannot remove {gone} while {holding.Record.Name} may still run there: see quorate status";
             }
         }
         return offered.Services.All(service => service.MissingResources.IsEmpty) ? null
@@ -200,8 +201,8 @@ internal sealed class ConfigurationChange(
     /// <summary>What does not count at once.</summary>
     private static IEnumerable<string> LaterOf(ClusterConfiguration current, ClusterConfiguration offered) =>
         current.Quorum.Token == offered.Quorum.Token ? []
-            : ["totem/@token: each quorum and scheduler service takes the lease time from its own file when it starts. Put this configuration there, then start these anew, "
-                + "one after another, and the nodes after them"];
+            : ["totem/@token: the lease time is read from the local file at startup. Update the file of each quorum replica and scheduler, "
+                + "restart them one at a time, then restart the nodes"];
 
     private static string WordOf(ServiceDelta service) => service switch
     {

@@ -38,7 +38,7 @@ internal sealed class ConfigurationLoader(
         ConfigurationResult result = ClusterConfigurationReader.Read(text, Model.Resources.ResourceTypeCatalog.BuiltIn);
         if (result.Configuration is null)
         {
-            string first = result.Problems is [var problem, ..] ? $"line {problem.Line}: {problem.Text}" : "it holds no cluster";
+            string first = result.Problems is [var problem, ..] ? $"line {problem.Line}: {problem.Text}" : "the file defines no cluster";
             throw new SettingsException([$"#6: Error loading services: {file}, {first}. Run quorate validate {file}"]);
         }
         return result;

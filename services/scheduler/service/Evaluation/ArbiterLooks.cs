@@ -16,7 +16,7 @@ namespace Quorate.Scheduler.Service.Evaluation;
 internal sealed class ArbiterLooks(
     IBusSender bus, QuorateOptions options, TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
 {
-    public const string Unverified = "no quorum replica has looked at the database since this connection was opened";
+    public const string Unverified = "no quorum replica has verified the database since this connection was opened";
 
     /// <summary>How long one decision waits for the answer; then it is tried again, as after an outage.</summary>
     private const int AsksMax = 4;

@@ -139,7 +139,7 @@ internal sealed class Evaluator(
         {
             foreach ((NodeName node, Incarnation incarnation) in EndedLives.Of(service.Record, membership))
             {
-                await RaiseAsync(service, new SagaInput($"{node} runs nothing any more", new ServiceEvent.OwnerEnded(node, incarnation)));
+                await RaiseAsync(service, new SagaInput($"{node} is confirmed down", new ServiceEvent.OwnerEnded(node, incarnation)));
             }
         }
         // Without quorum nothing is placed: permission is withdrawn by the leases, the distributed state stays as it is (#69).

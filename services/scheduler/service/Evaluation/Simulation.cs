@@ -27,7 +27,9 @@ internal sealed class Simulation(
         ConfigurationResult? offered = request.Configuration is { } text ? ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn) : null;
         if (offered is not null && (offered.Configuration is null || offered.Problems.Any(problem => problem.Severity == ConfigSeverity.Error)))
         {
-            string first = offered.Problems.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error) is { } error ? ConfigurationChange.TextOf(error) : "it holds no cluster";
+            string first = offered.Problems.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error) is { } error
+                ? ConfigurationChange.TextOf(error)
+                : "the file defines no cluster";
             return (null, $"the configuration has errors, and would be refused (quorate validate FILE shows all): {first}", false);
         }
         DateTimeOffset now = time.GetUtcNow();
@@ -35,7 +37,7 @@ internal sealed class Simulation(
         SimulatedSituation? situation = await units.Create().RunAsync((work, token) => ReadAsync(work, offered, down, now, token), ct);
         if (situation is null)
         {
-            return (null, "no membership is known yet: quorum has not spoken", false);
+            return (null, "no membership is known yet: check that a quorum replica is running", false);
         }
         if (request.ChangeMembership is { } change)
         {
@@ -126,8 +128,9 @@ internal sealed class Simulation(
         Action = forecast.Action.ToString().ToLowerInvariant(),
         Node = forecast.Node,
         Score = forecast.Scores.Where(score => score.Node == forecast.Node).Select(score => score.Score.ToString().ToLowerInvariant()).FirstOrDefault(),
-        Reason = outcome.SetAside.GetValueOrDefault(forecast.Before.Name) is { } broken ? $"an internal error would keep it from being moved: {broken}"
-            : forecast.Reason.Length > 0 ? forecast.Reason : "it is parked, and nothing moves it",
+        Reason = outcome.SetAside.GetValueOrDefault(forecast.Before.Name) is { } broken
+            ? $"an internal error would prevent placement: {broken}"
+            : forecast.Reason.Length > 0 ? forecast.Reason : "it is parked (quarantined) after an internal error",
         Nodes = [.. forecast.Scores.Select(score => PlacementQueries.View(score, membership))],
     };
 }

@@ -17,29 +17,29 @@ internal static class SimulationWarnings
     {
         if (situation.Objection is { } objection)
         {
-            yield return $"config apply would refuse this configuration, and nothing of this would happen: {objection}";
+            yield return $"config apply would refuse this configuration: {objection}";
         }
         MembershipChanged assumed = situation.Assumed.Newest;
         if (!situation.Live.Newest.IsQuorate)
         {
-            yield return "the cluster is not quorate now: nothing is started before it is";
+            yield return "the cluster is not quorate now, so no service can start";
         }
         else if (!assumed.IsQuorate)
         {
             yield return string.Create(CultureInfo.InvariantCulture,
-                $"quorum would dissolve, with {assumed.Votes} of {assumed.VotesNeeded} votes needed: every service stops, and nothing is started until it forms again");
+                $"quorum would dissolve, with {assumed.Votes} of {assumed.VotesNeeded} votes needed: all services would stop");
         }
         if (assumed.IsMaintenance)
         {
-            yield return "the cluster is in maintenance: no node is fenced and nothing is recovered before that ends";
+            yield return "the cluster is in maintenance: automatic fencing and recovery are suspended";
         }
         if (assumed.IsLocked)
         {
-            yield return "the cluster is locked: nothing is started before it is unlocked";
+            yield return "the cluster is locked: no service starts until it is unlocked";
         }
         if (situation.Assumed.Configuration.ResourceManager.IsDisabled)
         {
-            yield return "the resource manager is disabled in the configuration: what runs is stopped, and nothing is placed";
+            yield return "the resource manager is disabled in the configuration: all services stop, and none is started";
         }
         foreach (string warning in OfNodes(situation, down))
         {
@@ -47,11 +47,11 @@ internal static class SimulationWarnings
         }
         foreach (RowUnreadableException broken in situation.Unreadable)
         {
-            yield return $"{broken.Service} is left out, its row cannot be read: {broken.Message}";
+            yield return $"{broken.Service} is omitted from the simulation: {broken.Message}";
         }
         if (!outcome.IsSettled)
         {
-            yield return $"it had not come to rest after {Forecast.RoundsMax} looks of the planner: what is said of the services is not the end";
+            yield return $"placement did not converge after {Forecast.RoundsMax} rounds; the results are not final";
         }
         foreach (ConfigProblem problem in offered?.Diagnostics ?? [])
         {
@@ -66,19 +66,20 @@ internal static class SimulationWarnings
             bool isDown = down.Contains(node.Name);
             if (isDown && node.State != NodeState.Online)
             {
-                yield return $"{node.Name} is {node.State.ToString().ToLowerInvariant()} already; it is taken as proven to run nothing";
+                yield return $"{node.Name} is {node.State.ToString().ToLowerInvariant()} already; the simulation treats it as fenced";
             }
             else if (isDown && node.OnLeaseLoss != OnLeaseLoss.Stop && situation.Assumed.Configuration.FindNode(node.Name) is not { HasFenceDevice: true })
             {
-                yield return $"no time fences {node.Name} and it has no fence device: its services wait until somebody says that it is off (quorate fence ack {node.Name})";
+                yield return $"{node.Name} has no fence device and does not fence itself: "
+                    + $"its services wait until an operator confirms that it is powered off (quorate fence ack {node.Name})";
             }
             else if (!isDown && node.State == NodeState.Lost)
             {
-                yield return $"{node.Name} is lost and not fenced yet: what it ran waits for that";
+                yield return $"{node.Name} is lost and not fenced yet: its services wait for fencing";
             }
             else if (!isDown && situation.Assumed.Newest.Nodes.Any(assumed => assumed.Name == node.Name && assumed.IsDrained))
             {
-                yield return $"{node.Name} {(node.IsHandingOver ? "was told to stop" : "is drained")}: nothing is started there";
+                yield return $"{node.Name} {(node.IsHandingOver ? "is shutting down" : "is drained")}: nothing is started there";
             }
             else if (!isDown && node.Problems is [var problem, ..])
             {

@@ -127,6 +127,6 @@ internal sealed class EventStream(IDatabase database, EventBell bell, TimeProvid
         Id = known.ToString(),
         At = time.GetUtcNow(),
         Kind = Gap,
-        Text = $"the event {known} is not known here (any more): what happened behind it may be missing; look at the present state first",
+        Text = $"event {known} is not known here or has expired; later events may be missing, so read the current status first",
     };
 }

@@ -13,6 +13,10 @@ internal static class EventText
     public static string Of(CommandAnswered answer) =>
         $"request {answer.RequestId}{About(answer)}: {ResultCodeText.Of(answer.Result)}{(answer.Reasons is [.., var reason] ? $"; {reason}" : "")}";
 
+    /// <summary>Uses the first reason, which is the outcome. The others list changes and warnings.</summary>
+    public static string OfConfigurationChange(CommandAnswered answer) =>
+        $"configuration {(answer.Result == ResultCode.Success ? "applied" : "rejected")}: {answer.Reasons[0]} (request {answer.RequestId})";
+
     private static string About(CommandAnswered answer) => answer switch
     {
         { Service: { } service } => $" for {service}",
@@ -54,8 +58,8 @@ internal static class EventText
     {
         _ when before?.State != after.State || before.Incarnation != after.Incarnation =>
             before is null && after.State == NodeState.Absent ? null : $"{after.Name} is {after.State.ToString().ToLowerInvariant()}{(after.Reason.Length == 0 ? "" : $" ({after.Reason})")}",
-        _ when after.IsHandingOver && !before.IsHandingOver => $"{after.Name} was told to stop, and hands over what it runs",
-        _ when before.IsDrained != after.IsDrained => after.IsDrained ? $"{after.Name} is drained" : $"{after.Name} is in use again",
+        _ when after.IsHandingOver && !before.IsHandingOver => $"{after.Name} is shutting down and handing over its services",
+        _ when before.IsDrained != after.IsDrained => after.IsDrained ? $"{after.Name} is drained" : $"{after.Name} is no longer drained",
         _ when !(before.Problems ?? []).SequenceEqual(after.Problems ?? []) => after.Problems is { Count: > 0 } problems
             ? $"{after.Name} is unhealthy ({string.Join("; ", problems.Select(problem => problem.Reason))})"
             : $"{after.Name} is healthy",

@@ -26,7 +26,7 @@ internal static class Parking
         {
             return Unchanged(saga, Refusal(saga, input));
         }
-        string reason = $"it is taken up again; it was parked after: {saga.Parked}";
+        string reason = $"unparked by an operator; it was parked after: {saga.Parked}";
         saga.Parked = null;
         return Unchanged(saga,
         [
@@ -44,6 +44,6 @@ internal static class Parking
     private static Effect.Answer Failure(ServiceSaga saga, string requestId) => new(requestId, ResultCode.Fail, saga.Record.Owner,
     [
         $"the service is parked after an internal error: {saga.Parked}; "
-            + "once you have looked where it runs, quorate unpark takes it up again",
+            + "check where it runs, then run quorate unpark",
     ]);
 }

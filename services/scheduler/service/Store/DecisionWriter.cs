@@ -103,18 +103,24 @@ internal sealed class DecisionWriter(
         Effect.Answer answer => AnswerAsync(uow, record.Name, answer, ct),
         Effect.Raise raise => RaiseAsync(uow, record, raise),
         Effect.Operate or Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
-        _ => throw new InvariantViolation($"an effect nobody writes: {effect.GetType().Name}"),
+        _ => throw new InvariantViolation($"unhandled effect: {effect.GetType().Name}"),
     };
 
     /// <summary>Stores and announces the one answer of a command; a second one changes nothing.</summary>
     public Task AnswerAsync(UnitOfWork uow, ServiceName service, Effect.Answer answer, CancellationToken ct) =>
-        AnswerAsync(uow, service, service.Value, answer, ct);
+        AnswerAsync(uow, service, service.Value, answer, EventText.Of, ct);
 
     /// <summary>The same for a command about a node, which as a rule the quorum service answers.</summary>
     public Task AnswerAsync(UnitOfWork uow, NodeName node, Effect.Answer answer, CancellationToken ct) =>
-        AnswerAsync(uow, null, node.Value, answer, ct);
+        AnswerAsync(uow, null, node.Value, answer, EventText.Of, ct);
 
-    private async Task AnswerAsync(UnitOfWork uow, ServiceName? service, string orderingKey, Effect.Answer answer, CancellationToken ct)
+    /// <summary>Stores and announces the result of a configuration change.</summary>
+    public Task AnswerConfigurationAsync(UnitOfWork uow, Effect.Answer answer, CancellationToken ct) =>
+        AnswerAsync(uow, null, OperationRow.Cluster, answer, EventText.OfConfigurationChange, ct);
+
+    private async Task AnswerAsync(
+        UnitOfWork uow, ServiceName? service, string orderingKey, Effect.Answer answer,
+        Func<CommandAnswered, string> describe, CancellationToken ct)
     {
         DateTimeOffset now = time.GetUtcNow();
         string? operation = await OperationStore.AnswerAsync(uow, answer, isOfQuorum: false, now, ct);
@@ -133,7 +139,7 @@ internal sealed class DecisionWriter(
             Owner = answer.Owner,
             Reasons = answer.Reasons,
         };
-        await EventStore.AppendAsync(uow, now, "operation", service, answer.Owner, EventText.Of(answered), answered, ct);
+        await EventStore.AppendAsync(uow, now, "operation", service, answer.Owner, describe(answered), answered, ct);
         await uow.Outbox.PublishAsync(answered, orderingKey);
         uow.OnCommitted(() => waiters.Announce(answered));
     }

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>What the arbiter knows about a node's present incarnation. A stored fact, never a guess (rule S5).</summary>
+/// <summary>The state of a node's current incarnation, as recorded in the cluster database.</summary>
 [JsonConverter(typeof(LowerCaseEnumConverter<NodeState>))]
 public enum NodeState
 {

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>What a node does when its lease runs out; part of what it promises with the lease (rule S4).</summary>
+/// <summary>The action that a node takes when its lease expires; part of its self-fencing guarantee.</summary>
 [JsonConverter(typeof(LowerCaseEnumConverter<OnLeaseLoss>))]
 public enum OnLeaseLoss
 {

@@ -2,8 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>How a command ended: the <c>RG_E*</c> family, with the original's numbers.</summary>
-/// <remarks>Source: rgmanager.md 5.4.</remarks>
+/// <summary>The result of a command. The numbers are rgmanager's <c>RG_E*</c> codes.</summary>
 [JsonConverter(typeof(LowerCaseEnumConverter<ResultCode>))]
 public enum ResultCode
 {

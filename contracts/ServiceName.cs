@@ -3,11 +3,10 @@ using System.Text.Json.Serialization;
 namespace Quorate.Contracts;
 
 /// <summary>
-/// The full name of a service (resource group), <c>TYPE:NAME</c>: <c>service:web</c>, <c>vm:guest</c>. NAME may hold spaces,
-/// colons and slashes; TYPE never holds a colon.
+/// The full name of a service (resource group), <c>TYPE:NAME</c>, such as <c>service:web</c> or <c>vm:guest</c>. NAME may contain spaces,
+/// colons and slashes; TYPE contains no colon. As in clusvcadm, the default type is <c>service</c>.
 /// </summary>
 /// <param name="Value">The full name. Use <see cref="Parse"/> for what a person or a program typed.</param>
-/// <remarks>Source: clusvcadm(8), a name without ':' gets the prefix <c>service:</c>; rgmanager.md 5.1.</remarks>
 [JsonConverter(typeof(TextConverter<ServiceName>))]
 public readonly record struct ServiceName(string Value) : IText<ServiceName>, IComparable<ServiceName>
 {

@@ -2,8 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts;
 
-/// <summary>Where a service is in its life. Stored and sent as text.</summary>
-/// <remarks>Source: rgmanager.md 3.1 and 3.5; DESIGN 5.</remarks>
+/// <summary>The state of a service, stored and sent as text. See docs/states.md.</summary>
 [JsonConverter(typeof(LowerCaseEnumConverter<ServiceState>))]
 public enum ServiceState
 {

@@ -10,7 +10,7 @@ public sealed class TextConverter<T> : JsonConverter<T> where T : struct, IText<
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.String && reader.GetString() is { Length: > 0 } text
             ? T.FromText(text)
-            : throw new JsonException($"{typeof(T).Name} must be a text of at least one character");
+            : throw new JsonException($"{typeof(T).Name} must be a non-empty string");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => writer.WriteStringValue(value.Value);

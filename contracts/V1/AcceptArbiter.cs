@@ -1,8 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// An operator takes a database that went back for the truth: a new era begins (rule S14). Bound to the era that is not trusted: a late copy
-/// finds a newer one and changes nothing. Answered by <see cref="CommandAnswered"/>.
+/// Accept a database that lost committed data, and begin a new era. The command names the untrusted era, so a late duplicate has no
+/// effect. The response is <see cref="CommandAnswered"/>.
 /// </summary>
 public sealed record AcceptArbiter : ICommand
 {
@@ -12,6 +12,6 @@ public sealed record AcceptArbiter : ICommand
     /// <inheritdoc/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The era of the database that went back, as <c>quorate arbiter status</c> shows it.</summary>
+    /// <summary>The era of the untrusted database, from <c>quorate arbiter status</c>.</summary>
     public required int Era { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// An operator says that a lost node runs nothing any more (power cut, unplugged). Bound to one incarnation: if another one has
-/// joined meanwhile it is refused. Answered by <see cref="CommandAnswered"/>.
+/// Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted. Refused if another
+/// incarnation of the node has joined. The response is <see cref="CommandAnswered"/>.
 /// </summary>
 public sealed record AcknowledgeFence : ICommand
 {
@@ -15,6 +15,6 @@ public sealed record AcknowledgeFence : ICommand
     /// <summary>The name of the node, as in <c>clusternode/@name</c>.</summary>
     public required NodeName Node { get; init; }
 
-    /// <summary>The incarnation meant, as <c>quorate status --json</c> shows it; without it the command is refused (rule S5).</summary>
+    /// <summary>The lost incarnation, from <c>quorate status --json</c>. The command is refused without it.</summary>
     public Incarnation? Incarnation { get; init; }
 }

@@ -1,10 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Put a new <c>cluster.conf</c> into force: it is checked first, kept under its digest, given to every service of the cluster, and what runs
-/// follows it. Answered by <see cref="CommandAnswered"/>. Idempotent.
+/// Validate, store and activate a new <c>cluster.conf</c>, and reconfigure the running services. Idempotent. The response is
+/// <see cref="CommandAnswered"/>.
 /// </summary>
-/// <remarks>Source: rgmanager.md 2.9; ccs_sync and <c>cman_tool version -r</c> of the original.</remarks>
 public sealed record ApplyConfiguration : ICommand
 {
     /// <inheritdoc/>
@@ -13,7 +12,7 @@ public sealed record ApplyConfiguration : ICommand
     /// <inheritdoc/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The whole file; its <c>config_version</c> must be above the one in force.</summary>
+    /// <summary>The whole file. Its <c>config_version</c> must be greater than the active one.</summary>
     public required string Text { get; init; }
 
     /// <summary>

@@ -1,12 +1,12 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>How far the arbiter had counted when somebody looked (rule S14). It may only grow: by era, then by sequence.</summary>
+/// <summary>A position in the history of the database, ordered by era and then by sequence. A decrease means data loss.</summary>
 public sealed record ArbiterPoint
 {
-    /// <summary>Grows each time an operator accepts an arbiter that went back; from 1.</summary>
+    /// <summary>Starts at 1 and increases when an operator accepts a database that lost committed data.</summary>
     public required int Era { get; init; }
 
-    /// <summary>Grows with every beat of every quorum replica.</summary>
+    /// <summary>Increases with every heartbeat that a quorum replica writes.</summary>
     public required long Sequence { get; init; }
 
     /// <summary>The highest membership generation that was seen.</summary>

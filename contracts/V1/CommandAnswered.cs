@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>The final answer to a command, published once for each request id and kept for queries.</summary>
+/// <summary>The result of a command. It is published once per request id and stored for queries.</summary>
 public sealed record CommandAnswered : IEvent
 {
     public required string RequestId { get; init; }
@@ -10,23 +10,23 @@ public sealed record CommandAnswered : IEvent
 
     public ServiceName? Service { get; init; }
 
-    /// <summary>An order about a node or the whole cluster by its <see cref="OrderName"/>; null for any other command.</summary>
+    /// <summary>The name of a node or cluster command, such as <c>drain</c>; null for other commands.</summary>
     public string? Command { get; init; }
 
-    /// <summary>The node that such an order is about; null for one about the cluster.</summary>
+    /// <summary>The subject of a node command; null for a cluster command.</summary>
     public NodeName? Node { get; init; }
 
     public required ResultCode Result { get; init; }
 
-    /// <summary>The number of <see cref="Result"/>: 0, or negative as the original had it.</summary>
+    /// <summary><see cref="Result"/> as rgmanager's numeric code: 0 or negative.</summary>
     public required int Code { get; init; }
 
-    /// <summary>True when nothing was tried, because the state of the service or of the cluster forbids it.</summary>
+    /// <summary>True if the command was not attempted because of the state of the service or cluster.</summary>
     public bool IsRefused { get; init; }
 
     /// <summary>Where the service runs now.</summary>
     public NodeName? Owner { get; init; }
 
-    /// <summary>Every reason, per node where nodes were tried.</summary>
+    /// <summary>The reasons for the result, including one for each node that was tried.</summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
 }

@@ -1,8 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// An operator's word that a service whose stop was never proven does not run on <see cref="Node"/>: it may start anywhere again. Answered by
-/// <see cref="CommandAnswered"/>.
+/// Confirm that a service with an unverified stop is not running on <see cref="Node"/>, so that it may start on any node. Check first: if
+/// it is still running, shared data can be corrupted. The response is <see cref="CommandAnswered"/>.
 /// </summary>
 public sealed record ConfirmServiceStopped : IServiceCommand
 {
@@ -15,6 +15,6 @@ public sealed record ConfirmServiceStopped : IServiceCommand
     /// <inheritdoc/>
     public required ServiceName Service { get; init; }
 
-    /// <summary>Where it may still have run; any other is refused.</summary>
+    /// <summary>The node with the unverified stop. Any other node is refused.</summary>
     public NodeName? Node { get; init; }
 }

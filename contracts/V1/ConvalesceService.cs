@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Start again what was left stopped of a running service as non-critical. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -c, rgmanager.md 2.8 and 3.5.</remarks>
+/// <summary>
+/// Restart the failed non-critical resources of a running service, like <c>clusvcadm -c</c>. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record ConvalesceService : IServiceCommand
 {
     /// <inheritdoc/>

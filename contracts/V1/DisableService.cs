@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Stop the service and keep it off until it is enabled; the only way out of <c>failed</c>. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -d, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Stop the service until it is enabled, like <c>clusvcadm -d</c>. Also clears the <c>failed</c> state. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record DisableService : IServiceCommand
 {
     /// <inheritdoc/>

@@ -1,6 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Take a node out of use: its services leave it, and nothing is started there until it is undrained, over restarts too. Answered by <see cref="CommandAnswered"/>. Idempotent.</summary>
+/// <summary>
+/// Move all services off a node, and start none there until it is undrained. Persists across restarts. Idempotent. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record DrainNode : ICommand
 {
     /// <inheritdoc/>

@@ -1,7 +1,8 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Start the service, on <see cref="Node"/> or the best node. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -e, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Start the service on <see cref="Node"/> or on the best node, like <c>clusvcadm -e</c>. The response is <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record EnableService : IServiceCommand
 {
     /// <inheritdoc/>

@@ -1,13 +1,13 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>A fence agent ended. Published by quorum from the transaction that stored it; kept by the scheduler for queries.</summary>
+/// <summary>The result of one run of a fence agent. The quorum service publishes it, and the scheduler stores it for queries.</summary>
 public sealed record FenceAttempted : IEvent
 {
     public required NodeName Node { get; init; }
 
     public required Incarnation Incarnation { get; init; }
 
-    /// <summary>How often all methods have been gone through, this time included; from 1.</summary>
+    /// <summary>The number of the pass through the node's fence methods, from 1.</summary>
     public required int Round { get; init; }
 
     /// <summary><c>method/@name</c>.</summary>
@@ -25,7 +25,7 @@ public sealed record FenceAttempted : IEvent
     /// <summary><c>done isOff isOn failed timedOut unstartable</c>.</summary>
     public required string Outcome { get; init; }
 
-    /// <summary>The agent's last words, or why it could not run; without passwords; may be empty.</summary>
+    /// <summary>The end of the agent's output, or the reason that it could not run. Contains no passwords; may be empty.</summary>
     public required string Detail { get; init; }
 
     /// <summary>When it began, by the clock of the replica that ran it.</summary>

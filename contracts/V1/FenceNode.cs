@@ -1,9 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Cut a node off by its fence devices, now: an operator's order, or a service's when a stop failed. Bound to one incarnation. Answered
-/// by <see cref="CommandAnswered"/> as soon as it is accepted or refused; what comes of it is told by <see cref="FenceAttempted"/> and
-/// <see cref="MembershipChanged"/>. Asked for again while it is under way, it is accepted and changes nothing.
+/// Fence one incarnation of a node with its fence devices. Sent by an operator, or by the scheduler after a failed stop.
+/// <see cref="CommandAnswered"/> reports whether the command was accepted; <see cref="FenceAttempted"/> and
+/// <see cref="MembershipChanged"/> report the outcome. Repeating the command while fencing is in progress has no effect.
 /// </summary>
 public sealed record FenceNode : ICommand
 {
@@ -16,9 +16,9 @@ public sealed record FenceNode : ICommand
     /// <summary>The name of the node, as in <c>clusternode/@name</c>.</summary>
     public required NodeName Node { get; init; }
 
-    /// <summary>The incarnation meant; without it the one that is there when the command arrives.</summary>
+    /// <summary>The incarnation to fence; by default, the current one when the command arrives.</summary>
     public Incarnation? Incarnation { get; init; }
 
-    /// <summary>Why, in words, for the history.</summary>
+    /// <summary>The reason to record in the history.</summary>
     public string Reason { get; init => field = value ?? ""; } = ""; // null comes from programs that write every field
 }

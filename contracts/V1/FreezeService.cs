@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Leave the service alone, whatever happens, until it is unfrozen: it is neither recovered, moved nor stopped. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -Z, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Suspend recovery, relocation and stopping of the service until it is unfrozen, like <c>clusvcadm -Z</c>. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record FreezeService : IServiceCommand
 {
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Contracts.V1;
 
-/// <summary>Asks for the cluster at a glance. Answered by <see cref="ClusterView"/>, as <c>GET /api/cluster</c> and <c>quorate status --json</c>.</summary>
+/// <summary>Query the cluster status. The response is <see cref="ClusterView"/>, as for <c>GET /api/cluster</c>.</summary>
 public sealed record GetCluster : IQuery
 {
     /// <summary>True requests the response of <c>GET /api/status</c>: with the control plane, and also without the database.</summary>

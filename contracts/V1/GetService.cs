@@ -2,7 +2,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Contracts.V1;
 
-/// <summary>Asks for one service. Answered by <see cref="ServiceView"/>, or by <see cref="NotFound"/> for a name that is not configured.</summary>
+/// <summary>Query one service. The response is <see cref="ServiceView"/>, or <see cref="NotFound"/> for an unknown service.</summary>
 public sealed record GetService : IQuery
 {
     /// <summary>A name without ':' means <c>service:NAME</c>.</summary>

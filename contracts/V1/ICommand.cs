@@ -6,9 +6,9 @@ namespace Quorate.Contracts.V1;
 /// </summary>
 public interface ICommand
 {
-    /// <summary>Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.</summary>
+    /// <summary>Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.</summary>
     string RequestId { get; }
 
-    /// <summary>A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.</summary>
+    /// <summary>The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.</summary>
     DateTimeOffset? ExpiresAt { get; }
 }

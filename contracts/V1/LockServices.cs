@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Lock the cluster: nothing is started, recovered or moved until it is unlocked, or until quorum forms anew; stops go on. Answered by <see cref="CommandAnswered"/>. Idempotent.</summary>
-/// <remarks>Source: clusvcadm -l, rgmanager.md 3.9.</remarks>
+/// <summary>
+/// Lock the cluster, like <c>clusvcadm -l</c>. Services can stop, but are not started, recovered or moved until the cluster is unlocked
+/// or quorum forms again. Idempotent. The response is <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record LockServices : ICommand
 {
     /// <inheritdoc/>

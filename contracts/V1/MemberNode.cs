@@ -17,16 +17,16 @@ public sealed record MemberNode
 
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>Why it is in this state, in words.</summary>
+    /// <summary>The reason for the node's state.</summary>
     public string Reason { get; init; } = "";
 
-    /// <summary>True while services are kept from it: an operator drained it, or it hands over what it runs.</summary>
+    /// <summary>True if an operator drained the node, or if it is shutting down.</summary>
     public bool IsDrained { get; init; }
 
-    /// <summary>True while it was told to stop and has not left yet; it is drained then.</summary>
+    /// <summary>True while the node is shutting down and handing over its services.</summary>
     public bool IsHandingOver { get; init; }
 
-    /// <summary>What its guard does when its lease runs out, as confirmed by the node.</summary>
+    /// <summary>The action on lease expiry, as confirmed by the node.</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }
 
     /// <summary>The node's failed health checks; null if there are none.</summary>

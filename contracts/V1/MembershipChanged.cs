@@ -1,8 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// The whole membership, published by quorum with every new generation and again every ttl; a receiver keeps the highest
-/// generation it saw. A node appears once, with its newest incarnation: an older incarnation that is not named has ended (rule S5).
+/// The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest
+/// generation. Each node appears once, with its newest incarnation; older incarnations have ended.
 /// </summary>
 public sealed record MembershipChanged : IEvent
 {
@@ -17,27 +17,30 @@ public sealed record MembershipChanged : IEvent
     /// <summary>The part of <see cref="Votes"/> that comes from <c>quorumd</c>; null while no tie-breaker is in use.</summary>
     public int? TieBreakerVotes { get; init; }
 
-    /// <summary>True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order.</summary>
+    /// <summary>True in maintenance mode, which suspends automatic recovery, relocation and fencing.</summary>
     public bool IsMaintenance { get; init; }
 
-    /// <summary>True while an operator keeps the cluster from starting anything.</summary>
+    /// <summary>True while the cluster is locked, so that no service starts.</summary>
     public bool IsLocked { get; init; }
 
-    /// <summary>The configuration by which votes and nodes are counted here; 0 from a replica that does not say. Schedulers tell quorum of a newer one until it has it.</summary>
+    /// <summary>
+    /// The configuration version used to count votes; 0 from an older replica. Schedulers resend a newer configuration until the quorum
+    /// service reports it here.
+    /// </summary>
     public int ConfigurationVersion { get; init; }
 
-    /// <summary>Its digest; empty where that is not said.</summary>
+    /// <summary>The digest of that configuration; empty if not reported.</summary>
     public string ConfigurationDigest { get; init; } = "";
 
     /// <summary>
-    /// When the database that counts the generations got its first table, in unix milliseconds; 0 from a version that does not say. A scheduler takes no
-    /// generation of another database: an earlier cluster left it at the broker.
+    /// When the database was initialized, in Unix milliseconds; 0 from an older replica. Schedulers ignore memberships from another
+    /// database, which an earlier cluster may have left on the broker.
     /// </summary>
     public long DatabaseCreatedAt { get; init; }
 
     /// <summary>
-    /// The W3C traceparent of what led to this generation, the loss of a node for one; null when nobody records it. It is here beside the message's own,
-    /// since whoever heard of a generation when it was said again goes on from its cause all the same.
+    /// The W3C traceparent of the cause of this generation, such as a node loss; null without tracing. Unlike the message's trace header,
+    /// it stays the same when the generation is republished.
     /// </summary>
     public string? Trace { get; init; }
 

@@ -1,11 +1,11 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>A numbered message (contracts/Catalogue) was raised somewhere in the cluster.</summary>
+/// <summary>A component raised a numbered message. See docs/messages.md.</summary>
 public sealed record MessageRaised : IEvent
 {
     public required int Number { get; init; }
 
-    /// <summary>The filled template, as logged.</summary>
+    /// <summary>The message text, as logged.</summary>
     public required string Text { get; init; }
 
     public required DateTimeOffset At { get; init; }

@@ -1,10 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Move a service to <see cref="Node"/> while it runs: one whose resource can do that and has none below it, such as a <c>vm</c>. Answered by
-/// <see cref="CommandAnswered"/>.
+/// Live-migrate a service to <see cref="Node"/>, like <c>clusvcadm -M</c>. Requires a resource that supports migration and has no
+/// children, such as a <c>vm</c>. The response is <see cref="CommandAnswered"/>.
 /// </summary>
-/// <remarks>Source: clusvcadm -M, rgmanager.md 3.5.</remarks>
 public sealed record MigrateService : IServiceCommand
 {
     /// <inheritdoc/>

@@ -1,8 +1,8 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Votes fell below quorum (#1). Every executor stops all it runs (#69); the distributed state stays as it is. Permission is
-/// withdrawn by not renewing leases, so losing this message is safe (rule S1).
+/// The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer
+/// renewed, so safety does not depend on the delivery of this message.
 /// </summary>
 public sealed record QuorumDissolved : IEvent
 {

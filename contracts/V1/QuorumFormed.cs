@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Enough votes are present again; published by quorum once for the generation in which it became true.</summary>
+/// <summary>The cluster gained quorum. Published once, for the generation in which quorum formed.</summary>
 public sealed record QuorumFormed : IEvent
 {
     public required long Generation { get; init; }

@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Move the service to <see cref="Node"/> or the best other node; if nobody can run it, back to its owner. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -r, rgmanager.md 3.7.</remarks>
+/// <summary>
+/// Move the service to <see cref="Node"/> or the best other node, like <c>clusvcadm -r</c>. If no other node can start it, the service
+/// returns to its owner. The response is <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record RelocateService : IServiceCommand
 {
     /// <inheritdoc/>

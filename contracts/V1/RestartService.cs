@@ -1,7 +1,8 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Stop the service and start it on the same node. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -R, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Stop the service and start it on the same node, like <c>clusvcadm -R</c>. The response is <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record RestartService : IServiceCommand
 {
     /// <inheritdoc/>

@@ -2,7 +2,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Contracts.V1;
 
-/// <summary>The answer to <see cref="GetHistory"/>.</summary>
+/// <summary>The response to <see cref="GetHistory"/>.</summary>
 public sealed record ServiceHistory
 {
     public required ServiceName Service { get; init; }

@@ -1,9 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Switches maintenance of the whole cluster on or off: while it is on, no node stops its services for want of a lease, none is called lost,
-/// and nothing is recovered or fenced by itself. Answered by <see cref="CommandAnswered"/> once every node that is online has confirmed it,
-/// with the names of those that are not, or after half a minute with the names of those that did not confirm. Idempotent.
+/// Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery
+/// and automatic fencing are suspended. <see cref="CommandAnswered"/> is sent when all online nodes have confirmed, and lists the offline
+/// nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
 /// </summary>
 public sealed record SetMaintenance : ICommand
 {
@@ -13,6 +13,6 @@ public sealed record SetMaintenance : ICommand
     /// <inheritdoc/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>True switches it on.</summary>
+    /// <summary>True turns maintenance mode on.</summary>
     public required bool IsOn { get; init; }
 }

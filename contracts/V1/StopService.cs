@@ -2,8 +2,10 @@ using System.Text.Json.Serialization;
 
 namespace Quorate.Contracts.V1;
 
-/// <summary>Stop the service until the next node transition evaluates it again, or until it is enabled. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -s, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Stop the service until a node joins or leaves, or until it is enabled, like <c>clusvcadm -s</c>. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record StopService : IServiceCommand
 {
     /// <inheritdoc/>
@@ -18,7 +20,7 @@ public sealed record StopService : IServiceCommand
     /// <inheritdoc/>
     public NodeName? Node { get; init; }
 
-    /// <summary>True to keep it stopped whatever nodes come and go, until it is enabled.</summary>
+    /// <summary>True keeps the service stopped until it is enabled, even if nodes join or leave.</summary>
     [JsonConverter(typeof(OptionalFlagConverter))]
     public bool Hold { get; init; }
 }

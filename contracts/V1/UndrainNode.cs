@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Put a drained node into use again. Answered by <see cref="CommandAnswered"/>. Idempotent.</summary>
+/// <summary>Let a drained node run services again. Idempotent. The response is <see cref="CommandAnswered"/>.</summary>
 public sealed record UndrainNode : ICommand
 {
     /// <inheritdoc/>

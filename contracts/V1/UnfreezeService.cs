@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Take care of the service again. One whose owner died while it was frozen is started on the best node. Answered by <see cref="CommandAnswered"/>.</summary>
-/// <remarks>Source: clusvcadm -U, rgmanager.md 3.5.</remarks>
+/// <summary>
+/// Resume management of the service, like <c>clusvcadm -U</c>. If its owner failed while it was frozen, the service starts on the best
+/// node. The response is <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record UnfreezeService : IServiceCommand
 {
     /// <inheritdoc/>

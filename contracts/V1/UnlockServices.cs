@@ -1,7 +1,9 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>Unlock the cluster: what happened meanwhile is looked at. Answered by <see cref="CommandAnswered"/>. Idempotent.</summary>
-/// <remarks>Source: clusvcadm -u, rgmanager.md 3.9.</remarks>
+/// <summary>
+/// Unlock the cluster and resume deferred starts and recoveries, like <c>clusvcadm -u</c>. Idempotent. The response is
+/// <see cref="CommandAnswered"/>.
+/// </summary>
 public sealed record UnlockServices : ICommand
 {
     /// <inheritdoc/>

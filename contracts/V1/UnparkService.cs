@@ -1,10 +1,9 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// Take a service up again that was set aside after an internal error (flag <c>parked</c>): somebody has looked at it. Answered by
-/// <see cref="CommandAnswered"/>. Idempotent.
+/// Resume management of a service that was quarantined after an internal error (flag <c>parked</c>). Check first where the service runs.
+/// Idempotent. The response is <see cref="CommandAnswered"/>.
 /// </summary>
-/// <remarks>Source: rule S13, a broken invariant parks its service.</remarks>
 public sealed record UnparkService : IServiceCommand
 {
     /// <inheritdoc/>

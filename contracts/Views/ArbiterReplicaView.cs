@@ -2,19 +2,19 @@ using Quorate.Contracts.V1;
 
 namespace Quorate.Contracts.Views;
 
-/// <summary>What one quorum replica says about the database.</summary>
+/// <summary>One quorum replica's report on the database.</summary>
 public sealed record ArbiterReplicaView
 {
     public required string Replica { get; init; }
 
     public required bool IsTrusted { get; init; }
 
-    /// <summary>How far the database counts; null when an older version did not say.</summary>
+    /// <summary>The position stored in the database; null from an older replica.</summary>
     public ArbiterPoint? Stored { get; init; }
 
-    /// <summary>The furthest point that this replica, its peers or any node ever saw.</summary>
+    /// <summary>The highest position that this replica, its peers or any node has observed.</summary>
     public required ArbiterPoint Highest { get; init; }
 
-    /// <summary>When it said so, by the scheduler's clock.</summary>
+    /// <summary>The time of the report, by the scheduler's clock.</summary>
     public required DateTimeOffset SeenAt { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>Whether the database may be trusted to have forgotten nothing (rule S14), as the quorum replicas see it.</summary>
+/// <summary>Whether the quorum replicas have detected a loss of committed data in the database.</summary>
 public sealed record ArbiterView
 {
-    /// <summary>False while any replica that was heard of lately distrusts the database; null when none was heard of.</summary>
+    /// <summary>False if any replica recently reported data loss; null if there is no recent report.</summary>
     public required bool? IsTrusted { get; init; }
 
-    /// <summary>By name.</summary>
+    /// <summary>Sorted by name.</summary>
     public required IReadOnlyList<ArbiterReplicaView> Replicas { get; init; }
 }

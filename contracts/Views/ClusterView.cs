@@ -15,10 +15,10 @@ public sealed record ClusterView
 
     public required int VotesNeeded { get; init; }
 
-    /// <summary>True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order.</summary>
+    /// <summary>True in maintenance mode, which suspends automatic recovery, relocation and fencing.</summary>
     public bool IsMaintenance { get; init; }
 
-    /// <summary>True while an operator keeps the cluster from starting anything.</summary>
+    /// <summary>True while the cluster is locked, so that no service starts.</summary>
     public bool IsLocked { get; init; }
 
     public required int ConfigurationVersion { get; init; }

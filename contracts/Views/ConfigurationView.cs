@@ -15,7 +15,7 @@ public sealed record ConfigurationView
     /// <summary>The request that applied it; empty for one that a scheduler read from its file when it started.</summary>
     public required string RequestId { get; init; }
 
-    /// <summary>True for the one in force.</summary>
+    /// <summary>True for the active version.</summary>
     public required bool IsInForce { get; init; }
 
     /// <summary>The whole file; null in a list.</summary>

@@ -2,15 +2,18 @@ using System.Text.Json;
 
 namespace Quorate.Contracts.Views;
 
-/// <summary>One thing that happened in the cluster, as <c>GET /api/events</c> and <c>quorate events</c> tell it.</summary>
+/// <summary>A cluster event, from <c>GET /api/events</c> or <c>quorate events</c>.</summary>
 public sealed record EventView
 {
-    /// <summary>Its place in the order of all events; <c>Last-Event-ID</c> and <c>?after=</c> take it. Compare it with nothing but itself.</summary>
+    /// <summary>An opaque position in the event log, for <c>Last-Event-ID</c> and <c>?after=</c>.</summary>
     public required string Id { get; init; }
 
     public required DateTimeOffset At { get; init; }
 
-    /// <summary><c>transition membership message operation fencing</c>; <c>gap</c> where events that were asked for are not known (any more).</summary>
+    /// <summary>
+    /// <c>transition</c>, <c>membership</c>, <c>message</c>, <c>operation</c> or <c>fencing</c>; <c>gap</c> if the requested events are
+    /// unknown or have expired.
+    /// </summary>
     public required string Kind { get; init; }
 
     public ServiceName? Service { get; init; }
@@ -20,6 +23,6 @@ public sealed record EventView
     /// <summary>What happened, in a sentence.</summary>
     public required string Text { get; init; }
 
-    /// <summary>The bus message that tells the same to programs; null for a gap.</summary>
+    /// <summary>The corresponding bus message; null for a gap.</summary>
     public JsonElement? Details { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>The last decision where a service should run, as it was made: what every node spoke for or against at that moment.</summary>
+/// <summary>The last placement decision for a service, with each node's score and objection at that time.</summary>
 public sealed record LastPlacementView
 {
     public required DateTimeOffset At { get; init; }
@@ -11,7 +11,7 @@ public sealed record LastPlacementView
     /// <summary>The node that was chosen; null for none.</summary>
     public NodeName? Node { get; init; }
 
-    /// <summary>Why, in a sentence.</summary>
+    /// <summary>The reason for the decision.</summary>
     public required string Reason { get; init; }
 
     /// <summary>Every node configured then, in the configured order.</summary>

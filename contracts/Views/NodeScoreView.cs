@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>One node as the planner sees it for one service.</summary>
+/// <summary>The suitability of one node for one service.</summary>
 public sealed record NodeScoreView
 {
     public required NodeName Node { get; init; }

@@ -2,7 +2,7 @@ using Quorate.Contracts.V1;
 
 namespace Quorate.Contracts.Views;
 
-/// <summary>A node as every interface shows it (DESIGN 5, "one schema").</summary>
+/// <summary>The status of a node.</summary>
 public sealed record NodeView
 {
     public required NodeName Name { get; init; }
@@ -17,13 +17,13 @@ public sealed record NodeView
 
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>True while services are kept from it: an operator drained it, or it hands over what it runs.</summary>
+    /// <summary>True if an operator drained the node, or if it is shutting down.</summary>
     public bool IsDrained { get; init; }
 
-    /// <summary>True while it was told to stop and has not left yet; it is drained then.</summary>
+    /// <summary>True while the node is shutting down and handing over its services.</summary>
     public bool IsHandingOver { get; init; }
 
-    /// <summary>What its guard does when its lease runs out, as confirmed by the node.</summary>
+    /// <summary>The action on lease expiry, as confirmed by the node.</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }
 
     /// <summary>The node's failed health checks.</summary>

@@ -1,43 +1,43 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>A command as every interface shows it, from its acceptance to its one answer.</summary>
+/// <summary>A command with its progress and result.</summary>
 public sealed record OperationView
 {
     /// <summary>Its id in the history.</summary>
     public required string Operation { get; init; }
 
-    /// <summary>The id under which it was asked for: the same is never carried out twice.</summary>
+    /// <summary>The idempotency key of the request.</summary>
     public required string RequestId { get; init; }
 
     /// <summary>As the API calls it: <c>enable</c>, <c>drain</c>, <c>apply-configuration</c>...</summary>
     public required string Command { get; init; }
 
-    /// <summary>What it is about; null for a command about a node or the cluster.</summary>
+    /// <summary>The service; null for a node or cluster command.</summary>
     public ServiceName? Service { get; init; }
 
-    /// <summary>The node it is about, or its target; null where it names none.</summary>
+    /// <summary>The subject or target node; null if the command names none.</summary>
     public NodeName? Node { get; init; }
 
-    /// <summary><c>accepted</c> (stored, and on its way), <c>taken</c> (worked on), <c>answered</c>.</summary>
+    /// <summary><c>accepted</c> (queued), <c>taken</c> (in progress) or <c>answered</c> (completed).</summary>
     public required string State { get; init; }
 
-    /// <summary>How it ended; null until it has.</summary>
+    /// <summary>Null until the command completes.</summary>
     public ResultCode? Result { get; init; }
 
-    /// <summary>The number of <see cref="Result"/>: 0, or negative as the original had it; null until it ended.</summary>
+    /// <summary><see cref="Result"/> as rgmanager's numeric code: 0 or negative. Null until the command completes.</summary>
     public int? Code { get; init; }
 
-    /// <summary>True when nothing was tried.</summary>
+    /// <summary>True if the command was not attempted.</summary>
     public required bool IsRefused { get; init; }
 
-    /// <summary>Where the service ran when it was answered.</summary>
+    /// <summary>The owner of the service when the command completed.</summary>
     public NodeName? Owner { get; init; }
 
-    /// <summary>Every reason, per node where nodes were tried.</summary>
+    /// <summary>The reasons for the result, including one for each node that was tried.</summary>
     public required IReadOnlyList<string> Reasons { get; init; }
 
     public required DateTimeOffset RequestedAt { get; init; }
 
-    /// <summary>Null until it was answered.</summary>
+    /// <summary>Null until the command completes.</summary>
     public DateTimeOffset? AnsweredAt { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>What became of an order about parked messages.</summary>
+/// <summary>The result of replaying or dropping parked messages.</summary>
 public sealed record ParkedActionView
 {
-    /// <summary>The messages that were put back, or removed.</summary>
+    /// <summary>The messages that were replayed or dropped.</summary>
     public required IReadOnlyList<ParkedMessageView> Done { get; init; }
 
-    /// <summary>Why others were not, in sentences; empty when all went well.</summary>
+    /// <summary>The errors for the remaining messages; empty on success.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 }

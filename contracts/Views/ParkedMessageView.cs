@@ -1,21 +1,24 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>A message that could not be handled, or not be sent, and waits for an operator.</summary>
+/// <summary>A dead-lettered message: it could not be processed or sent, and is kept until an operator replays or drops it.</summary>
 public sealed record ParkedMessageView
 {
-    /// <summary>Names it in commands: 12 hexadecimal digits, the same at each look. Copies of one message in one place share it.</summary>
+    /// <summary>A stable id for commands, 12 hexadecimal digits. Duplicates in the same queue share it.</summary>
     public required string Id { get; init; }
 
-    /// <summary>The message's own id, which the inbox goes by; null when its sender gave none.</summary>
+    /// <summary>The id used for deduplication; null if the sender set none.</summary>
     public string? MessageId { get; init; }
 
     /// <summary>Where it failed: the queue without prefix, or <c>SERVICE outbox</c>. A replay puts it back there.</summary>
     public required string Queue { get; init; }
 
-    /// <summary><c>error</c> (its handler failed), <c>skipped</c> (nobody handles its type), <c>dead</c> (processes died over it), <c>outbox</c> (it could not be sent).</summary>
+    /// <summary>
+    /// <c>error</c> (the handler failed), <c>skipped</c> (no handler for the type), <c>dead</c> (the delivery limit was reached) or
+    /// <c>outbox</c> (sending failed).
+    /// </summary>
     public required string Kind { get; init; }
 
-    /// <summary>When it was parked, or written for one of an outbox; null when nobody wrote that down.</summary>
+    /// <summary>When the message was parked or, in an outbox, written; null if not recorded.</summary>
     public DateTimeOffset? At { get; init; }
 
     /// <summary>Short name of its type, or <c>unknown</c>.</summary>
@@ -27,7 +30,7 @@ public sealed record ParkedMessageView
     /// <summary>The number of the catalogue's message that explains the reason; null when there is none.</summary>
     public int? Number { get; init; }
 
-    /// <summary>Bytes of its body.</summary>
+    /// <summary>The size of the body in bytes.</summary>
     public required long Size { get; init; }
 
     /// <summary>The beginning of its body, with anything unprintable as <c>?</c>: at most 200 characters in a list, 16,000 for one message.</summary>

@@ -1,13 +1,13 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>Where messages wait, and what is parked.</summary>
+/// <summary>The queues, outboxes and parked (dead-lettered) messages.</summary>
 public sealed record QueuesView
 {
-    /// <summary>Why the queues of the bus cannot be looked at; empty when they can.</summary>
+    /// <summary>The error if the broker's queues cannot be read; otherwise empty.</summary>
     public string Unavailable { get; init; } = "";
 
     public required IReadOnlyList<QueueView> Queues { get; init; }
 
-    /// <summary>The parked messages, queue by queue, oldest first; at most 100 of each place, see <see cref="QueueView.Parked"/>.</summary>
+    /// <summary>The parked messages by queue, oldest first, at most 100 per queue. <see cref="QueueView.Parked"/> has the total.</summary>
     public required IReadOnlyList<ParkedMessageView> Parked { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").</summary>
+/// <summary>The status of a service.</summary>
 public sealed record ServiceView
 {
     public required ServiceName Name { get; init; }
@@ -13,7 +13,7 @@ public sealed record ServiceView
 
     public required long Epoch { get; init; }
 
-    /// <summary><c>frozen</c>, <c>partial</c>, <c>held</c>.</summary>
+    /// <summary>Such as <c>frozen</c>, <c>partial</c>, <c>held</c> or <c>parked</c>.</summary>
     public required IReadOnlyList<string> Flags { get; init; }
 
     public required int Restarts { get; init; }

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>What an order would be answered.</summary>
+/// <summary>The simulated result of a command.</summary>
 public sealed record SimulatedAnswerView
 {
     /// <summary><c>enable</c>, <c>disable</c> or <c>relocate</c>.</summary>
@@ -10,9 +10,9 @@ public sealed record SimulatedAnswerView
 
     public required ResultCode Result { get; init; }
 
-    /// <summary>True when nothing would be tried.</summary>
+    /// <summary>True if the command would not be attempted.</summary>
     public required bool IsRefused { get; init; }
 
-    /// <summary>Every reason.</summary>
+    /// <summary>The reasons for the result.</summary>
     public required IReadOnlyList<string> Reasons { get; init; }
 }

@@ -1,28 +1,28 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>What would become of the cluster if what was asked about happened, as <c>POST /api/simulate</c> and <c>quorate simulate</c> tell it.</summary>
+/// <summary>The result of <c>POST /api/simulate</c> or <c>quorate simulate</c>.</summary>
 public sealed record SimulationView
 {
     /// <summary>Whether the cluster would be quorate.</summary>
     public required bool IsQuorate { get; init; }
 
-    /// <summary>The votes of the members there would be.</summary>
+    /// <summary>The votes of the remaining members.</summary>
     public required int Votes { get; init; }
 
     public required int VotesNeeded { get; init; }
 
-    /// <summary>The configuration that would be in force.</summary>
+    /// <summary>The configuration version that would be active.</summary>
     public required int ConfigurationVersion { get; init; }
 
-    /// <summary>What to think of before doing it, in sentences; empty as a rule.</summary>
+    /// <summary>Conditions that affect the outcome; normally empty.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
 
-    /// <summary>What the configuration asked about changes, a sentence each; empty without one.</summary>
+    /// <summary>The changes in the submitted configuration; empty if none was submitted.</summary>
     public required IReadOnlyList<string> Changes { get; init; }
 
-    /// <summary>What the orders asked about would be answered, in their order.</summary>
+    /// <summary>The results of the simulated commands, in order.</summary>
     public required IReadOnlyList<SimulatedAnswerView> Answers { get; init; }
 
-    /// <summary>What would become of each service, by name.</summary>
+    /// <summary>The outcome for each service, sorted by name.</summary>
     public required IReadOnlyList<SimulatedServiceView> Services { get; init; }
 }

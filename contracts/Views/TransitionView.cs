@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>One line of a service's history: who, when, from, to, why, which epoch.</summary>
+/// <summary>One state transition in the history of a service.</summary>
 public sealed record TransitionView
 {
     public required long Id { get; init; }
@@ -17,6 +17,6 @@ public sealed record TransitionView
 
     public required string Reason { get; init; }
 
-    /// <summary>Who asked: a request id, or the event that led to it.</summary>
+    /// <summary>The request or event that caused the transition.</summary>
     public required string Cause { get; init; }
 }

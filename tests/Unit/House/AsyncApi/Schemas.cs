@@ -19,7 +19,7 @@ internal static class Schemas
         JsonObject schema = SystemTextJsonMessageSerializer.Options.GetJsonSchemaAsNode(type, Options).AsObject();
         if (type.IsAssignableTo(typeof(Quorate.Contracts.V1.ICommand)) && schema["properties"] is JsonObject properties)
         {
-            properties["contractVersion"] = new JsonObject { ["const"] = 1, ["description"] = "The version of the contracts; another one is refused (#38). May be left out." };
+            properties["contractVersion"] = new JsonObject { ["const"] = 1, ["description"] = "Optional. Other versions are refused (#38)." };
         }
         // The exporter refers to a repeated type relative to this schema; the document needs the path from its own root.
         string text = schema.ToJsonString()

@@ -26,8 +26,8 @@ public sealed class When_the_owner_is_told_to_stop(When_the_owner_is_told_to_sto
     [Fact]
     public void Its_services_are_moved_before_it_leaves()
     {
-        Assert.Contains(story.History, transition => transition.To == ServiceState.Stopping && transition.Reason.Contains(
-            "n1 is shutting down; moving to n2", StringComparison.Ordinal));
+        Assert.Contains(story.History, transition => transition.To == ServiceState.Stopping
+            && transition.Reason.Contains("n1 is shutting down; moving to n2", StringComparison.Ordinal));
         Assert.Equal("n2", story.Lab.StartsOf("mail")[0].Node);
     }
 

@@ -216,8 +216,9 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
 
         Reply reply = await Cluster.First.ApplyAsync(WithoutThird(2));
 
-        Assert.Equal((HttpStatusCode.Conflict,
-            "cannot remove n3 while it is lost: it has to be fenced first"), (reply.Status, reply.Reasons[0]));
+        Assert.Equal(
+            (HttpStatusCode.Conflict, "cannot remove n3 while it is lost: it has to be fenced first"),
+            (reply.Status, reply.Reasons[0]));
     }
 
     [Fact]
@@ -231,8 +232,9 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
 
         Reply reply = await Cluster.First.ApplyAsync(WithoutThird(2));
 
-        Assert.Equal((HttpStatusCode.Conflict,
-            "cannot remove n3 while service:web may still run there: see quorate status"), (reply.Status, reply.Reasons[0]));
+        Assert.Equal(
+            (HttpStatusCode.Conflict, "cannot remove n3 while service:web may still run there: see quorate status"),
+            (reply.Status, reply.Reasons[0]));
     }
 
     [Fact]
@@ -295,8 +297,9 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         await Cluster.First.Bus.TryPublishAsync(command);
         CommandAnswered second = (await AnsweredAsync("my-id", 2))[1];
 
-        Assert.Equal((ResultCode.Success, false,
-            "version 2 is active, replacing version 1"), (first.Result, first.IsRefused, first.Reasons[0]));
+        Assert.Equal(
+            (ResultCode.Success, false, "version 2 is active, replacing version 1"),
+            (first.Result, first.IsRefused, first.Reasons[0]));
         Assert.Equal((first.Operation, first.Reasons[0]), (second.Operation, second.Reasons[0]));
         Assert.Equal([2, 1], (await Cluster.First.ConfigurationHistoryAsync()).Select(view => view.Version));
     }

@@ -31,8 +31,8 @@ public abstract class When_an_evaluation_fails(RealEngines? servers) : A_schedul
 
         await Cluster.PassUntilAsync("it goes on", async () => await Cluster.GetAsync("web") is { State: ServiceState.Started, Owner.Value: "n2" });
         Assert.Contains("retrying in 00:00:00.5", Cluster.First.Logs.Logged(1226)[0], StringComparison.Ordinal);
-        Assert.All(Cluster.First.Logs.Logged(1226).Skip(1), line => Assert.Contains(
-            "retrying in 00:00:01", line, StringComparison.Ordinal));
+        Assert.All(Cluster.First.Logs.Logged(1226).Skip(1),
+            line => Assert.Contains("retrying in 00:00:01", line, StringComparison.Ordinal));
         await Cluster.UntilRaisedAsync(32);
         Assert.Equal("#32: Code path error: Invalid return from node_in_domain()", Cluster.First.Logs.Logged(32)[0]);
     }

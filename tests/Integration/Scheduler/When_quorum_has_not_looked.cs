@@ -40,7 +40,7 @@ public abstract class When_quorum_has_not_looked(RealEngines? servers) : A_sched
         Quorum.Find(era: 1, generation: 2, isTrusted: false);
         await StartAsync(Web);
         (ExecutorDouble n1, _, _) = await Cluster.FormAsync();
-        await UntilRefusedAsync("stands at generation 2");
+        await UntilRefusedAsync("outdated: generation 1, expected 2");
 
         await Cluster.PublishMembershipAsync(isQuorate: false);
         await Cluster.PublishMembershipAsync();

@@ -106,7 +106,7 @@ public static partial class Lifecycle
         {
             case OperationOutcome.Succeeded:
                 draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = order.ConfigurationDigest, PrunedFor = null, RefusedFor = null, StartFailures = 0, RetryAt = null };
-                draft.Become(ServiceState.Started, $"runs on {report.Node} with configuration version {order.ConfigurationVersion}");
+                draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)
                 {
                     draft.SeekPlacement();

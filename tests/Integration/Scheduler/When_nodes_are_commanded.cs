@@ -57,7 +57,7 @@ public abstract class When_nodes_are_commanded(RealEngines? servers) : A_schedul
             using HttpResponseMessage answer = await Cluster.First.Http.PostAsJsonAsync($"/api/nodes/n3/{command}", body);
             Assert.Equal(
                 answer.StatusCode == HttpStatusCode.Conflict,
-                (await answer.Content.ReadAsStringAsync()).Contains($"was used for another command: {command} n3 in its life c1", StringComparison.Ordinal));
+                (await answer.Content.ReadAsStringAsync()).Contains($"was used for another command: {command} n3, incarnation c1", StringComparison.Ordinal));
             return answer.StatusCode;
         }
     }

@@ -76,8 +76,7 @@ public abstract class When_services_follow_a_configuration(RealEngines? servers)
     }
 
     private protected Task RunsByAsync(int version) => Cluster.PassUntilAsync(
-        $"it runs by version {version}",
-        async () => (await Cluster.GetAsync("web")).Reason == $"runs on n1 with configuration version {version}");
+        $"it runs by version {version}", async () => (await Cluster.GetAsync("web")).Reason == $"runs on n1 by configuration version {version}");
 }
 
 public sealed class When_services_follow_a_configuration_in_memory() : When_services_follow_a_configuration(null);

@@ -10,17 +10,15 @@ internal static class ArbiterMessages
     public static ImmutableArray<MessageDefinition> All { get; } =
     [
         new(CatalogueMessage.ArbiterWentBack, Alert, Quorum,
-            "The database went back: it stands at <point>, and <point> was seen before", ["Stored", "Highest"],
-            "A backup was restored, or a standby without the newest commits took over. What was committed in between is forgotten, so "
-            + "nobody knows from the database what runs where. Quorum dissolves and no node gets a lease.",
-            "Find out which database is the right one. If a newer one can be had, stop the quorum replicas and bring that back. Otherwise "
-            + "look at `quorate arbiter status`, make sure that no node runs services, and say `quorate arbiter accept`."),
+            "The database lost committed data: found <point>, expected at least <point>", ["Stored", "Highest"],
+            "A backup was restored, or a standby without the latest commits was promoted. The database no longer shows reliably where "
+            + "services run. Quorum dissolves and no node gets a lease.",
+            "If a newer copy of the database exists, stop the quorum replicas and restore that copy. Otherwise run `quorate arbiter "
+            + "status`, make sure that no node runs services, and run `quorate arbiter accept`."),
 
         new(CatalogueMessage.ArbiterAccepted, Warning, Quorum,
-            "A database that went back was accepted, era <number> begins", ["Era"],
-            "An operator took a database for the truth that had forgotten commits. Every node is admitted anew or fenced before its "
-            + "services are evaluated.",
-            "Compare services, configuration and disabled services with what they were before: what was ordered in the forgotten time has to "
-            + "be ordered again."),
+            "A database that lost committed data was accepted, era <number> begins", ["Era"],
+            "An operator accepted a database that lost committed data. Each node must rejoin or be fenced before its services are placed.",
+            "Check the configuration and which services are enabled. Repeat the commands and configuration changes that were lost."),
     ];
 }

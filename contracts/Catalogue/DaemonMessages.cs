@@ -11,92 +11,88 @@ internal static class DaemonMessages
     [
         new(CatalogueMessage.QuorumDissolved, Emergency, Quorum,
             "Quorum Dissolved", [],
-            "The votes of the nodes whose heartbeats arrive fell below what the cluster needs, so no lease is renewed and every node stops "
-            + "what it runs.",
-            "Bring nodes or their network back until `quorate status` says quorate; services are then evaluated by themselves. A node that "
-            + "was cut off counts as lost until it is fenced or has proven that it stopped."),
+            "The online nodes have too few votes for quorum. Leases are not renewed, and the nodes stop their services.",
+            "Restore nodes or their network until `quorate status` shows quorate; services then start automatically. An unreachable node "
+            + "remains lost until it is fenced or confirms that its services have stopped."),
 
         new(CatalogueMessage.ServiceFailed, Alert, Scheduler,
             "Service <name> returned failure code.  Last owner: <name>", ["Service", "LastOwner"],
-            "A stop of the service was not proven, so parts of it may still run on the last owner and it is kept from starting anywhere.",
-            "Look at what still runs on the last owner and clean it up, or restart that node, which is safest. Then `quorate disable "
-            + "SERVICE`, which tries the stop again, and `quorate enable SERVICE`. If the node is gone for good and you know that it is "
-            + "off, say `quorate disable SERVICE --confirm-stopped NODE` first."),
+            "The stop of the service could not be verified. Its resources may still be active on the last owner, so no node may start it.",
+            "Stop the remaining resources on the last owner, or reboot that node, which is safest. Then run `quorate disable SERVICE`, "
+            + "which retries the stop, and `quorate enable SERVICE`. If the node is permanently gone and you have checked that it is off, "
+            + "first run `quorate disable SERVICE --confirm-stopped NODE`."),
 
         new(CatalogueMessage.ServiceFailedOwnerUnknown, Alert, Scheduler,
             "Service <name> returned failure code.  Last owner: <integer>", ["Service", "LastOwnerId"],
-            "The service failed as in #2, and the node that ran it last is no longer in the configuration, so only its id can be given.",
-            "Find the machine that had this node id (`quorate history SERVICE` has its name) and make sure that nothing of the service "
-            + "runs there. Then say so with `quorate disable SERVICE --confirm-stopped NODE`, and enable it."),
+            "The service failed as in #2. Its last owner is no longer in the configuration, so only the node id is shown.",
+            "Find the node's name in `quorate history SERVICE` and make sure that no resource of the service is active there. Then run "
+            + "`quorate disable SERVICE --confirm-stopped NODE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.InterventionRequired, Alert, Scheduler,
             "Administrator intervention required.", [],
-            "The failure reported just before by #2 or #3 cannot be recovered without risking two owners.",
-            "Do what #2 says: `quorate explain 2`. Nothing will happen to the service until somebody disables it."),
+            "Automatic recovery from the preceding #2 or #3 would risk running the service on two nodes (split-brain).",
+            "Follow the steps in `quorate explain 2`. The service remains failed until an operator disables it."),
 
         new(CatalogueMessage.ConfigurationUnreachable, Critical, Configuration,
             "Couldn't connect to ccsd!", [],
-            "The configuration could not be fetched: a process that starts found no database, which stores it in Quorate, or a node asked for a "
-            + "version it needs for an order and no scheduler sent it.",
-            "Check that the database and a scheduler run and that this process may connect to database and broker. It keeps trying for a while, "
-            + "and a refused start is ordered again."),
+            "The configuration could not be fetched: a starting process cannot reach the database, or no scheduler sent the configuration "
+            + "version that a node needs for an operation.",
+            "Check that the database and a scheduler are running, and that this process can connect to the database and the broker. The "
+            + "process retries for a limited time, and a refused start is retried."),
 
         new(CatalogueMessage.ServicesNotLoaded, Critical, Configuration,
             "Error loading services", [],
-            "The file cluster.conf is missing, is not readable XML, or holds no part that describes services.",
-            "Run `quorate validate` on the file and correct what it reports as an error. A running cluster keeps its last good version."),
+            "The file cluster.conf is missing, is not valid XML, or has no section that defines services.",
+            "Run `quorate validate` on the file and correct the errors. A running cluster keeps its last valid configuration."),
 
         new(CatalogueMessage.ResourceTreeNotBuilt, Critical, Configuration,
             "Error building resource tree", [],
-            "A part of cluster.conf could not be turned into a tree of resources. A scheduler says so of a file with errors that it has to begin with, "
-            + "which runs without that part; a node says so of a service that its version does not know or has no agent for, and does not start it.",
-            "Run `quorate validate` on the file and correct what it reports as an error. If one node alone complains, bring it to the version of the "
+            "Part of cluster.conf is not a valid resource tree. On a scheduler, the initial configuration has errors and is used without "
+            + "that part. On a node, the service is unknown or has a resource without an agent, and is not started.",
+            "Run `quorate validate` on the file and correct the errors. If only one node reports this, upgrade it to the version of the "
             + "others."),
 
         new(CatalogueMessage.StartupFailed, Critical, Scheduler,
             "Couldn't initialize services", [],
-            "A process of Quorate could not set itself up and ends; the line before this one says why. A scheduler is not missed while another "
-            + "one runs. Without its executor, or without any quorum replica, a node stops its services when its lease ends.",
-            "Correct the reason named before and start the process again."),
+            "A Quorate process failed to start and exits; the preceding log line gives the reason. Other schedulers replace a failed one. "
+            + "Without its executor, or without any quorum replica, a node stops its services when its lease expires.",
+            "Correct the preceding error and restart the process."),
 
         new(CatalogueMessage.ClusterUnreachable, Critical, Executor,
             "Couldn't connect to cluster", [],
-            "No quorum replica answered this node's heartbeats, neither over the bus nor over HTTP, so the node has no lease. A replica answers nobody "
-            + "while its database is away.",
-            "Check that PostgreSQL, a quorum service and the network between them and this node are up. The node keeps trying and runs nothing meanwhile."),
+            "No quorum replica responded to this node's heartbeats over the bus or HTTP, so the node has no lease. Replicas cannot admit a "
+            + "node while the database is unavailable.",
+            "Check PostgreSQL, the quorum replicas and the network between them and this node. The node keeps retrying and starts no "
+            + "services."),
 
         new(CatalogueMessage.ListenerNotOpened, Critical, Quorum,
             "Couldn't set up listen socket", [],
-            "The address on which this process wants to serve HTTP could not be opened, most often because another process has the port, so it "
-            + "ends with #8.",
-            "Stop the other process or give this one another address in its settings, then start it again."),
+            "The process cannot listen on its HTTP address, usually because the port is in use. It exits with #8.",
+            "Free the port or configure another address, then restart the process."),
 
         new(CatalogueMessage.StateListenerNotOpened, Critical, Scheduler,
             "Couldn't set up VF listen socket", [],
-            "A queue from which this process takes messages could not be opened within ten seconds of its start: the broker is away, or a queue of "
-            + "that name exists with other arguments.",
-            "Check the broker's address and rights; remove a leftover queue of the same name if the broker complains about its arguments. The process "
-            + "goes on and tries again by itself."),
+            "The process could not open one of its queues within ten seconds of startup. The broker is unavailable, or a queue of that "
+            + "name exists with different arguments.",
+            "Check the broker's address and permissions. If the broker rejects the queue's arguments, delete the leftover queue. The "
+            + "process retries automatically."),
 
         new(CatalogueMessage.StopFailed, Critical, Scheduler,
             "RG <name> failed to stop; intervention required", ["Service"],
-            "The node that runs the service reported that a resource could not be stopped or could not be proven stopped, so the service "
-            + "is now failed.",
-            "Read in `quorate history SERVICE` which resource would not stop, and clean it up on that node. Then `quorate disable "
-            + "SERVICE` and `quorate enable SERVICE`."),
+            "A resource failed to stop on the owner, or its stop could not be verified. The service is now failed.",
+            "Find the resource in `quorate history SERVICE` and stop it manually on that node. Then run `quorate disable SERVICE` and "
+            + "`quorate enable SERVICE`."),
 
         new(CatalogueMessage.CleanupAfterStartFailed, Critical, Scheduler,
             "Service <name> failed to stop cleanly", ["Service"],
-            "A start failed half way and the stop that was to remove the half-started resources failed as well, so the service is held on "
-            + "that node.",
-            "Remove the left-over resources on the node by hand (`quorate history SERVICE` names them) or restart the node. Then "
-            + "`quorate disable SERVICE` and `quorate enable SERVICE`."),
+            "A start failed, and so did the stop of the partly started resources. The service cannot start on another node.",
+            "Stop the remaining resources manually (`quorate history SERVICE` names them) or reboot the node. Then run `quorate disable "
+            + "SERVICE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.StateNotSent, Error, Scheduler,
             "Failed to send <integer> bytes to <integer>", ["Bytes", "NodeId"],
-            "Orders or configurations for one node found no queue there, because its executor is just joining, has lost the broker or has ended; or "
-            + "one of them could not be sent at all. What was meant is derived again: the node says what it runs once its queue is there, and the "
-            + "deadline of an order asks again.",
-            "Nothing needs to be done if it appears once. If it repeats, look whether the executor of that node reaches the broker."),
+            "An operation or configuration could not be delivered to a node, usually because its executor is joining, is disconnected from "
+            + "the broker or has exited. The node reports its services when it reconnects, and operations are resent at their deadline.",
+            "A single occurrence needs no action. If it repeats, check the node's connection to the broker."),
     ];
 }

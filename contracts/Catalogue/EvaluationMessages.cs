@@ -11,75 +11,75 @@ internal static class EvaluationMessages
     [
         new(CatalogueMessage.NodeTwiceInDomain, Error, Configuration,
             "Node <name> defined multiple times in domain <domain>", ["Node", "Domain"],
-            "The failover domain lists the node more than once; the first entry counts, the later ones are skipped and all others stay.",
-            "Remove the extra entry from cluster.conf, keeping the priority that was meant."),
+            "The failover domain lists the node more than once. The first entry is used and the duplicates are ignored.",
+            "Remove the duplicate entry from cluster.conf, keeping the intended priority."),
 
         new(CatalogueMessage.DomainTwice, Error, Configuration,
             "Domain <domain> defined multiple times", ["Domain"],
-            "Two failover domains have the same name, letter case aside; the first counts, the second is skipped and all others stay.",
-            "Rename or remove one of the two in cluster.conf and check which services were meant to use it."),
+            "Two failover domains have the same name, ignoring case. The first is used and the second is ignored.",
+            "Rename or remove one of them in cluster.conf, and check the services that refer to it."),
 
         new(CatalogueMessage.DomainScoreInvalid, Error, Scheduler,
             "Code path error: Invalid return from node_in_domain()", [],
-            "Placing services met an error in Quorate itself, such as a score of a failover domain that is none of illegal, good, better and best.",
-            "Report it with the log, the configuration and the history of the service. A service that is named is left where it is and all others "
-            + "are placed; if none is named nothing is placed, and it is tried again."),
+            "An internal error occurred during service placement, such as an invalid failover domain score.",
+            "Report the bug with the log, the configuration and the service's history. If a service is named, only that service is "
+            + "skipped. Otherwise no service is placed, and placement is retried."),
 
         new(CatalogueMessage.EvaluationLockFailed, Error, Scheduler,
             "Unable to obtain cluster lock: <error>", ["Error"],
-            "After a node came or went, the scheduler could not take the lock under which services are placed, so nothing was placed.",
-            Advice.Database + " If all is well there and the lock was not free, a scheduler that hangs or somebody's own session holds it: `SELECT pid, "
-            + "usename, client_addr, query FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory'` names it. Services are placed as soon as the lock can be had; those whose node was lost are down until then."),
+            "After a membership change, the scheduler could not acquire the placement lock, so no service was placed.",
+            Advice.Database + " If the database is healthy, a hung scheduler or another session holds the lock. Find it with `SELECT pid, "
+                + "usename, client_addr, query FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory'`. The services "
+                + "of a lost node remain down until the lock is released."),
 
         new(CatalogueMessage.EvaluationStatusUnknown, Error, Scheduler,
             "Cannot get status for service <name>", ["Service"],
-            "The row of the service says something that cannot be read, or the planner failed over it (then #32 came as well), so it was "
-            + "left out while all others were placed.",
+            "The service's database row is unreadable, or planning failed for the service (see #32). Placement skipped this service only.",
             Advice.Row),
 
         new(CatalogueMessage.FailbackNotRequested, Error, Scheduler,
             "Unable to inform partner to start failback", [],
-            "A node joined, and the move of one of its preferred services back to it could not begin: it could not be stored, or the node that runs "
-            + "the service has no queue to be told by. The service runs on where it is.",
-            Advice.Database + " If PostgreSQL is well, see whether the executor on the node that runs the service reaches the broker. The move is tried "
-            + "again by itself."),
+            "A preferred node joined, but the failback could not begin: the database write failed, or the current owner has no queue on "
+            + "the broker. The service keeps running on its current owner.",
+            Advice.Database + " If the database is healthy, check the owner's connection to the broker. The failback is retried "
+                + "automatically."),
 
         new(CatalogueMessage.TransitionNotInitialized, Error, Executor,
             "Cannot initialize services", [],
-            "A node began a new life in the cluster and its executor could not set up what it needs to serve it, such as its records of orders, so "
-            + "it ends. Its guard starts the next executor, and stops whatever runs there when the lease is over.",
-            "Look at the line before this one in the log of that node, most often a disk that is full or a state directory that cannot be written."),
+            "The executor could not initialize a new incarnation, for example its operation records, and exits. The guard restarts the "
+            + "executor, and stops the node's services if the lease expires.",
+            "See the preceding line in the node's log. The usual cause is a full disk or an unwritable state directory."),
 
         new(CatalogueMessage.MessageHeaderNotReceived, Error, Scheduler,
             "Error receiving message header", [],
-            "The body of a message is empty, no JSON, or was cut short, so nobody knows what it was; it was put aside in the error queue "
-            + "and its sender was told, if it named a queue for answers.",
-            "Look at it with `quorate queues`, find out which program sent it, and correct that; docs/automation.md shows what a message "
-            + "looks like. Then remove it with `quorate queues drop ID --yes`. The cluster itself is well."),
+            "A message body is empty, truncated or not JSON. The message was moved to the error queue, and the sender was notified if it "
+            + "named a reply queue.",
+            "Inspect the message with `quorate queues` and correct the sending program; docs/automation.md describes the format. Then run "
+            + "`quorate queues drop ID --yes`. Services are not affected."),
 
         new(CatalogueMessage.MessageMagicInvalid, Error, Scheduler,
             "Invalid magic: Wanted 0x<hex>, got 0x<hex>", ["Wanted", "Got"],
-            "A message of a format or contract version that this process does not speak arrived and was put aside in the error queue.",
-            "Look at it with `quorate queues`. If a program of your own sent it, have it send version 1. If one of Quorate's did, bring "
-            + "all of them to one version and put it back with `quorate queues replay ID`."),
+            "A message has an unsupported format or contract version and was moved to the error queue.",
+            "Inspect the message with `quorate queues`. If your own program sent it, change the program to send version 1. If Quorate sent "
+            + "it, upgrade all processes to the same version and run `quorate queues replay ID`."),
 
         new(CatalogueMessage.MessageIncomplete, Error, Scheduler,
             "Error receiving entire request", [],
-            "A message of a known type lacks fields or has wrong ones, or came by another exchange than that of its type; it was put "
-            + "aside in the error queue and its sender was told, if it named a queue for answers.",
-            "Read in `quorate queues` what is wrong with it, correct the program that sent it and have it send anew. Then remove this "
-            + "one with `quorate queues drop ID --yes`. The cluster itself is well."),
+            "A message has missing or invalid fields, or was published to the wrong exchange. It was moved to the error queue, and the "
+            + "sender was notified if it named a reply queue.",
+            "Read the error in `quorate queues`, correct the sending program and resend the message. Then run `quorate queues drop ID "
+            + "--yes`. Services are not affected."),
 
         new(CatalogueMessage.ActionReplyFailed, Error, Scheduler,
             "Error replying to action request.", [],
-            "A command was carried out or refused, and its answer could not be delivered: the queue that the sender named for it does "
-            + "not exist or takes nothing.",
-            "Ask for the state of the service, or send the command again with the same request id, which gives the stored answer. If it "
-            + "repeats, correct reply_to in the program that sends the commands."),
+            "A command was executed or refused, but the response could not be delivered: the reply queue does not exist or rejects "
+            + "messages.",
+            "Query the service's state, or resend the command with the same request id to get the stored response. If the error repeats, "
+            + "correct reply_to in the sending program."),
 
         new(CatalogueMessage.ReportLockFailed, Error, Scheduler,
             "Couldn't obtain lock for RG <name>: <error>", ["Service", "Error"],
-            "The row of a failed service could not be locked to record who owned it last, so #2 or #3 is missing from the log.",
-            Advice.Database + " `quorate history SERVICE` tells the last owner."),
+            "The database row of a failed service could not be locked to record its last owner, so #2 or #3 was not logged.",
+            Advice.Database + " `quorate history SERVICE` shows the last owner."),
     ];
 }

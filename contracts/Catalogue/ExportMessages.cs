@@ -10,10 +10,10 @@ internal static class ExportMessages
     public static ImmutableArray<MessageDefinition> All { get; } =
     [
         new(CatalogueMessage.ExportNotHandedOver, Warning, Executor,
-            "The clients of <mount_point> were not written down before it left: <text>", ["MountPoint", "Why"],
-            "An NFS export stopped, and its node's rmtab service did not bring the list of its clients up to date in time. The stop went on: "
-            + "its next owner knows the clients as they were at the last regular look, two seconds earlier as a rule.",
-            "Nothing needs to be done for clients that mounted before that. One that gets a stale handle has to mount again. If it repeats, "
-            + "look whether quorate-rmtab runs on that node, and at the numbered messages it raised."),
+            "The NFS client list of <mount_point> was not saved before the export stopped: <text>", ["MountPoint", "Why"],
+            "The rmtab service did not save the client list of a stopping NFS export in time. The stop continued. The next owner uses the "
+            + "list from the last poll, normally two seconds earlier.",
+            "Remount the export on any client that gets a stale file handle. If the warning repeats, check that quorate-rmtab is running "
+            + "on that node and read its log."),
     ];
 }

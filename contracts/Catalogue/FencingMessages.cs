@@ -21,28 +21,28 @@ internal static class FencingMessages
 
         new(CatalogueMessage.NodeFenced, Warning, Quorum,
             "Node <name> was fenced: <text>", ["Node", "How"],
-            "The node was lost, or somebody asked for it, and its fence devices say that it is off, so it runs nothing and its services may "
-            + "start elsewhere.",
-            "Find out why the node was lost before you trust it again; `quorate fence log` shows each step of the fencing."),
+            "The node was lost or fencing was requested, and its fence devices report it off. Its services may start on other nodes.",
+            "Find out why the node was lost before returning it to service. `quorate fence log` shows each fencing step."),
 
         new(CatalogueMessage.FenceDeviceFailed, Error, Quorum,
             "A fence device of node <name> failed: <text>", ["Node", "What"],
-            "A fence agent could not be run, did not end in time or reported a failure, so the next device or method is tried.",
-            "Check address, user and password of the device, and run its agent by hand with the action status. A device that fails now "
-            + "will fail on the day it is needed."),
+            "A fence agent could not be run, timed out or reported a failure. The next device or method is tried.",
+            "Check the device's address, user and password, and run its agent manually with the status action. Repair the device even if "
+            + "another method succeeded."),
 
         new(CatalogueMessage.FencingFailed, Alert, Quorum,
             "Fencing of node <name> failed, waiting for an administrator: <text>", ["Node", "Why"],
-            "No fence method of the node worked in any round, so it may still run its services and they start nowhere else.",
-            "Look at what the devices answer: `quorate fence log`. If the node is lost, make sure with your own eyes that the machine is off, then "
-            + "say `quorate fence ack NODE`; fencing is tried again every minute meanwhile. If it is online, the order to fence it is over and is "
-            + "not carried out later: mend the device, then order it again with `quorate fence NODE`. A service whose stop failed there is "
-            + "stopped again after about a minute, and the node is to be fenced anew only if that fails too: end there what is left of the service, and it "
-            + "goes on by itself. A device that did switch off stays off until that life of the node has ended."),
+            "All fence methods of the node failed in every round. The node may still be running its services, so they cannot start "
+            + "elsewhere.",
+            "Run `quorate fence log` to see the device errors. If the node is lost, fencing is retried every minute; to proceed without "
+            + "it, verify that the machine is powered off, then run `quorate fence ack NODE`. If the node is online, the request is not "
+            + "retried: repair the device, then run `quorate fence NODE`. If a failed stop caused the fencing, stop the remaining "
+            + "resources manually: the stop is retried after about a minute, and the node is fenced again only if that fails. A device "
+            + "that was switched off stays off until the node's incarnation has ended."),
 
         new(CatalogueMessage.NodeStaysOff, Error, Quorum,
             "Node <name> was fenced and stays off: <text>", ["Node", "Why"],
-            "The node is fenced, so its services run elsewhere, but a device that was switched off could not be switched on again.",
-            "Switch it on by hand, at the device or at the machine; `quorate fence log` shows what the device answered."),
+            "The node is fenced and its services can run elsewhere, but a fence device could not be switched back on.",
+            "Power the node on manually. `quorate fence log` shows the device's error."),
     ];
 }

@@ -27,7 +27,8 @@ public sealed record MessageDefinition
     {
         if (MessageTemplate.CountHoles(template) != holes.Length)
         {
-            throw new InvariantViolation($"{id}: the template has {MessageTemplate.CountHoles(template)} holes, {holes.Length} are named");
+            throw new InvariantViolation(
+                $"{id}: the template has {MessageTemplate.CountHoles(template)} placeholders, {holes.Length} are named");
         }
 
         Id = id;

@@ -16,7 +16,8 @@ internal static partial class MessageTemplate
         int holes = CountHoles(template);
         if (values.Length != holes)
         {
-            throw new ArgumentException($"the message \"{template}\" has {holes} holes, {values.Length} values were given", nameof(values));
+            throw new ArgumentException(
+                $"the message \"{template}\" has {holes} placeholders, {values.Length} values were given", nameof(values));
         }
 
         int next = 0;

@@ -11,86 +11,91 @@ internal static class RmtabMessages
     [
         new(CatalogueMessage.RmtabNotExamined, Error, Rmtab,
             "rmtab_modified: stat: <error>", ["Error"],
-            "The system's table of NFS clients could not be looked at, so the service treats it as changed and reads it again.",
-            "If it repeats, make sure that /var/lib/nfs is a directory, that rmtab in it is an ordinary file, and that both can be read."),
+            "The rmtab service cannot check the node's NFS client table for changes, so it rereads the table.",
+            "If the error repeats, check that /var/lib/nfs is a readable directory and that rmtab in it is a readable regular file."),
 
         new(CatalogueMessage.RmtabNotReread, Error, Rmtab,
             "Failed to reread rmtab: <error>", ["Error"],
-            "The table of NFS clients changed and could not be read, so the last good version stays in use; or single lines of it, which the text names, say "
-            + "nothing about clients, and only they were left out.",
-            "Look at the file and its file system. Bad lines are kept in rmtab.rejected beside it: add by hand what was a client, as HOST:PATH:0x00000001."),
+            "The changed NFS client table could not be read, so the last valid version remains in use. If the message names lines, only "
+            + "those are invalid and were skipped.",
+            "Check the file and its file system. Invalid lines are saved in rmtab.rejected in the same directory; restore any real client "
+            + "manually as HOST:PATH:0x00000001."),
 
         new(CatalogueMessage.RmtabUpdateNotPruned, Error, Rmtab,
             "Failed to prune rmtab: <error>", ["Error"],
-            "The mount point could not be reached, so nobody can say which entries of the table are below it, and its last copy stays.",
-            "Look at the error and at the mount point: the directory may be gone, or its file system broken. It is tried again by itself."),
+            "The mount point is inaccessible, so its entries in the client table cannot be identified. Its last copy is kept.",
+            "Check that the mount point exists and its file system is healthy. The update is retried automatically."),
 
         new(CatalogueMessage.RmtabNotCompared, Error, Rmtab,
             "Failed to diff rbtab: <error>", ["Error"],
-            "The copy that travels with the file system could not be looked at, so it is not known whether it still agrees with the node's table.",
-            "Nothing is lost, since the whole copy is written again. If it repeats, look at .clumanager on the exported file system."),
+            "The copy of the client table on the exported file system is inaccessible, so it cannot be compared with the node's table.",
+            "The copy is rewritten in full, so no data is lost. If the error repeats, check .clumanager on the exported file system."),
 
         new(CatalogueMessage.Obsolete19, Error, Rmtab,
             "(Obsolete)", [],
-            "The original once read a setting from a database that it later gave up, and kept the number unused.",
-            "Nothing can raise this message, so nothing needs to be done.")
+            "This number belonged to a settings database that rgmanager later removed.",
+            "This message is never raised and needs no action.")
         {
-            WhyImpossible = "The setting database it complained about no longer existed in the original and does not exist here.",
+            WhyImpossible = "The settings database was removed from rgmanager and does not exist in Quorate.",
         },
 
         new(CatalogueMessage.LogLevelNotSet, Error, Rmtab,
             "Failed to set log level", [],
-            "The rmtab service was asked for a log level it does not know and keeps the one it has.",
+            "The configured log level is unknown. The rmtab service keeps its current level.",
             "Correct `Logging:LogLevel` in appsettings.json beside quorate-rmtab: Trace, Debug, Information, Warning, Error, Critical or None. For `clurmtabd` it is "
             + "`logLevel` in /etc/default/clurmtabd: emerg, alert, crit, err, warning, notice, info or debug. The table of clients is not affected."),
 
         new(CatalogueMessage.PrivateRmtabNotCreated, Error, Rmtab,
             "Couldn't read/create <filename>", ["File"],
-            "The directory or file that carries the clients of one mount point to its next owner could not be made.",
+            "The directory or file that holds the mount point's NFS client list for the next owner could not be created.",
             "Check that the exported file system is mounted, writable and not full. Until then clients may get stale handles after a "
             + "failover."),
 
         new(CatalogueMessage.PrivateRmtabNotRead, Error, Rmtab,
             "Failed to read <filename>: <error>", ["File", "Error"],
-            "The list of clients that travels with the file system could not be read when the export started, or single lines of it, which the text names.",
-            "Check the named file and its file system. What the bus still knows of that mount point is used in its place, and bad lines are kept in "
-            + "rmtab.rejected beside the file."),
+            "The client list on the exported file system could not be read when the export started. If the message names lines, only those "
+            + "are invalid.",
+            "Check the file and its file system. The last list received over the bus is used instead. Invalid lines are saved in "
+            + "rmtab.rejected in the same directory."),
 
         new(CatalogueMessage.SystemRmtabNotRead, Error, Rmtab,
             "Failed to read /var/lib/nfs/rmtab: <error>", ["Error"],
-            "The node's own table of NFS clients could not be read when an export started, so nothing was merged into it yet; or single lines of it, which the "
-            + "text names, say nothing about clients.",
-            "Check the file's rights and its file system; the clients are merged as soon as it can be read. Bad lines are kept in rmtab.rejected beside it."),
+            "The node's NFS client table could not be read when an export started, so the export's clients are not merged yet. If the "
+            + "message names lines, only those are invalid.",
+            "Check the file's permissions and its file system; the merge is retried. Invalid lines are saved in rmtab.rejected in the same "
+            + "directory."),
 
         new(CatalogueMessage.SystemRmtabNotPruned, Error, Rmtab,
             "Failed to prune rmtab: <error>", ["Error"],
-            "The mount point could not be reached when the export started, so its entries could not be told from those of others. All of them stay.",
-            "Look at the error, make sure that the file system is mounted, then restart the service that holds the export."),
+            "The mount point was inaccessible when the export started, so its entries in the client table cannot be identified. All "
+            + "entries are kept.",
+            "Check that the file system is mounted, then restart the service that contains the export."),
 
         new(CatalogueMessage.SystemRmtabNotWritten, Error, Rmtab,
             "Failed to write /var/lib/nfs/rmtab: <error>", ["Error"],
-            "The merged table of clients could not replace the node's own table; the old one is still in place, whole.",
-            "Free space or correct the rights in /var/lib/nfs; it is tried again by itself. If another program holds the lock, .rmtab.lock, find out which. "
-            + "Clients known only from the previous owner may get stale handles until then."),
+            "The merged client list could not be written to the node's table. The previous table is intact.",
+            "Check free space and permissions in /var/lib/nfs, and whether another program holds .rmtab.lock. The write is retried. Until "
+            + "it succeeds, clients of the previous owner may get stale file handles."),
 
         new(CatalogueMessage.PrivateRmtabNotWritten, Error, Rmtab,
             "Failed to write <filename>: <error>", ["File", "Error"],
-            "The merged list of clients could not replace the mount point's own copy; the old copy is still in place, whole.",
-            "Check that the exported file system is writable and has room. The next change is written again."),
+            "The merged client list could not be written to the exported file system. The previous copy is intact.",
+            "Check that the exported file system is writable and not full. The write is retried at the next change."),
 
         new(CatalogueMessage.RmtabNotInitialized, Error, Rmtab,
             "Couldn't initialize - exiting", [],
-            "The tool clurmtabd could not set itself up and ends; the message before this one says why. The service quorate-rmtab says #8 instead.",
-            "Correct what the message before complains about and start it again."),
+            "The clurmtabd command failed to start and exits; the preceding message gives the reason. The quorate-rmtab service logs #8 "
+            + "instead.",
+            "Correct the preceding error and restart clurmtabd."),
 
         new(CatalogueMessage.RmtabNotDetached, Error, Rmtab,
             "daemonize: <error>", ["Error"],
-            "The tool clurmtabd could not go on in the background, for the program `setsid` did not start. The tables were brought up to date once.",
-            "Look at the error: `setsid` is missing (Debian has it in util-linux), or there is a limit on processes. Or start it with --foreground."),
+            "The clurmtabd command cannot run in the background because `setsid` failed to start. The tables were synchronized once.",
+            "Check that `setsid` is installed (Debian: util-linux) and that no process limit is reached, or use --foreground."),
 
         new(CatalogueMessage.RmtabSyncNotWritten, Error, Rmtab,
             "rmtab_write_atomic: <error>", ["Error"],
-            "A change of the node's table could not be written to the mount point's copy, which is now behind.",
-            "Check the exported file system for room and rights. The whole copy is tried again at each look."),
+            "A change to the node's client table could not be written to the exported file system, whose copy is now out of date.",
+            "Check free space and permissions on the exported file system. The write is retried at each poll."),
     ];
 }

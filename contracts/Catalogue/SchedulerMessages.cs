@@ -10,9 +10,10 @@ internal static class SchedulerMessages
     public static ImmutableArray<MessageDefinition> All { get; } =
     [
         new(CatalogueMessage.ServiceParked, Critical, Scheduler,
-            "Service <name> is parked, nothing moves it: <text>", ["Service", "Why"],
-            "Quorate met an error of its own over this service and set it aside: better down than on two nodes. All other services go on.",
-            "Look where it runs, with `quorate status` and on the nodes themselves. Keep what `quorate history SERVICE` prints and the scheduler's log "
-            + "for a report of the defect, then say `quorate unpark SERVICE`."),
+            "Service <name> is parked after an internal error: <text>", ["Service", "Why"],
+            "An internal error occurred for this service. To prevent split-brain, it is parked (quarantined) and is not started or moved. "
+            + "Other services are not affected.",
+            "Check where the service runs, with `quorate status` and on the nodes. Save `quorate history SERVICE` and the scheduler's log "
+            + "for a bug report, then run `quorate unpark SERVICE`."),
     ];
 }

@@ -21,9 +21,10 @@ internal static class ApiProblem
             {
                 StatusCodes.Status404NotFound => "there is no such path",
                 StatusCodes.Status405MethodNotAllowed => "the path takes other methods",
-                _ => "it cannot be used as it is",
+                _ => "the request is invalid",
             };
-            return WriteAsync(pages.HttpContext, status, ReasonPhrases.GetReasonPhrase(status), $"{request.Method} {request.Path}: {why}; /openapi/v1.json lists what there is");
+            return WriteAsync(pages.HttpContext, status, ReasonPhrases.GetReasonPhrase(status),
+                $"{request.Method} {request.Path}: {why}; see /openapi/v1.json");
         });
         app.Use(static async (HttpContext context, RequestDelegate next) =>
         {

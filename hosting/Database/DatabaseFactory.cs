@@ -18,7 +18,7 @@ public static class DatabaseFactory
             ? new PostgresDatabase(setting, time ?? TimeProvider.System)
             : throw new ArgumentException(
                 // Not what was given: it may hold a password.
-                "Quorate:Database names no database: write sqlite:PATH or a connection string such as Host=db;Database=quorate;Username=quorate",
+                "Quorate:Database must be sqlite:PATH or a connection string such as Host=db;Database=quorate;Username=quorate",
                 nameof(setting));
     }
 

@@ -7,6 +7,9 @@ namespace Quorate.Hosting;
 /// <summary>Hosting's own events, 1500 to 1599.</summary>
 internal static partial class Log
 {
+    /// <summary>Ids of events that are written without a logger.</summary>
+    public const int NotStartedId = 1541, CertificateNotReloadedId = 1565;
+
     [LoggerMessage(EventId = 1500, Level = LogLevel.Warning, Message = "Outbox of {Tables} could not be read: {Reason}")]
     public static partial void DispatchFailed(this ILogger logger, string tables, string reason);
 
@@ -17,22 +20,25 @@ internal static partial class Log
     [LoggerMessage(EventId = 1502, Level = LogLevel.Warning, Message = "Message {MessageId} ({MessageType}) was not sent, attempt {Attempt}: {Reason}")]
     public static partial void SendFailed(this ILogger logger, Guid messageId, string messageType, int attempt, string reason);
 
-    [LoggerMessage(EventId = 1503, Level = LogLevel.Warning, Message = "The outbox of {Tables} waits for the bus: {Reason}")]
+    [LoggerMessage(EventId = 1503, Level = LogLevel.Warning,
+        Message = "Outbox of {Tables} is paused until the broker is available: {Reason}")]
     public static partial void BusUnavailable(this ILogger logger, string tables, string reason);
 
-    [LoggerMessage(EventId = 1504, Level = LogLevel.Warning, Message = "The bus is not up after {Seconds} s; this process goes on without it and keeps trying")]
+    [LoggerMessage(EventId = 1504, Level = LogLevel.Warning,
+        Message = "The broker is still unavailable after {Seconds} s; continuing startup and retrying")]
     public static partial void StartedWithoutBus(this ILogger logger, double seconds);
 
-    [LoggerMessage(EventId = 1505, Level = LogLevel.Warning, Message = "The database is not ready: {Reason}; trying again for {Seconds} s")]
+    [LoggerMessage(EventId = 1505, Level = LogLevel.Warning, Message = "The database is unavailable: {Reason}. Retrying for {Seconds} s")]
     public static partial void DatabaseNotReady(this ILogger logger, string reason, double seconds);
 
     [LoggerMessage(EventId = 1506, Level = LogLevel.Information, Message = "The bus is up, {Endpoints} endpoints are connected")]
     public static partial void BusIsUp(this ILogger logger, int endpoints);
 
-    [LoggerMessage(EventId = 1507, Level = LogLevel.Warning, Message = "No round trip over the bus for {Seconds} s: {Reason}")]
+    [LoggerMessage(EventId = 1507, Level = LogLevel.Warning, Message = "The broker check has not succeeded for {Seconds} s: {Reason}")]
     public static partial void NoRoundTrip(this ILogger logger, double seconds, string reason);
 
-    [LoggerMessage(EventId = 1508, Level = LogLevel.Warning, Message = "Queue {Queue} could not be removed: {Reason}. It expires by itself")]
+    [LoggerMessage(EventId = 1508, Level = LogLevel.Warning,
+        Message = "Cannot delete queue {Queue}: {Reason}. The queue expires automatically")]
     public static partial void QueueNotRemoved(this ILogger logger, string queue, string reason);
 
     [LoggerMessage(EventId = 1509, Level = LogLevel.Warning,
@@ -43,48 +49,56 @@ internal static partial class Log
     public static partial void ParkedNotCounted(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1511, Level = LogLevel.Warning,
-        Message = "Queue {Queue} has not been consumed for {Seconds} s although the broker is there; its endpoint is started anew")]
+        Message = "Queue {Queue} has not been consumed for {Seconds} s although the broker is available; restarting its consumer")]
     public static partial void EndpointStartedAnew(this ILogger logger, string queue, double seconds);
 
-    [LoggerMessage(EventId = 1512, Level = LogLevel.Warning, Message = "The endpoint of queue {Queue} could not be started anew: {Reason}; it is tried again")]
+    [LoggerMessage(EventId = 1512, Level = LogLevel.Warning, Message = "Cannot restart the consumer of queue {Queue}: {Reason}. Retrying")]
     public static partial void EndpointNotStarted(this ILogger logger, string queue, string reason);
 
-    [LoggerMessage(EventId = 1514, Level = LogLevel.Warning, Message = "Whether the broker is there could not be found out: {Reason}; it is asked again")]
+    [LoggerMessage(EventId = 1514, Level = LogLevel.Warning, Message = "Cannot check the broker's availability: {Reason}. Retrying")]
     public static partial void BrokerNotAsked(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1513, Level = LogLevel.Warning, Message = "{MessageType} was not sent, for a reason that is no outage: {Reason}")]
+    [LoggerMessage(EventId = 1513, Level = LogLevel.Warning,
+        Message = "Cannot send {MessageType} because of an unexpected error: {Reason}")]
     public static partial void NotSent(this ILogger logger, string messageType, string reason);
 
-    [LoggerMessage(EventId = 1515, Level = LogLevel.Warning, Message = "The bus could not be started: {Reason}; it is tried again in {Seconds} s")]
+    [LoggerMessage(EventId = 1515, Level = LogLevel.Warning,
+        Message = "Cannot start the broker connection: {Reason}. Retrying in {Seconds} s")]
     public static partial void BusNotStarted(this ILogger logger, string reason, double seconds);
 
-    [LoggerMessage(EventId = 1516, Level = LogLevel.Warning, Message = "A message that came to {Queue} cannot be understood and was put into its error queue: {Reason}")]
+    [LoggerMessage(EventId = 1516, Level = LogLevel.Warning,
+        Message = "An invalid message on {Queue} was moved to the error queue: {Reason}. See `quorate queues`")]
     public static partial void MessageRefused(this ILogger logger, string queue, string reason);
 
-    [LoggerMessage(EventId = 1517, Level = LogLevel.Warning, Message = "The answer to request {RequestId} cannot be given to {Queue}: {Reason}")]
+    [LoggerMessage(EventId = 1517, Level = LogLevel.Warning,
+        Message = "Cannot deliver the response to request {RequestId} to {Queue}: {Reason}")]
     public static partial void ReplyDropped(this ILogger logger, string requestId, string queue, string reason);
 
-    [LoggerMessage(EventId = 1518, Level = LogLevel.Information, Message = "The answer to {Query} has nobody to go to: there is no queue {Queue} any more")]
+    [LoggerMessage(EventId = 1518, Level = LogLevel.Information,
+        Message = "Dropped the response to {Query}: reply queue {Queue} no longer exists")]
     public static partial void AskerIsGone(this ILogger logger, string query, string queue);
 
-    [LoggerMessage(EventId = 1519, Level = LogLevel.Warning, Message = "A message that came to {Queue} was dropped: {Reason}")]
+    [LoggerMessage(EventId = 1519, Level = LogLevel.Warning, Message = "Dropped a message on {Queue}: {Reason}")]
     public static partial void MessageDropped(this ILogger logger, string queue, string reason);
 
     [LoggerMessage(EventId = 1543, Level = LogLevel.Warning,
-        Message = "Memberships or configurations that another database counted, one of {CreatedAt:u}, came over the broker and are left out. "
-            + "An earlier cluster left them there; if they keep coming, a second cluster uses this broker's virtual host: give each its own")]
+        Message = "Ignoring membership or configuration messages from another cluster database, created {CreatedAt:u}. They may be left "
+            + "over from an earlier cluster. If they continue, two clusters share this broker's virtual host: give each its own")]
     public static partial void MessageOfAnotherDatabase(this ILogger logger, DateTimeOffset createdAt);
 
-    [LoggerMessage(EventId = 1544, Level = LogLevel.Error, Message = "{Query} could not be answered, and whoever asked was told so. This is a defect; keep the log and report it")]
+    [LoggerMessage(EventId = 1544, Level = LogLevel.Error,
+        Message = "Query {Query} failed with an internal error. This is a defect; report it with this log")]
     public static partial void QueryBroke(this ILogger logger, Exception failure, string query);
 
-    [LoggerMessage(EventId = 1540, Level = LogLevel.Warning, Message = "Message {MessageId} ({MessageType}) found no queue {Queue}: whoever reads it is not there")]
+    [LoggerMessage(EventId = 1540, Level = LogLevel.Warning,
+        Message = "Cannot deliver message {MessageId} ({MessageType}): queue {Queue} does not exist because its consumer is not connected")]
     public static partial void QueueNotThere(this ILogger logger, Guid messageId, string messageType, string queue);
 
     [LoggerMessage(EventId = 1541, Level = LogLevel.Critical, Message = "This process could not start: {Reason}")]
     public static partial void NotStarted(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1542, Level = LogLevel.Warning, Message = "Nothing is taken from {Queues} yet, {Seconds} s after the start: {Reason}")]
+    [LoggerMessage(EventId = 1542, Level = LogLevel.Warning,
+        Message = "Still not consuming from {Queues}, {Seconds} s after startup: {Reason}")]
     public static partial void QueuesNotOpened(this ILogger logger, string queues, double seconds, string reason);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ConfigurationUnreachable, EventName = nameof(CatalogueMessage.ConfigurationUnreachable),
@@ -124,21 +138,22 @@ internal static partial class Log
     public static partial void MessagesParked(this ILogger logger, string queue, long parked);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ParkedMessagesDropped, EventName = nameof(CatalogueMessage.ParkedMessagesDropped),
-        Level = LogLevel.Critical, Message = "#1521: The room for parked messages of {Queue} is used up, the oldest are dropped")]
+        Level = LogLevel.Critical, Message = "#1521: The limit of parked messages for {Queue} is reached, the oldest are dropped")]
     public static partial void ParkedMessagesDropped(this ILogger logger, string queue);
 
     [LoggerMessage(EventId = 1530, Level = LogLevel.Warning,
-        Message = "The API on {Addresses} is open: whoever reaches it may give commands. Set Quorate:TokensFile, or listen on 127.0.0.1 alone")]
+        Message = "The API on {Addresses} is open: it accepts commands without authentication. Set Quorate:TokensFile, or listen only on "
+            + "127.0.0.1")]
     public static partial void ApiIsOpen(this ILogger logger, string addresses);
 
-    [LoggerMessage(EventId = 1531, Level = LogLevel.Information, Message = "The tokens of {File} are taken: {Count} count now")]
+    [LoggerMessage(EventId = 1531, Level = LogLevel.Information, Message = "Loaded the tokens file {File}: {Count} tokens")]
     public static partial void TokensTaken(this ILogger logger, string file, int count);
 
     [LoggerMessage(EventId = 1532, Level = LogLevel.Error,
-        Message = "The tokens file was changed and cannot be used: {Reason}. Those that counted before count on; correct the file")]
+        Message = "Cannot reload the tokens file: {Reason}. The previous tokens remain valid until the file is fixed")]
     public static partial void TokensNotTaken(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1533, Level = LogLevel.Information, Message = "{Method} {Path} is asked for by {Name}")]
+    [LoggerMessage(EventId = 1533, Level = LogLevel.Information, Message = "{Method} {Path} requested by {Name}")]
     public static partial void AskedFor(this ILogger logger, string method, PathString path, string name);
 
     [LoggerMessage(EventId = 1560, Level = LogLevel.Information, Message = "Connected to the broker {Host}:{Port}")]
@@ -153,4 +168,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1563, Level = LogLevel.Warning, Message = "Unsafe database setting: {Problem}")]
     public static partial void UnsafeDatabaseSetting(this ILogger logger, string problem);
+
+    [LoggerMessage(EventId = 1564, Level = LogLevel.Error, Message = "Startup notification failed: {Reason}")]
+    public static partial void NotNotified(this ILogger logger, string reason);
 }

@@ -27,7 +27,7 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
         catch (TimeoutException) when (endpoint.Fault is { } fault)
         {
             await connected.DisposeAsync();
-            throw new TimeoutException($"not within {ReadyWait.TotalSeconds} s: {fault}");
+            throw new TimeoutException($"timed out after {ReadyWait.TotalSeconds} s: {fault}");
         }
         catch
         {

@@ -75,7 +75,8 @@ internal sealed class BusHostedService(
             return;
         }
         string queues = string.Join(", ", closed.Select(static endpoint => endpoint.Queue));
-        string reason = closed.Select(static endpoint => endpoint.Fault).FirstOrDefault(static fault => fault is not null) ?? "the broker has not answered";
+        string reason = closed.Select(static endpoint => endpoint.Fault).FirstOrDefault(static fault => fault is not null)
+            ?? "no response from the broker";
         logger.QueuesNotOpened(queues, StartWait.TotalSeconds, reason);
         logger.StateListenerNotOpened();
         await raiser.TryRaiseAsync(

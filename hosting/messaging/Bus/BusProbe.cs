@@ -104,7 +104,8 @@ public sealed class BusProbe : BackgroundService
             _isAlive = isBack;
             if (!isBack)
             {
-                _logger.NoRoundTrip(SinceRoundTrip?.TotalSeconds ?? 0, isSent ? "the message did not come back" : "the broker did not take it");
+                _logger.NoRoundTrip(SinceRoundTrip?.TotalSeconds ?? 0, isSent ? "the test message was not received"
+                    : "the broker did not accept the test message");
             }
         }
     }

@@ -56,7 +56,7 @@ internal sealed class TypedJson(string prefix) : IMessageDeserializer
         if (header is not string named)
         {
             // A header may be of any type, and the transport fails over converting it.
-            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, $"the header {TypeHeader} is no text");
+            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, $"the header {TypeHeader} is not a string");
         }
         string[] types = named.Split(';');
         BodyCheck.RequireSame(origin, types);

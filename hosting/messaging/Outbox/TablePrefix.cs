@@ -9,7 +9,7 @@ public sealed record TablePrefix
     {
         if (value.Length is 0 or > 30 || value.Any(static c => !char.IsAsciiLetterLower(c) && c != '_'))
         {
-            throw new ArgumentException($"'{value}' is no table prefix: 1 to 30 of a-z and _", nameof(value));
+            throw new ArgumentException($"invalid table prefix '{value}': use 1 to 30 of a-z and _", nameof(value));
         }
         Value = value;
     }

@@ -183,7 +183,7 @@ public sealed class UnitOfWork
         if (newest != handle.FencingToken || handle.HandleLostToken.IsCancellationRequested)
         {
             throw new StaleLockTokenException(
-                $"the lock '{handle.Name}' was held with token {handle.FencingToken}, the newest is {newest}: another holder came after us");
+                $"the lock '{handle.Name}' was lost to another holder: held with token {handle.FencingToken}, the newest is {newest}");
         }
     }
 

@@ -135,7 +135,9 @@ internal sealed class BrokerQueues(QuorateOptions options)
     {
         if (delivery.IsForeign)
         {
-            return $"{delivery.View(bodyMax: 0).Id} stays parked: whoever sent it may not say that; see who it was, and drop it";
+            return
+                $"{delivery.View(bodyMax: 0).Id} stays parked: its sender is not authorized to send this message; identify the sender, "
+                + "then drop the message";
         }
         // The client has no timeout for a confirm, and the caller's lock blocks the other replicas meanwhile.
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -151,8 +153,8 @@ internal sealed class BrokerQueues(QuorateOptions options)
         {
             string id = delivery.View(bodyMax: 0).Id;
             return refused.IsReturn
-                ? $"{id} stays parked: the queue {delivery.Place.Queue} is no more, so there is nowhere to put it back to; drop it"
-                : $"{id} stays parked: the broker did not take it into {delivery.Place.Queue}; try again when that queue is shorter";
+                ? $"{id} stays parked: the queue {delivery.Place.Queue} no longer exists; drop the message"
+                : $"{id} stays parked: the broker rejected it for {delivery.Place.Queue}; retry when that queue is shorter";
         }
     }
 

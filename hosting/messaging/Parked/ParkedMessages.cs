@@ -105,7 +105,7 @@ public sealed class ParkedMessages
     }
 
     private const string InMemory =
-        "the bus is in memory: its queues end with this process and nobody can look at them; a message that fails there is only logged";
+        "the bus is in memory: its queues cannot be inspected, and failed messages are only logged";
 
     private bool IsRabbitMq => _options.Bus != "memory";
 
@@ -165,7 +165,7 @@ public sealed class ParkedMessages
                 full.Add($"{place.Name} is full ({ParkedBounds.MessagesMax}): the oldest are dropped");
             }
         }
-        string[] note = found is null ? ["the queue is no more"] : found == QueueCount.Private ? ["only its node may count it"] : [];
+        string[] note = found is null ? ["the queue no longer exists"] : found == QueueCount.Private ? ["only its node may count it"] : [];
         return found is null && parked == 0
             ? null
             : new QueueView

@@ -12,8 +12,8 @@ internal sealed record ParkedPlace(string Queue, string Kind, string Meaning)
     /// <summary>The places of one queue.</summary>
     public static IReadOnlyList<ParkedPlace> Of(string queue) =>
     [
-        new(queue, "error", "its handler failed and did not say why"),
-        new(queue, "skipped", "nobody here handles messages of its type"),
-        new(queue, "dead", "it was handed out again and again and never answered: each time the process that had it died or lost the broker"),
+        new(queue, "error", "the handler failed without an error message"),
+        new(queue, "skipped", "no handler for this message type"),
+        new(queue, "dead", "delivery limit reached: the consumer exited or lost its broker connection on every attempt"),
     ];
 }

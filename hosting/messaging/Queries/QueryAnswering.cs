@@ -20,7 +20,7 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
         if (delivery.ReplyTo is not { } asker)
         {
             throw new BodyRefusedException(
-                CatalogueMessage.MessageIncomplete, $"{typeof(T).Name}: missing: the property reply_to, the queue to answer to");
+                CatalogueMessage.MessageIncomplete, $"{typeof(T).Name}: missing: the property reply_to, which names the reply queue");
         }
         object answer = await AnswerAsync(handler, query, cancellationToken);
         try
@@ -45,12 +45,12 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
         }
         catch (Exception failure) when (failure is DbException or TimeoutException || DatabaseOutage.Is(failure))
         {
-            return NoAnswer(ResultCode.Again, $"the database does not answer: {failure.Message}; ask again");
+            return NoAnswer(ResultCode.Again, $"the database does not answer: {failure.Message}; retry later");
         }
         catch (Exception failure) when (failure is not BodyRefusedException && !cancellationToken.IsCancellationRequested)
         {
             logger.QueryBroke(failure, typeof(T).Name);
-            return NoAnswer(ResultCode.Fail, $"it could not be answered: {failure.Message}. This is a defect; keep the schedulers' logs and report it");
+            return NoAnswer(ResultCode.Fail, $"the query failed: {failure.Message}. This is a defect; report it with the scheduler logs");
         }
     }
 

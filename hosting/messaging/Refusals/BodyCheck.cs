@@ -62,18 +62,19 @@ internal static partial class BodyCheck
         }
         if (body.Length > BytesMax)
         {
-            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, $"the body has {body.Length} bytes, the most is {BytesMax}") { IsTooLong = true };
+            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete,
+                $"the body has {body.Length} bytes; the limit is {BytesMax}") { IsTooLong = true };
         }
         if (!Utf8.IsValid(body))
         {
-            throw new BodyRefusedException(CatalogueMessage.MessageHeaderNotReceived, "the body is no JSON: it is not written in UTF-8");
+            throw new BodyRefusedException(CatalogueMessage.MessageHeaderNotReceived, "the body is not JSON: invalid UTF-8");
         }
         try
         {
             JsonElement content = JsonSerializer.Deserialize<JsonElement>(WithoutMark(body), SystemTextJsonMessageSerializer.Options);
             if (content.ValueKind != JsonValueKind.Object)
             {
-                throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "the body is JSON but no object: send {...}");
+                throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "the body is not a JSON object: send {...}");
             }
             RequireNoTwins(content);
             return content;
@@ -81,7 +82,7 @@ internal static partial class BodyCheck
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
             throw new BodyRefusedException(
-                CatalogueMessage.MessageHeaderNotReceived, $"the body is no JSON, or was cut short: {failure.Message}");
+                CatalogueMessage.MessageHeaderNotReceived, $"the body is not JSON, or was cut short: {failure.Message}");
         }
     }
 
@@ -114,8 +115,8 @@ internal static partial class BodyCheck
         {
             throw new BodyRefusedException(
                 CatalogueMessage.MessageIncomplete,
-                "nothing says what type of message this is: publish it to the exchange of its type, as EnableService, or set the header "
-                + $"MT-MessageType to {UrnPrefix}{typeof(ICommand).Namespace}:TYPE");
+                "cannot determine what type of message this is: publish it to the exchange of its type, such as EnableService, or set the "
+                + $"header MT-MessageType to {UrnPrefix}{typeof(ICommand).Namespace}:TYPE");
         }
         // What is not ours at all (a fault, a ping of the bus itself) is for the bus to judge, which puts aside without a word what nobody handles.
         bool mustBeOurs = origin?.Urn is { } sent && Types.ContainsKey(sent);
@@ -127,7 +128,8 @@ internal static partial class BodyCheck
         {
             throw Foreign(foreign.Groups[1].Value);
         }
-        throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, $"there is no message '{Shortened(urns[0])}'; docs/asyncapi.yaml lists those there are");
+        throw new BodyRefusedException(CatalogueMessage.MessageIncomplete,
+            $"there is no message '{Shortened(urns[0])}'; docs/asyncapi.yaml lists the message types");
     }
 
     /// <summary>
@@ -147,8 +149,8 @@ internal static partial class BodyCheck
         if (urns.FirstOrDefault(urn => !urn.Equals(origin.Urn, StringComparison.OrdinalIgnoreCase) && Types.ContainsKey(urn)) is { } other)
         {
             throw new ForeignMessageException(
-                $"the message says that it is '{Shortened(other)}' and was published to the exchange '{Shortened(origin.Exchange)}': "
-                + "publish it to the exchange of its own type");
+                $"a message of type '{Shortened(other)}' was published to the exchange '{Shortened(origin.Exchange)}': publish it to the "
+                + "exchange of its own type");
         }
     }
 
@@ -158,7 +160,7 @@ internal static partial class BodyCheck
     {
         if (message.ValueKind != JsonValueKind.Object)
         {
-            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "the message is JSON but no object: send {...}");
+            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "the message is not a JSON object: send {...}");
         }
         try
         {
@@ -175,7 +177,7 @@ internal static partial class BodyCheck
         catch (InvalidOperationException)
         {
             // Half of a surrogate pair, written as an escape: JSON allows it, no text can hold it.
-            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "it has a text that is no Unicode");
+            throw new BodyRefusedException(CatalogueMessage.MessageIncomplete, "a string is not valid Unicode");
         }
     }
 
@@ -202,7 +204,8 @@ internal static partial class BodyCheck
             if (!names.Add(field.Name))
             {
                 throw new BodyRefusedException(
-                    CatalogueMessage.MessageIncomplete, $"the field '{Shortened(field.Name)}' is there twice (capitals make no difference): send it once");
+                    CatalogueMessage.MessageIncomplete,
+                        $"the field '{Shortened(field.Name)}' is there twice (names are case-insensitive): send it once");
             }
         }
     }
@@ -245,17 +248,18 @@ internal static partial class BodyCheck
             if (field.Name.Equals(nameof(ICommand.ExpiresAt), StringComparison.OrdinalIgnoreCase) && !WithZone().IsMatch(field.Value.GetString()!)) // it is a text
             {
                 // By whose clock would it count?
-                throw NotWhole(type, $"'{Shortened(field.Name)}' has no time zone: write an instant as 2026-01-31T12:00:00Z");
+                throw NotWhole(type, $"'{Shortened(field.Name)}' has no time zone: use a timestamp such as 2026-01-31T12:00:00Z");
             }
             bool isName = Names.Contains(field.Name);
             string text = field.Value.GetString()!; // it is a text: the line above
             if (isName && text.Length > NameLengthMax)
             {
-                throw NotWhole(type, $"'{Shortened(field.Name)}' has {text.Length} characters, and no name has more than {NameLengthMax}");
+                throw NotWhole(type, $"'{Shortened(field.Name)}' has {text.Length} characters; the limit for a name is {NameLengthMax}");
             }
             if (text.Any(c => c == '\0' || (isName && (char.IsControl(c) || c == ReplacementCharacter))))
             {
-                throw NotWhole(type, $"'{Shortened(field.Name)}' has control characters, or such as could not be read, which no name may have");
+                throw NotWhole(type,
+                    $"'{Shortened(field.Name)}' has control characters or invalid Unicode, which are not allowed in a name");
             }
         }
     }
@@ -284,7 +288,8 @@ internal static partial class BodyCheck
         decimal.TryParse(version, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out decimal number) && number == Version;
 
     private static BodyRefusedException Foreign(string version) => new(
-        CatalogueMessage.MessageMagicInvalid, $"this cluster speaks version {Version} of the contracts, the message is of version {Shortened(version)}")
+        CatalogueMessage.MessageMagicInvalid,
+            $"this cluster supports contract version {Version}, but the message has version {Shortened(version)}")
     {
         ForeignVersion = int.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null,
     };
@@ -297,7 +302,8 @@ internal static partial class BodyCheck
             return $"missing: {missing.Groups[1].Value.Replace("'", "", StringComparison.Ordinal).TrimEnd('.')}";
         }
         string path = (failure as JsonException)?.Path is { Length: > 2 } at ? at[2..] : "";
-        return path.Length == 0 ? "it has values that cannot be read" : $"'{Shortened(path)}' has a value that cannot be read: {KindOf(failure)}";
+        return path.Length == 0
+            ? "the message has invalid values" : $"'{Shortened(path)}' has a value that cannot be read: {KindOf(failure)}";
     }
 
     private static string KindOf(Exception failure) => WantedType().Match(failure.Message) is { Success: true } wanted
@@ -308,8 +314,8 @@ internal static partial class BodyCheck
     {
         _ when type.Contains("Boolean", StringComparison.Ordinal) => "true or false",
         _ when type.Contains("Int", StringComparison.Ordinal) => "a whole number",
-        _ when type.Contains("DateTime", StringComparison.Ordinal) => "an instant as 2026-01-31T12:00:00Z",
-        _ => "a text",
+        _ when type.Contains("DateTime", StringComparison.Ordinal) => "a timestamp such as 2026-01-31T12:00:00Z",
+        _ => "a string",
     };
 
     private static string Shortened(string text)

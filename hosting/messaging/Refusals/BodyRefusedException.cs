@@ -15,7 +15,7 @@ public class BodyRefusedException : SerializationException
     }
 
     public BodyRefusedException()
-        : this(CatalogueMessage.MessageIncomplete, "the message cannot be understood")
+        : this(CatalogueMessage.MessageIncomplete, "the message is invalid")
     {
     }
 

@@ -15,6 +15,6 @@ public static class Refusal
         Result = ResultCode.Again,
         Code = (int)ResultCode.Again,
         IsRefused = true,
-        Reasons = ["this message expired before it was read, and changed nothing; send it again with more time if it is still wanted"],
+        Reasons = ["this message expired before it was read and had no effect; resend it with a longer expiration"],
     };
 }

@@ -107,7 +107,9 @@ internal sealed class RefusalFilter(
             Operation = "",
             Result = ResultCode.Fail,
             Code = (int)ResultCode.Fail,
-            Reasons = [$"it could not be handled: {why}; its message is kept, and counts after all if an operator puts it back (quorate queues)"],
+            Reasons = [
+                $"the command could not be handled: {why}; its message is parked and takes effect if an operator replays it (quorate "
+                + "queues)"],
         };
         await bus.TryDeliverAsync(answer, typeof(CommandAnswered), null, CancellationToken.None);
         if (Deliveries.ReplyToOf(context) is { } sender)

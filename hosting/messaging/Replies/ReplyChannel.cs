@@ -64,12 +64,13 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
         catch (PublishException refused)
         {
             // A queue that is full and takes no more: this answer's failure, and no reason for others to wait.
-            throw new InvalidOperationException($"the queue {to.Address} does not take the answer", refused);
+            throw new InvalidOperationException($"the queue {to.Address} rejected the response", refused);
         }
         catch (OperationInterruptedException refused) when (refused.ShutdownReason?.ReplyCode == AccessRefused)
         {
             throw new InvalidOperationException(
-                $"the broker does not let this service answer to {to.Address}: its user needs the permission to write to amq.default", refused);
+                $"the broker denied the response to {to.Address}: this service's user needs the permission to write to "
+                + "amq.default", refused);
         }
     }
 

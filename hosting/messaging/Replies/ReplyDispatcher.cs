@@ -57,7 +57,7 @@ internal sealed class ReplyDispatcher(
         if (rows.Exists(static row => row.IsSent))
         {
             // The broker is there, so it is their queues that do not answer.
-            rows.ForEach(static row => row.Failure ??= row.IsUnconfirmed ? "its queue did not confirm it in time" : null);
+            rows.ForEach(static row => row.Failure ??= row.IsUnconfirmed ? "the reply queue did not confirm the response in time" : null);
         }
         await SettleAsync(rows);
         await RaiseAsync([.. rows.Where(IsDropped)], cancellationToken);

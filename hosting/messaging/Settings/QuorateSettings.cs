@@ -69,7 +69,7 @@ public static class QuorateSettings
     {
         if (given != absent)
         {
-            problems.Add($"{QuorateOptions.Section}:{instead} and {QuorateOptions.Section}:{setting} are both set: leave one of them out");
+            problems.Add($"{QuorateOptions.Section}:{instead} and {QuorateOptions.Section}:{setting} are both set: remove one of them");
             return given;
         }
         try
@@ -108,7 +108,7 @@ public static class QuorateSettings
         {
             if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https"))
             {
-                yield return $"Quorate:QuorumUrls: '{text}' is no http address";
+                yield return $"Quorate:QuorumUrls: '{text}' is not an HTTP or HTTPS URL";
             }
         }
         if (options.FenceMonitorIntervalSeconds < 0)
@@ -126,7 +126,7 @@ public static class QuorateSettings
         }
         if (options.OtlpEndpoint.Length > 0 && !Uri.TryCreate(options.OtlpEndpoint, UriKind.Absolute, out _))
         {
-            yield return $"Quorate:OtlpEndpoint: '{options.OtlpEndpoint}' is no address";
+            yield return $"Quorate:OtlpEndpoint: '{options.OtlpEndpoint}' is not a valid URL";
         }
     }
 

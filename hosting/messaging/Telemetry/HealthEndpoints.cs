@@ -44,8 +44,8 @@ public static class HealthEndpoints
         if (services.GetService<BusProbe>() is { IsAlive: false } probe)
         {
             reasons.Add(probe.SinceRoundTrip is { } since
-                ? $"no message came back over the bus for {since.TotalSeconds:0} s"
-                : "no message came back over the bus yet");
+                ? $"the broker is unavailable: no test message received over the bus for {since.TotalSeconds:0} s"
+                : "the broker is unavailable: no test message received over the bus yet");
         }
         if (services.GetService<IDatabase>() is { } database && await DatabaseFailureAsync(database, cancellationToken) is { } failure)
         {

@@ -34,7 +34,7 @@ public sealed class TokenTable
             }
             else if (tokens.Any(known => known.Hash.Span.SequenceEqual(token!.Hash.Span))) // set: no fault
             {
-                problems.Add($"{source}, line {index + 1}: the same token stands there twice");
+                problems.Add($"{source}, line {index + 1}: the same token is there twice");
             }
             else
             {
@@ -43,7 +43,9 @@ public sealed class TokenTable
         }
         if (tokens.Count == 0 && problems.Count == 0)
         {
-            problems.Add($"{source} holds no token, and nobody could do anything: quorate token new --role operator --name NAME --file {source} makes one");
+            problems.Add(
+                $"{source} holds no token, so all requests would be denied. Run quorate token new --role operator --name NAME --file "
+                + $"{source}");
         }
         return problems.Count == 0 ? new TokenTable(tokens.ToImmutable()) : throw new SettingsException(problems);
     }

@@ -87,7 +87,7 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
         }
 
         // Whatever the agent left behind could still act on the device while the next step does, or on the node's next life.
-        string left = await all.EndAllAsync() ? "" : "; some of its processes may go on, they hang in the kernel";
+        string left = await all.EndAllAsync() ? "" : "; some of its processes are blocked in the kernel and may still be running";
         if (!isInTime)
         {
             string reason = cancellation.IsCancellationRequested ? "cancelled" : $"killed after {timeout.TotalSeconds:0} s";

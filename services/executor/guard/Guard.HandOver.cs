@@ -32,7 +32,7 @@ internal sealed partial class Guard
             }
 
             _log.HandingOver(reason);
-            _handOver = new LeaseTimer("handing over", () => Leave($"{reason}, and handing over takes too long"));
+            _handOver = new LeaseTimer("handing over", () => Leave($"{reason}, and the handover timed out"));
             _handOver.Set(BootClock.NowMilliseconds() + HandOverMaxMilliseconds);
             // Where it is just being started anew, the next one hears of it with its hello.
             _session?.Send(new GuardReport.HandOver { Incarnation = _record!.Current });

@@ -49,7 +49,7 @@ internal sealed partial class Guard
                 TakeEnd(session, leave, leave.Id, leave.Reason, isLeaving: true);
                 break;
             default:
-                Refuse(session, 0, request.GetType().Name, "this guard does not know it");
+                Refuse(session, 0, request.GetType().Name, "this guard does not support the request");
                 break;
         }
     }
@@ -151,8 +151,8 @@ internal sealed partial class Guard
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            _log.JournalUnwritable("what is done on lease loss", failure.Message);
-            return $"it cannot be written: {failure.Message}";
+            _log.JournalUnwritable("the lease loss policy", failure.Message);
+            return $"the policy cannot be written: {failure.Message}";
         }
     }
 
@@ -303,7 +303,7 @@ internal sealed partial class Guard
 
         bool isEmpty = !finish.IsStopProven
             || await _containment.KillAsync(ContainedGroup.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
-        string? refusal = isEmpty ? null : "a process of it cannot be killed: it is not stopped";
+        string? refusal = isEmpty ? null : "the service is not stopped: one of its processes cannot be killed";
         lock (_gate)
         {
             refusal ??= CheckFinish(finish);

@@ -203,7 +203,7 @@ internal sealed partial class Guard
         bool isUnproven = entries.Any(entry => !entry.IsStopProven);
         if (_record is { } old && isUnproven)
         {
-            _log.IncarnationEnding(old.Current, "an earlier guard of this state directory died with it");
+            _log.IncarnationEnding(old.Current, "the previous guard exited unexpectedly");
         }
 
         long deadline = _stopDeadline.Left.DeadlineOfNext(BootClock.NowMilliseconds());

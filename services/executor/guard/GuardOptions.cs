@@ -91,7 +91,7 @@ internal sealed record GuardOptions
 
             if (++index >= arguments.Count)
             {
-                problem = $"{name} needs a value, or is no option";
+                problem = $"{name} needs a value, or is an unknown option";
                 break;
             }
 
@@ -155,7 +155,7 @@ internal sealed record GuardOptions
 
         if (IsDestroying)
         {
-            return IsServing || Executor.Count > 0 ? "--destroy goes alone with --state" : "";
+            return IsServing || Executor.Count > 0 ? "--destroy can be combined only with --state" : "";
         }
 
         if (_namesWatchdogTimeout && UsesNoWatchdog)

@@ -40,7 +40,7 @@ internal sealed class IncarnationEnding
     private bool _isArmed;
     private bool _hasEscalated;
 
-    private const string NothingToldYet = "nothing was proven stopped by the stop deadline";
+    private const string NothingToldYet = "no stop was verified by the stop deadline";
 
     /// <param name="stopping">Stops and proves one service.</param>
     /// <param name="containment">Kills what is left.</param>
@@ -209,7 +209,7 @@ internal sealed class IncarnationEnding
         Task<bool> kill = Task.Run(() => _containment.KillAsync(ContainedGroup.Services, limit));
         bool isEmpty = await Task.WhenAny(kill, Task.Delay(limit + StepTimeMin)) == kill && await kill;
         ImmutableArray<string> reasons = [.. problems.OfType<string>()];
-        return isEmpty ? reasons : reasons.Add("a process of some service cannot be killed, it hangs in the kernel");
+        return isEmpty ? reasons : reasons.Add("a service process hangs in the kernel and cannot be killed");
     }
 
     /// <summary>Waits for a service until the round is over. One that hangs is not begun a second time, and keeps no other waiting.</summary>
@@ -240,7 +240,7 @@ internal sealed class IncarnationEnding
             underWay[entry.Service] = work;
         }
 
-        return $"{entry.Service}: stopping it hangs";
+        return $"{entry.Service}: the stop hangs";
     }
 
     private async Task<string?> StopOneAsync(JournalEntry entry)

@@ -61,7 +61,8 @@ async Task<bool> KeepsPromiseAsync()
         return true;
     }
 
-    new Escalation(() => true, log).Escalate("what an earlier guard left cannot be proven stopped without its state directory", isFirst: true);
+    new Escalation(() => true, log).Escalate(
+        "cannot verify that the previous guard's services have stopped without its state directory", isFirst: true);
     return false; // it did not reboot: whoever started this guard starts the next
 }
 
@@ -157,7 +158,7 @@ static async Task ServeAsync(Guard guard)
     ExecutorSession session = new(input: 0, output: 1);
     _ = guard.Attach(session);
     await Task.WhenAny(session.Closed, guard.Left);
-    guard.Leave("its host is gone");
+    guard.Leave("the host process disconnected");
     await guard.Left;
     await session.DrainAsync(lastLinesTimeMax);
 }
@@ -172,7 +173,7 @@ static void Pass(Log log, PosixSignalContext signal, string name)
 static void OnSignal(Guard guard, PosixSignalContext signal, bool isServing)
 {
     signal.Cancel = true;
-    string reason = $"it was told to stop ({signal.Signal})";
+    string reason = $"shutdown requested ({signal.Signal})";
     if (isServing)
     {
         // A terminal tells the host at the same time, and all its nodes with it.

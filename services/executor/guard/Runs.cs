@@ -24,13 +24,13 @@ internal sealed class Runs
             if (_runs.Count >= RunsMax)
             {
                 cancellation.Dispose();
-                return $"{RunsMax} runs are under way";
+                return $"the limit of {RunsMax} concurrent agent runs is reached";
             }
 
             if (_runs.ContainsKey((session, id)))
             {
                 cancellation.Dispose();
-                return $"a run with id {id} is under way";
+                return $"a run with id {id} is in progress";
             }
 
             _runs[(session, id)] = new Run(cancellation, Task.Run(() => RunAsync((session, id), run, cancellation), CancellationToken.None));

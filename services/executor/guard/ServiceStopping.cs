@@ -43,7 +43,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
 
         if (!await containment.KillAsync(ContainedGroup.Of(entry.Service), Left(times().Deadline)))
         {
-            return $"{entry.Service}: a process of it cannot be killed, it hangs in the kernel";
+            return $"{entry.Service}: a process hangs in the kernel and cannot be killed";
         }
 
         return await ProveAsync(entry, stopped, times);
@@ -54,7 +54,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
     {
         IsStopProven = true,
         Outcome = entry.Outcome ?? OperationOutcome.Failed,
-        Detail = entry.Outcome is null ? "the incarnation ended meanwhile" : entry.Detail,
+        Detail = entry.Outcome is null ? "the incarnation ended during the operation" : entry.Detail,
     };
 
     private async Task StopResourceAsync(JournalEntry entry, AgentInvocation stop, HashSet<string> stopped, Func<EndingTimes> times)
@@ -103,7 +103,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
 
         await isOver.CancelAsync();
         AgentResult result = await run;
-        return result.End == AgentEnd.Cancelled ? result with { Reason = "no time was left for it" } : result;
+        return result.End == AgentEnd.Cancelled ? result with { Reason = "cancelled to meet the stop deadline" } : result;
     }
 
     private async Task<string?> ProveAsync(JournalEntry entry, HashSet<string> stopped, Func<EndingTimes> times)
@@ -129,7 +129,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         ImmutableArray<string> found = [.. problems.OfType<string>()];
         return found.Length > 0 ? $"{entry.Service}: {string.Join("; ", found)}"
             : isEmpty ? null
-            : $"{entry.Service}: a process of it cannot be killed, it hangs in the kernel";
+            : $"{entry.Service}: a process hangs in the kernel and cannot be killed";
     }
 
     private static TimeSpan Left(long deadline)

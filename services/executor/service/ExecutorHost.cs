@@ -71,7 +71,8 @@ public static class ExecutorHost
     /// not let in would cost three their quorum.
     /// </summary>
     public static string? WhyNotReady(IServiceProvider services) =>
-        ViewOf(services).HasLease ? null : "this node has no lease: quorum has not let it in, or is not reached; 'quorate status' shows what quorum knows of it";
+        ViewOf(services).HasLease ? null
+            : "this node has no lease: the quorum replicas are unreachable or have not granted one; see 'quorate status'";
 
     /// <summary>What an executor holds right now, for tests and the demo's display.</summary>
     public static ExecutorView ViewOf(IServiceProvider services) => services.GetRequiredService<ExecutorLoop>().Current is { } session

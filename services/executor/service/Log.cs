@@ -30,51 +30,58 @@ internal static partial class Log
         Message = "Node {Node} was admitted as incarnation {Incarnation} in generation {Generation}, lease of {TtlMilliseconds} ms")]
     public static partial void Admitted(this ILogger logger, string node, string incarnation, long generation, long ttlMilliseconds);
 
-    [LoggerMessage(EventId = 1302, Level = LogLevel.Warning, Message = "No lease: heartbeats are answered {Verdict}: {Reason}{Blocking}")]
+    [LoggerMessage(EventId = 1302, Level = LogLevel.Warning,
+        Message = "No lease granted, heartbeat response {Verdict}: {Reason}{Blocking}")]
     public static partial void NotGranted(this ILogger logger, HeartbeatVerdict verdict, string reason, string blocking);
 
-    [LoggerMessage(EventId = 1303, Level = LogLevel.Warning, Message = "Heartbeats without an answer over HTTP: {Problems}")]
+    [LoggerMessage(EventId = 1303, Level = LogLevel.Warning, Message = "Heartbeats over HTTP are failing: {Problems}")]
     public static partial void HeartbeatUnanswered(this ILogger logger, string problems);
 
-    [LoggerMessage(EventId = 1304, Level = LogLevel.Error, Message = "Incarnation {Incarnation} is given up: {Reason}")]
+    [LoggerMessage(EventId = 1304, Level = LogLevel.Error, Message = "Ending incarnation {Incarnation}: {Reason}")]
     public static partial void IncarnationGivenUp(this ILogger logger, string incarnation, string reason);
 
     [LoggerMessage(EventId = 1305, Level = LogLevel.Warning, Message = "The guard ends incarnation {Incarnation}: {Reason}")]
     public static partial void IncarnationEnds(this ILogger logger, string incarnation, string reason);
 
-    [LoggerMessage(EventId = 1306, Level = LogLevel.Error, Message = "The guard could not prove the stop of incarnation {Incarnation} yet: {Reasons}")]
+    [LoggerMessage(EventId = 1306, Level = LogLevel.Error,
+        Message = "The guard has not yet verified that the services of incarnation {Incarnation} have stopped: {Reasons}")]
     public static partial void StopUnproven(this ILogger logger, string incarnation, string reasons);
 
-    [LoggerMessage(EventId = 1307, Level = LogLevel.Critical, Message = "The guard is gone, this executor ends: {Reason}")]
+    [LoggerMessage(EventId = 1307, Level = LogLevel.Critical,
+        Message = "Lost the connection to the guard; the executor is exiting: {Reason}")]
     public static partial void GuardGone(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1308, Level = LogLevel.Information, Message = "Node {Node} leaves the cluster and stops {Services} services")]
     public static partial void Leaving(this ILogger logger, string node, int services);
 
-    [LoggerMessage(EventId = 1347, Level = LogLevel.Information, Message = "Node {Node} was told to stop: its {Services} services move to other nodes first")]
+    [LoggerMessage(EventId = 1347, Level = LogLevel.Information,
+        Message = "Node {Node} is shutting down: moving its {Services} services to other nodes first")]
     public static partial void HandingOver(this ILogger logger, string node, int services);
 
-    [LoggerMessage(EventId = 1349, Level = LogLevel.Error, Message = "{Service} runs on {Node} although nobody ordered it, and could not be stopped: {Reason}. Stop it by hand")]
+    [LoggerMessage(EventId = 1349, Level = LogLevel.Error,
+        Message = "{Service} is running on {Node} outside cluster control and could not be stopped: {Reason}. Stop it manually")]
     public static partial void StrayNotStopped(this ILogger logger, string service, string node, string reason);
 
-    [LoggerMessage(EventId = 1309, Level = LogLevel.Information, Message = "Node {Node} has left: incarnation {Incarnation} is proven stopped")]
+    [LoggerMessage(EventId = 1309, Level = LogLevel.Information,
+        Message = "Node {Node} has left: all services of incarnation {Incarnation} are verified stopped")]
     public static partial void Left(this ILogger logger, string node, string incarnation);
 
-    [LoggerMessage(EventId = 1310, Level = LogLevel.Error, Message = "Node {Node} ends without a proven stop: {Reason}")]
+    [LoggerMessage(EventId = 1310, Level = LogLevel.Error,
+        Message = "Node {Node} is exiting without a verified stop; services may still be running: {Reason}")]
     public static partial void LeftUnproven(this ILogger logger, string node, string reason);
 
     [LoggerMessage(EventId = 1370, Level = LogLevel.Error,
-        Message = "Node {Node} cannot serve incarnation {Incarnation}, this executor ends: {Reason}. Look at this executor's state directory")]
+        Message = "Node {Node} cannot initialize incarnation {Incarnation}; the executor is exiting: {Reason}. Check its state directory")]
     public static partial void SessionNotSetUp(this ILogger logger, string node, string incarnation, string reason);
 
-    [LoggerMessage(EventId = 1320, Level = LogLevel.Warning, Message = "Queue {Queue} could not be connected: {Reason}; trying again")]
+    [LoggerMessage(EventId = 1320, Level = LogLevel.Warning, Message = "Cannot connect to queue {Queue}: {Reason}. Retrying")]
     public static partial void QueueNotConnected(this ILogger logger, string queue, string reason);
 
-    [LoggerMessage(EventId = 1321, Level = LogLevel.Information, Message = "Orders are taken from {Queue}")]
+    [LoggerMessage(EventId = 1321, Level = LogLevel.Information, Message = "Receiving operations from {Queue}")]
     public static partial void QueueConnected(this ILogger logger, string queue);
 
     [LoggerMessage(EventId = 1322, Level = LogLevel.Warning,
-        Message = "Queue {Queue} brings nothing although the broker is there and heartbeats are answered over HTTP; it is connected anew")]
+        Message = "No messages arrive on queue {Queue} although the broker is available and HTTP heartbeats succeed; reconnecting")]
     public static partial void QueueSilent(this ILogger logger, string queue);
 
     [LoggerMessage(EventId = 1330, Level = LogLevel.Information, Message = "{Action} of {Service} begins, epoch {Epoch}: {Reason}")]
@@ -89,26 +96,30 @@ internal static partial class Log
     [LoggerMessage(EventId = 1332, Level = LogLevel.Warning, Message = "{Action} of {Service} is refused, epoch {Epoch}: {Reason}")]
     public static partial void OperationRefused(this ILogger logger, NodeAction action, string service, long epoch, string reason);
 
-    [LoggerMessage(EventId = 1333, Level = LogLevel.Information, Message = "{Service} epoch {Epoch}, attempt {Attempt}: ended before, answered again")]
+    [LoggerMessage(EventId = 1333, Level = LogLevel.Information,
+        Message = "{Service} epoch {Epoch}, attempt {Attempt}: already finished; resending the result")]
     public static partial void OperationRepeated(this ILogger logger, string service, long epoch, int attempt);
 
-    [LoggerMessage(EventId = 1334, Level = LogLevel.Debug, Message = "{Service} epoch {Epoch}, attempt {Attempt}: under way")]
+    [LoggerMessage(EventId = 1334, Level = LogLevel.Debug, Message = "{Service} epoch {Epoch}, attempt {Attempt}: already in progress")]
     public static partial void OperationBusy(this ILogger logger, string service, long epoch, int attempt);
 
     [LoggerMessage(EventId = 1335, Level = LogLevel.Warning, Message = "{Service} epoch {Epoch} was left unfinished by an earlier executor: {Detail}")]
     public static partial void OperationResumed(this ILogger logger, string service, long epoch, string detail);
 
-    [LoggerMessage(EventId = 1336, Level = LogLevel.Information, Message = "{Service} was started by an earlier executor, epoch {Epoch}, and is carried on: {Detail}")]
+    [LoggerMessage(EventId = 1336, Level = LogLevel.Information,
+        Message = "Resuming supervision of {Service}, started by an earlier executor in epoch {Epoch}: {Detail}")]
     public static partial void ServiceAdopted(this ILogger logger, string service, long epoch, string detail);
 
-    [LoggerMessage(EventId = 1337, Level = LogLevel.Warning, Message = "The record {File} of an operation cannot be read: {Reason}")]
+    [LoggerMessage(EventId = 1337, Level = LogLevel.Warning, Message = "Cannot read the operation record {File}: {Reason}")]
     public static partial void OperationUnreadable(this ILogger logger, string file, string reason);
 
-    [LoggerMessage(EventId = 1338, Level = LogLevel.Error, Message = "{Action} of {Service}, epoch {Epoch}: the guard did not accept its end: {Reason}")]
+    [LoggerMessage(EventId = 1338, Level = LogLevel.Error,
+        Message = "{Action} of {Service}, epoch {Epoch}: the guard rejected the result: {Reason}")]
     public static partial void FinishRefused(this ILogger logger, NodeAction action, string service, long epoch, string reason);
 
     [LoggerMessage(EventId = 1339, Level = LogLevel.Error,
-        Message = "The answer of {Service}, epoch {Epoch}, is given but cannot be written down: {Reason}. Make room in this executor's state directory")]
+        Message = "The result for {Service}, epoch {Epoch}, is reported but cannot be saved: {Reason}. Check free space in the executor's "
+            + "state directory")]
     public static partial void AnswerNotKept(this ILogger logger, string service, long epoch, string reason);
 
     [LoggerMessage(EventId = 1340, Level = LogLevel.Debug, Message = "{Service}: {Resource} {Action}: {End} {ExitCode} after {Milliseconds} ms")]
@@ -120,36 +131,42 @@ internal static partial class Log
     [LoggerMessage(EventId = 1369, Level = LogLevel.Warning, Message = "{Service} is degraded and keeps running: {Detail}")]
     public static partial void ResourceDegraded(this ILogger logger, string service, string detail);
 
-    [LoggerMessage(EventId = 1341, Level = LogLevel.Warning, Message = "{Service}: {Said}. Its errors: {Errors} ({DroppedBytes} bytes dropped)")]
+    [LoggerMessage(EventId = 1341, Level = LogLevel.Warning,
+        Message = "{Service}: {Said}. Standard error: {Errors} ({DroppedBytes} bytes dropped)")]
     public static partial void AgentFailed(this ILogger logger, string service, string said, string errors, long droppedBytes);
 
-    [LoggerMessage(EventId = 1342, Level = LogLevel.Warning, Message = "{Service} is not well, epoch {Epoch}: {Detail}")]
+    [LoggerMessage(EventId = 1342, Level = LogLevel.Warning, Message = "Status check failed for {Service}, epoch {Epoch}: {Detail}")]
     public static partial void StatusFailed(this ILogger logger, string service, long epoch, string detail);
 
     [LoggerMessage(EventId = 1343, Level = LogLevel.Warning, Message = "{Service}: the check of {Resource} was not run: {Reason}")]
     public static partial void CheckNotRun(this ILogger logger, string service, string resource, string reason);
 
-    [LoggerMessage(EventId = 1344, Level = LogLevel.Warning, Message = "{Service}: that failure is tolerated, {Count} of {Max}")]
+    [LoggerMessage(EventId = 1344, Level = LogLevel.Warning, Message = "{Service}: status check failure tolerated, {Count} of {Max}")]
     public static partial void FailureTolerated(this ILogger logger, string service, int count, int max);
 
-    [LoggerMessage(EventId = 1345, Level = LogLevel.Warning, Message = "{Service}: restarting {Subtree} alone, {Count} of {Max} (0: without bound)")]
+    [LoggerMessage(EventId = 1345, Level = LogLevel.Warning,
+        Message = "{Service}: restarting only {Subtree}, restart {Count} of {Max} (0: unlimited)")]
     public static partial void SubtreeRestarted(this ILogger logger, string service, string subtree, int count, int max);
 
     [LoggerMessage(EventId = 1346, Level = LogLevel.Error,
-        Message = "{Service}: {Subtree} is not critical and is left stopped; the service runs on without it. quorate convalesce {Service} starts it again")]
+        Message = "{Service}: non-critical {Subtree} is left stopped; the rest keeps running. Restart it with `quorate convalesce "
+            + "{Service}`")]
     public static partial void SubtreeLeftStopped(this ILogger logger, string service, string subtree);
 
     [LoggerMessage(EventId = 1362, Level = LogLevel.Error,
-        Message = "{Service}: {Subtree} is not critical and is left, but could not be stopped: {Reason}. The service runs on; its own stop will have to prove it")]
+        Message = "{Service}: cannot stop the failed non-critical {Subtree}: {Reason}. The service keeps running; the stop is retried when "
+            + "the service stops")]
     public static partial void SubtreeNotStopped(this ILogger logger, string service, string subtree, string reason);
 
-    [LoggerMessage(EventId = 1363, Level = LogLevel.Error, Message = "{Service}: work on it ended with an internal error; the node's other services go on")]
+    [LoggerMessage(EventId = 1363, Level = LogLevel.Error,
+        Message = "{Service}: an operation failed with an internal error; other services on this node are not affected")]
     public static partial void WorkFailed(this ILogger logger, string service, Exception failure);
 
-    [LoggerMessage(EventId = 1360, Level = LogLevel.Warning, Message = "Node {Node}: from now on, when its lease runs out: {OnLeaseLoss}")]
+    [LoggerMessage(EventId = 1360, Level = LogLevel.Warning, Message = "Node {Node}: the lease loss policy is now {OnLeaseLoss}")]
     public static partial void OnLeaseLossChanged(this ILogger logger, string node, OnLeaseLoss onLeaseLoss);
 
-    [LoggerMessage(EventId = 1364, Level = LogLevel.Warning, Message = "{Service}: the NFS clients of {Directory} could not be prepared: {Reason}; it is exported all the same")]
+    [LoggerMessage(EventId = 1364, Level = LogLevel.Warning,
+        Message = "{Service}: cannot restore the NFS client list of {Directory}: {Reason}. Exporting anyway")]
     public static partial void ExportNotPrepared(this ILogger logger, string service, string directory, string reason);
 
     [LoggerMessage(EventId = 1390, Level = LogLevel.Warning,
@@ -163,7 +180,7 @@ internal static partial class Log
     public static partial void HeuristicNotRun(this ILogger logger, int number, string reason);
 
     [LoggerMessage(EventId = 1351, Level = LogLevel.Error,
-        Message = "Configuration {Digest} cannot be kept on or read from this node's disk: {Reason}. Make room in this executor's state directory")]
+        Message = "Cannot read or write the cached configuration {Digest}: {Reason}. Check free space in the executor's state directory")]
     public static partial void ConfigurationNotKept(this ILogger logger, string digest, string reason);
 
     [LoggerMessage(EventId = 1350, Level = LogLevel.Error, Message = "Configuration version {Version} does not match its digest {Digest} and is dropped")]

@@ -99,11 +99,11 @@ internal static partial class NumberedLog
     private static partial void NfsSyscallFailed(this ILogger logger, object? operation, object? error);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ExportNotHandedOver, EventName = nameof(CatalogueMessage.ExportNotHandedOver),
-        Level = LogLevel.Warning, Message = "#1380: The clients of {MountPoint} were not written down before it left: {Why}")]
+        Level = LogLevel.Warning, Message = "#1380: The NFS client list of {MountPoint} was not saved before the export stopped: {Why}")]
     private static partial void ExportNotHandedOver(this ILogger logger, object? mountPoint, object? why);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.RanWithoutOrder, EventName = nameof(CatalogueMessage.RanWithoutOrder),
-        Level = LogLevel.Warning, Message = "#1381: {Service} ran on {Node} although nobody had ordered it; stopping it there")]
+        Level = LogLevel.Warning, Message = "#1381: {Service} was found running on {Node} outside cluster control; stopping it there")]
     private static partial void RanWithoutOrder(this ILogger logger, object? service, object? node);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ResourceActionFailed, EventName = nameof(CatalogueMessage.ResourceActionFailed),

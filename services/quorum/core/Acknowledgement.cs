@@ -23,7 +23,7 @@ public static class Acknowledgement
         {
             return new AcknowledgementDecision.Refuse(
                 ResultCode.Invalid,
-                $"which life of node '{command.Node}' is meant is not said, and this may have been on its way for long: name the incarnation; now it is {current.Incarnation}");
+                $"the acknowledgement for node '{command.Node}' could be stale: name the incarnation; now it is {current.Incarnation}");
         }
 
         if (named is not { } row)
@@ -34,17 +34,19 @@ public static class Acknowledgement
         if (row.Incarnation != current.Incarnation)
         {
             return new AcknowledgementDecision.Refuse(
-                ResultCode.Invalid, $"node '{command.Node}' has joined again since, as incarnation {current.Incarnation}; {row.Incarnation} ended before that");
+                ResultCode.Invalid,
+                    $"node '{command.Node}' has joined again as incarnation {current.Incarnation}; {row.Incarnation} has already ended");
         }
 
         return row.State switch
         {
             _ when row.State == LeaseState.Lost || row.MustComeAnew(arbiter) => new AcknowledgementDecision.Accept(
-                row.Become(LeaseState.Fenced, now, $"an operator says that it runs nothing (request {command.RequestId})"),
+                row.Become(LeaseState.Fenced, now, $"an operator confirmed that the node runs no services (request {command.RequestId})"),
                 $"node '{command.Node}', incarnation {row.Incarnation}, counts as fenced"),
             LeaseState.Live => new AcknowledgementDecision.Refuse(
                 ResultCode.Invalid, $"node '{command.Node}' is online: its heartbeats arrive, so it may run services"),
-            _ => new AcknowledgementDecision.AlreadyEnded($"node '{command.Node}', incarnation {row.Incarnation}, ended before: {row.Reason}"),
+            _ => new AcknowledgementDecision.AlreadyEnded(
+                $"node '{command.Node}', incarnation {row.Incarnation}, has already ended: {row.Reason}"),
         };
     }
 }

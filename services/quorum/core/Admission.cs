@@ -26,7 +26,7 @@ public static class Admission
         if (situation.Configured is null)
         {
             return new AdmissionDecision.Refuse(
-                $"cluster.conf has no node '{heartbeat.Node}': add a clusternode of that name, or set Quorate:Node to one that is there");
+                $"cluster.conf has no node '{heartbeat.Node}': add a clusternode of that name, or set Quorate:Node to a configured node");
         }
 
         return situation.Own switch
@@ -49,22 +49,22 @@ public static class Admission
         IReadOnlyList<Incarnation>? provenEnded = heartbeat.ProvenEnded;
         return heartbeat switch
         {
-            _ when string.IsNullOrWhiteSpace(heartbeat.Node.Value) => "a heartbeat names its node",
-            _ when provenEnded is null => "the list of proven ended incarnations may be empty or left out, not null",
+            _ when string.IsNullOrWhiteSpace(heartbeat.Node.Value) => "the heartbeat has no node name",
+            _ when provenEnded is null => "the list of ended incarnations may be empty or omitted, but not null",
             _ when !provenEnded.Append(heartbeat.Incarnation).All(IsIncarnation) =>
                 $"an incarnation is 1 to {IncarnationLengthMax} letters, digits, '-', '_' and '.'",
             _ when provenEnded.Count > ProvenEndedMax => $"a heartbeat names at most {ProvenEndedMax} ended incarnations",
             { FailsafeReplicas: { } ids } when ids.Count > ReplicaSet.CountMax || !ids.All(ReplicaSet.IsId) =>
                 $"failsafeReplicas holds at most {ReplicaSet.CountMax} IDs, each of 1 to 128 letters, digits, '-', '_' and '.'",
-            { Sequence: <= 0 } => $"a heartbeat's sequence is 1 or more, and this one's is {heartbeat.Sequence}",
+            { Sequence: <= 0 } => $"the heartbeat's sequence must be 1 or more, not {heartbeat.Sequence}",
             _ when heartbeat.NewestAnswer < 0 || heartbeat.NewestAnswer > heartbeat.Sequence
                 || heartbeat.NewestBusAnswer < 0 || heartbeat.NewestBusAnswer > heartbeat.Sequence =>
-                "a heartbeat cannot have heard an answer to a sequence that was not yet sent",
-            _ when promise is null => "a heartbeat carries what the node promises to do when its lease runs out",
+                "the heartbeat acknowledges a response to a sequence that was not yet sent",
+            _ when promise is null => "the heartbeat has no self-fencing guarantee (promise)",
             _ when QuorumTiming.ProblemsOfPromise(promise.StopDeadlineMilliseconds, promise.WatchdogMilliseconds) is [var problem, ..] => problem,
             _ when promise is { IsSelfFencing: true, OnLeaseLoss: not (null or OnLeaseLoss.Stop) } =>
-                "a node that goes on running without a lease does not fence itself, and this one says both",
-            _ when provenEnded.Contains(heartbeat.Incarnation) => "an incarnation that is proven ended sends no heartbeat",
+                "a node cannot self-fence and also keep its services without a lease, but the heartbeat says both",
+            _ when provenEnded.Contains(heartbeat.Incarnation) => "the heartbeat lists its own incarnation as ended",
             _ => null,
         };
     }
@@ -100,9 +100,11 @@ public static class Admission
     public static AdmissionDecision.Renew AnswerWithoutLease(LeaseRow row, NodeHeartbeat heartbeat, ArbiterState arbiter) => row switch
     {
         _ when row.MustComeAnew(arbiter) => new AdmissionDecision.Renew(
-            row, HeartbeatVerdict.Refused, "quorum dissolved since this incarnation held its lease: stop all it runs, prove it, and join anew"),
+            row, HeartbeatVerdict.Refused,
+                "quorum dissolved while this incarnation held a lease: the node must stop its services and rejoin"),
         _ when HasMissedLease(row, heartbeat, arbiter) => new AdmissionDecision.Renew(
-            row, HeartbeatVerdict.Refused, "the database went back (#1130) and knows of a lease that this incarnation never heard of: join anew"),
+            row, HeartbeatVerdict.Refused,
+                "the database lost committed data (#1130) and records a lease that this incarnation never received: the node must rejoin"),
         _ => new AdmissionDecision.Renew(row, HeartbeatVerdict.Present, ReasonPresent(arbiter)),
     };
 
@@ -129,7 +131,8 @@ public static class Admission
         ArbiterState arbiter = situation.Arbiter;
         if (heartbeat.Leaving && heartbeat.Sequence >= own.Sequence)
         {
-            return new AdmissionDecision.Leave(own.Become(LeaseState.Left, situation.Now, "it stopped all it ran and left"), "left, as it said");
+            return new AdmissionDecision.Leave(own.Become(LeaseState.Left, situation.Now, "stopped all services and left"),
+                "left at its own request");
         }
 
         if (own.MustComeAnew(arbiter))
@@ -159,11 +162,13 @@ public static class Admission
     private static AdmissionDecision AnswerEnded(AdmissionSituation situation, LeaseRow own) => own.State switch
     {
         LeaseState.Lost when situation.Heartbeat.Leaving =>
-            new AdmissionDecision.Leave(own.Become(LeaseState.Left, situation.Now, "it was lost, then proved that it had stopped all it ran"), "left, as it said"),
+            new AdmissionDecision.Leave(own.Become(LeaseState.Left, situation.Now,
+                "was lost, then confirmed that all its services had stopped"),
+                "left at its own request"),
         LeaseState.Lost => new AdmissionDecision.Refuse(
-            $"this incarnation was lost ({own.Reason}): stop all it runs, prove it, and join as a new one"),
-        LeaseState.Fenced => new AdmissionDecision.Refuse($"this incarnation was fenced ({own.Reason}): join as a new one"),
-        _ => new AdmissionDecision.Refuse($"this incarnation has left ({own.Reason}): join as a new one"),
+            $"this incarnation was lost ({own.Reason}): the node must stop its services and rejoin"),
+        LeaseState.Fenced => new AdmissionDecision.Refuse($"this incarnation was fenced ({own.Reason}): the node must rejoin"),
+        _ => new AdmissionDecision.Refuse($"this incarnation has left ({own.Reason}): the node must rejoin"),
     };
 
     private static AdmissionDecision AnswerNewcomer(AdmissionSituation situation)
@@ -171,7 +176,7 @@ public static class Admission
         NodeHeartbeat heartbeat = situation.Heartbeat;
         if (heartbeat.Leaving)
         {
-            return new AdmissionDecision.Refuse("left, without ever having been admitted");
+            return new AdmissionDecision.Refuse("left before it was admitted");
         }
 
         if (situation.Current is not { HasEnded: false } earlier)
@@ -180,9 +185,10 @@ public static class Admission
         }
 
         return heartbeat.ProvenEnded.Contains(earlier.Incarnation)
-            ? Admit(situation, earlier.Become(LeaseState.Left, situation.Now, "its guard proved that all it ran has stopped"))
+            ? Admit(situation, earlier.Become(LeaseState.Left, situation.Now, "its guard verified that all services have stopped"))
             : new AdmissionDecision.Refuse(
-                $"node '{heartbeat.Node}' has another incarnation that is {earlier.State.ToString().ToLowerInvariant()}; it must leave, be proven ended or be fenced first",
+                $"node '{heartbeat.Node}' has another incarnation that is {earlier.State.ToString().ToLowerInvariant()}; that one must "
+                + "leave, be verified stopped or be fenced first",
                 earlier.Incarnation);
     }
 
@@ -216,8 +222,9 @@ public static class Admission
 
     private static string ReasonPresent(ArbiterState arbiter) => arbiter switch
     {
-        { IsTrusted: false } => "the database went back (#1130); no lease is given until an operator says quorate arbiter accept",
+        { IsTrusted: false } =>
+            "the database lost committed data (#1130); no lease is granted until an operator runs quorate arbiter accept",
         { IsQuorate: false } => "the cluster is not quorate",
-        _ => "the cluster became quorate after this heartbeat; the next one earns a lease",
+        _ => "the cluster became quorate after this heartbeat; the next heartbeat obtains a lease",
     };
 }

@@ -29,14 +29,17 @@ public static class ArbiterAcceptance
         if (stored.IsTrusted)
         {
             return order.Era < stored.Era
-                ? new ArbiterAcceptanceDecision(ResultCode.Success, null, Text($"era {order.Era} was left before: era {stored.Era} is trusted"))
-                : new ArbiterAcceptanceDecision(ResultCode.Invalid, null, "the database has not gone back; there is nothing to accept");
+                ? new ArbiterAcceptanceDecision(ResultCode.Success, null,
+                    Text($"era {order.Era} has already ended: era {stored.Era} is trusted"))
+                : new ArbiterAcceptanceDecision(ResultCode.Invalid, null,
+                    "no loss of committed data was detected; there is nothing to accept");
         }
 
         if (order.Era != stored.Era)
         {
             return new ArbiterAcceptanceDecision(
-                ResultCode.Invalid, null, Text($"the database that is not trusted is in era {stored.Era}, not {order.Era}: look again with quorate arbiter status"));
+                ResultCode.Invalid, null,
+                    Text($"the untrusted database is in era {stored.Era}, not {order.Era}: check quorate arbiter status"));
         }
 
         TimeSpan left = WaitFor(rows, timing) - (distrustedFor ?? TimeSpan.Zero);
@@ -44,15 +47,15 @@ public static class ArbiterAcceptance
         {
             return new ArbiterAcceptanceDecision(
                 ResultCode.Again, null,
-                Text($"leases of the forgotten time may last and their nodes be stopping for {Math.Ceiling(left.TotalSeconds)} s more: say it again then"));
+                Text($"nodes may still run services under leases that the database lost: retry in {Math.Ceiling(left.TotalSeconds)} s"));
         }
 
         return rows.Where(row => MayRunUnknown(row, configuration)).Select(row => row.Node.Value).Order(StringComparer.Ordinal).ToArray() is [_, ..] unknown
             ? new ArbiterAcceptanceDecision(
                 ResultCode.Again, null,
-                $"no time ends what these nodes may run without this database knowing it: {string.Join(", ", unknown)}. Wait until they have joined anew, "
-                    + "say quorate maintenance off if they are in maintenance, restart quorate-node where a node keeps its services or does not join anew by itself, and of "
-                    + "one that is lost make sure that it is off and say quorate fence ack NODE")
+                $"these nodes may run services unknown to the database and are not guaranteed to self-fence: {string.Join(", ", unknown)}. "
+                + "Wait until they rejoin. In maintenance mode, run quorate maintenance off. If a node keeps its services or does not "
+                + "rejoin, restart quorate-node there. If a node is lost, make sure that it is off and run quorate fence ack NODE")
             : new ArbiterAcceptanceDecision(ResultCode.Success, Math.Max(stored.Era, highest.Era) + 1, Text($"era {Math.Max(stored.Era, highest.Era) + 1} begins"));
     }
 

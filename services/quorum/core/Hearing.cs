@@ -45,9 +45,9 @@ public sealed record Hearing
         long answerLag = heartbeat.Sequence - Math.Max(ear.JudgedFrom, Math.Max(heartbeat.NewestAnswer, ear.AnswerlessFrom));
         long busLag = heartbeat.Sequence - Math.Max(ear.JudgedFrom, Math.Max(heartbeat.NewestBusAnswer, ear.BuslessFrom));
         string? deafness = answerLag > ttl.TotalMilliseconds
-            ? Text($"the node heard no answer for {answerLag} ms, longer than a lease of {ttl.TotalMilliseconds:0} ms")
+            ? Text($"the node received no heartbeat response for {answerLag} ms, longer than a lease of {ttl.TotalMilliseconds:0} ms")
             : ownBusWorkedFor >= busGrace && busLag > busGrace.TotalMilliseconds
-                ? Text($"the node heard nothing over the bus for {busLag} ms, longer than {busGrace.TotalMilliseconds:0} ms, while the bus works here")
+                ? Text($"the node's bus was silent for {busLag} ms (limit {busGrace.TotalMilliseconds:0} ms), but the broker is up")
                 : null;
         return (this with { Ears = Ears.SetItem(heartbeat.Node, ear) }, deafness);
     }

@@ -106,7 +106,7 @@ public static class Membership
             IsHandingOver = isHandingOver,
             Problems = row is { State: LeaseState.Live } ? row.Problems : null,
             State = mustComeAnew ? NodeState.Lost : StateOf(row),
-            Reason = mustComeAnew ? "it held a lease when quorum dissolved, and must end and join anew" : row?.Reason ?? "never heard of",
+            Reason = mustComeAnew ? "held a lease when quorum dissolved; must stop its services and rejoin" : row?.Reason ?? "never joined",
         };
     }
 
@@ -149,7 +149,7 @@ public static class Membership
 
         if (previous.ConfigurationDigest != next.ConfigurationDigest)
         {
-            changes.Add($"counting by configuration version {next.ConfigurationVersion}");
+            changes.Add($"using configuration version {next.ConfigurationVersion}");
         }
 
         if (previous.Votes != next.Votes || previous.VotesNeeded != next.VotesNeeded || previous.TieBreakerVotes != next.TieBreakerVotes)

@@ -21,7 +21,7 @@ public static class NodeOrder
     {
         _ when FindFault(requestId) is { } fault => fault,
         _ when !IsText(node.Value, NodeLengthMax) => $"a node is 1 to {NodeLengthMax} characters, none of them a control character",
-        { } life when !Admission.IsIncarnation(life) => "an incarnation is what a node list shows: letters, digits, '-', '_' and '.'",
+        { } life when !Admission.IsIncarnation(life) => "an incarnation consists of letters, digits, '-', '_' and '.'",
         _ => null,
     };
 

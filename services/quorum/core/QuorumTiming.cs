@@ -104,8 +104,9 @@ public sealed record QuorumTiming
             $"at least {HeartbeatsPerTtlMin} heartbeats must fit into a ttl of {Text(Ttl)}, and the interval is {Text(HeartbeatInterval)}");
         Require(Margin >= MarginMin, $"the margin must be at least {Text(MarginMin)}, and is {Text(Margin)}");
         Require(StopDeadline >= StopDeadlineMin, $"the stop deadline must be at least {Text(StopDeadlineMin)}, and is {Text(StopDeadline)}");
-        Require(TickInterval > TimeSpan.Zero && TickInterval < BeatGap, $"the tick of {Text(TickInterval)} must be shorter than the beat gap of {Text(BeatGap)}");
-        Require(BeatGap < Ttl, $"the beat gap of {Text(BeatGap)} must be shorter than the ttl of {Text(Ttl)}");
+        Require(TickInterval > TimeSpan.Zero && TickInterval < BeatGap,
+            $"the tick of {Text(TickInterval)} must be shorter than the replica heartbeat gap of {Text(BeatGap)}");
+        Require(BeatGap < Ttl, $"the replica heartbeat gap of {Text(BeatGap)} must be shorter than the ttl of {Text(Ttl)}");
         Require(BusGrace > Ttl, $"the bus grace of {Text(BusGrace)} must be longer than the ttl of {Text(Ttl)}");
         return problems.ToImmutable();
 

@@ -22,39 +22,46 @@ internal static partial class Log
     [LoggerMessage(EventId = 1103, Level = LogLevel.Warning, Message = "Heartbeat of node {Node}, incarnation {Incarnation}, refused: {Reason}")]
     public static partial void HeartbeatRefused(this ILogger logger, string? node, string? incarnation, string reason);
 
-    [LoggerMessage(EventId = 1104, Level = LogLevel.Error, Message = "{Count} heartbeats could not be stored, so nobody is judged by silence: {Reason}")]
+    [LoggerMessage(EventId = 1104, Level = LogLevel.Error,
+        Message = "Cannot store {Count} node heartbeats; failure detection is paused on this replica: {Reason}")]
     public static partial void HeartbeatsNotStored(this ILogger logger, int count, string reason);
 
-    [LoggerMessage(EventId = 1105, Level = LogLevel.Error, Message = "This replica cannot beat, so it judges nobody until it can: {Reason}")]
+    [LoggerMessage(EventId = 1105, Level = LogLevel.Error,
+        Message = "Cannot write the replica heartbeat to the database; failure detection is paused on this replica: {Reason}")]
     public static partial void TickFailed(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ArbiterWentBack, EventName = nameof(CatalogueMessage.ArbiterWentBack),
-        Level = LogLevel.Critical, Message = "#1130: The database went back: it stands at {Stored}, and {Highest} was seen before")]
+        Level = LogLevel.Critical, Message = "#1130: The database lost committed data: found {Stored}, expected at least {Highest}")]
     public static partial void ArbiterWentBack(this ILogger logger, string stored, string highest);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ArbiterAccepted, EventName = nameof(CatalogueMessage.ArbiterAccepted),
-        Level = LogLevel.Warning, Message = "#1131: A database that went back was accepted, era {Era} begins")]
+        Level = LogLevel.Warning, Message = "#1131: A database that lost committed data was accepted, era {Era} begins")]
     public static partial void ArbiterAccepted(this ILogger logger, string era);
 
     [LoggerMessage(EventId = 1106, Level = LogLevel.Warning, Message = "Acceptance of the database by request {RequestId}: {Result}, {Reason}")]
     public static partial void ArbiterAcceptanceOrdered(this ILogger logger, string requestId, string result, string reason);
 
-    [LoggerMessage(EventId = 1107, Level = LogLevel.Error, Message = "How far the database counts cannot be written down, tried again: {Reason}")]
+    [LoggerMessage(EventId = 1107, Level = LogLevel.Error,
+        Message = "Cannot save the database position to the state directory: {Reason}. Retrying")]
     public static partial void ArbiterNotWritten(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1108, Level = LogLevel.Warning, Message = "Fence of node {Node} acknowledged by request {RequestId}: {Result}, {Reason}")]
     public static partial void FenceAcknowledged(this ILogger logger, string node, string requestId, string result, string reason);
 
-    [LoggerMessage(EventId = 1112, Level = LogLevel.Warning, Message = "Fencing of node {Node} ordered by request {RequestId}: {Result}, {Reason}")]
+    [LoggerMessage(EventId = 1112, Level = LogLevel.Warning,
+        Message = "Fencing of node {Node} requested ({RequestId}): {Result}, {Reason}")]
     public static partial void FenceOrdered(this ILogger logger, string node, string requestId, string result, string reason);
 
     [LoggerMessage(EventId = 1113, Level = LogLevel.Warning, Message = "Fencing of node {Node}, incarnation {Incarnation}, begins (claim {Claim}): {Reason}")]
     public static partial void FencingBegins(this ILogger logger, string node, string incarnation, long claim, string reason);
 
-    [LoggerMessage(EventId = 1114, Level = LogLevel.Error, Message = "Fencing of node {Node} was interrupted; it goes on, here or on another replica: {Reason}")]
+    [LoggerMessage(EventId = 1114, Level = LogLevel.Error,
+        Message = "Fencing of node {Node} was interrupted and will resume on this or another replica: {Reason}")]
     public static partial void FencingInterrupted(this ILogger logger, string node, string reason);
 
-    [LoggerMessage(EventId = 1115, Level = LogLevel.Warning, Message = "Fencing of node {Node}, incarnation {Incarnation}, is no longer this replica's, or not now; nothing more is run")]
+    [LoggerMessage(EventId = 1115, Level = LogLevel.Warning,
+        Message = "Fencing of node {Node}, incarnation {Incarnation}, stopped on this replica: another replica took over, or fencing is no "
+            + "longer permitted")]
     public static partial void FencingNotOurs(this ILogger logger, string node, string incarnation);
 
     [LoggerMessage(EventId = 1116, Level = LogLevel.Error, Message = "Fencing of node {Node}: round {Round} of {Rounds} failed: {Reason}")]
@@ -89,10 +96,10 @@ internal static partial class Log
         Message = "Cannot store the fence device warnings; status may be out of date until the next check: {Reason}")]
     public static partial void FenceWarningsNotStored(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A statement of fencing failed and is tried again: {Reason}")]
+    [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A database statement for fencing failed: {Reason}. Retrying")]
     public static partial void FencingRetried(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1119, Level = LogLevel.Warning, Message = "The order in message {MessageId} is refused: {Fault}")]
+    [LoggerMessage(EventId = 1119, Level = LogLevel.Warning, Message = "Refused the command in message {MessageId}: {Fault}")]
     public static partial void OrderUnusable(this ILogger logger, Guid messageId, string fault);
 
     [LoggerMessage(EventId = 1132, Level = LogLevel.Warning, Message = "Maintenance switched {State} by request {RequestId}")]
@@ -101,23 +108,27 @@ internal static partial class Log
     [LoggerMessage(EventId = 1133, Level = LogLevel.Warning, Message = "Maintenance, request {RequestId}: {Result}, {Reasons}")]
     public static partial void MaintenanceAnswered(this ILogger logger, string requestId, string result, string reasons);
 
-    [LoggerMessage(EventId = 1134, Level = LogLevel.Warning, Message = "What is kept of the past was not cleaned up, tried again: {Reason}")]
+    [LoggerMessage(EventId = 1134, Level = LogLevel.Warning, Message = "Cannot delete expired records: {Reason}. Retrying")]
     public static partial void CleaningFailed(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1109, Level = LogLevel.Information, Message = "Membership published for {RequestedBy}")]
     public static partial void MembershipRequested(this ILogger logger, string requestedBy);
 
-    [LoggerMessage(EventId = 1110, Level = LogLevel.Error, Message = "More than {Bound} heartbeats wait; this one is dropped and its node asks again")]
+    [LoggerMessage(EventId = 1110, Level = LogLevel.Error,
+        Message = "More than {Bound} heartbeats are queued; dropped one, which its node will retry")]
     public static partial void TooManyHeartbeats(this ILogger logger, int bound);
 
-    [LoggerMessage(EventId = 1111, Level = LogLevel.Debug, Message = "Node {Node}, incarnation {Incarnation}: another replica wrote first, deciding again: {Reason}")]
+    [LoggerMessage(EventId = 1111, Level = LogLevel.Debug,
+        Message = "Node {Node}, incarnation {Incarnation}: write conflict with another replica, retrying: {Reason}")]
     public static partial void AdmissionRetried(this ILogger logger, string node, string incarnation, string reason);
 
-    [LoggerMessage(EventId = 1137, Level = LogLevel.Error, Message = "Configuration version {Version} ({Digest}) came damaged or is none of a cluster; the one before stays in force")]
+    [LoggerMessage(EventId = 1137, Level = LogLevel.Error,
+        Message = "Ignoring corrupt or invalid configuration version {Version} ({Digest}); the previous version remains active")]
     public static partial void ConfigurationUnusable(this ILogger logger, int version, string digest);
 
     [LoggerMessage(EventId = 1138, Level = LogLevel.Warning,
-        Message = "The stored configuration (version {Stored}) is used, not {File} (version {Offered}): quorate config apply puts a newer one into force")]
+        Message = "Using the stored configuration (version {Stored}), not {File} (version {Offered}). Run `quorate config apply` to change "
+            + "it")]
     public static partial void StoredConfigurationUsed(this ILogger logger, int stored, string file, int offered);
 
     [LoggerMessage(EventId = 1136, Level = LogLevel.Warning, Message = "Request {RequestId}: {Result}, {Reason}")]

@@ -42,7 +42,7 @@ public sealed class When_a_script_of_the_original_runs(When_a_script_of_the_orig
         Resource groups unlocked
         unlocked: 0
         drain: drain n1: Success
-        drain:   n1 is drained: its services leave, and nothing is started there
+        drain:   n1 is drained: its services are moved off, and none is started there
         drain: n1 runs no services
         drained: 1
         1

@@ -95,6 +95,6 @@ public sealed class When_an_operator_works_on_the_cluster(When_an_operator_works
     {
         Assert.Equal((0, 0, 1), story.StartsOfFiles);
         Assert.Equal(0, story.Off?.ExitCode);
-        Assert.Contains($"offline, and told when they come back: {story.Dead}", story.Off!.Output, StringComparison.Ordinal);
+        Assert.Contains($"offline, notified when they rejoin: {story.Dead}", story.Off!.Output, StringComparison.Ordinal);
     }
 }

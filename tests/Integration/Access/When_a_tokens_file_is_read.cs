@@ -29,7 +29,7 @@ public sealed class When_a_tokens_file_is_read : IDisposable
     [InlineData("operator oncall", "line 1: expected three words")]
     [InlineData("operator a/b HASH", "line 1: the second word is a name")]
     [InlineData("operator oncall the-token-of-oncall", "line 1: the third word is the SHA-256")]
-    [InlineData("operator oncall HASH\nobserver screen HASH", "line 2: the same token stands there twice")]
+    [InlineData("operator oncall HASH\nobserver screen HASH", "line 2: the same token is there twice")]
     [InlineData("", "holds no token")]
     public void A_wrong_one_is_refused_with_the_line_and_without_what_stands_there(string text, string expected)
     {

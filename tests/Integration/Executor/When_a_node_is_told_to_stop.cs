@@ -40,7 +40,7 @@ public sealed class When_a_node_is_told_to_stop : IAsyncLifetime, IAsyncDisposab
     {
         await UntilLeftAsync();
 
-        Assert.Contains(_node.Log, line => line.Contains("nobody moves the 1 services", StringComparison.Ordinal));
+        Assert.Contains(_node.Log, line => line.Contains("the remaining 1 services were not relocated", StringComparison.Ordinal));
         Assert.Contains(_node.Witnessed, line => line.Contains("stop web", StringComparison.Ordinal));
         await _node.RaisedAsync(67);
     }
@@ -51,7 +51,7 @@ public sealed class When_a_node_is_told_to_stop : IAsyncLifetime, IAsyncDisposab
         _node.TellGuardToStop();
 
         await UntilLeftAsync();
-        Assert.Contains(_node.Log, line => line.Contains("ends: it was told to stop", StringComparison.Ordinal));
+        Assert.Contains(_node.Log, line => line.Contains("ends: shutdown requested", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -87,7 +87,7 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
         _node.GrantsLeases = true;
 
         Assert.Equal(OperationOutcome.Refused, (await answer).Outcome);
-        Assert.Contains("cannot write it down", (await answer).Detail, StringComparison.Ordinal);
+        Assert.Contains("cannot save the operation record", (await answer).Detail, StringComparison.Ordinal);
         Assert.False(_node.IsEnding);
     }
 
@@ -237,8 +237,8 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal((OperationOutcome.Failed, "ocf:w", (int?)null), (stopped.Outcome, stopped.Resource, stopped.ExitCode));
         Assert.Equal(
-            "not proven stopped: the monitor of ocf:w says that it still runs, although its stop returned 0. "
-                + "If ocf:w cannot report that it is stopped (a hook script), set __trust_stop=\"1\" on it",
+            "not verified stopped: the monitor of ocf:w says that it still runs, although its stop returned 0. If ocf:w cannot report that "
+            + "it is stopped (a hook script), set __trust_stop=\"1\" on it",
             stopped.Detail);
     }
 

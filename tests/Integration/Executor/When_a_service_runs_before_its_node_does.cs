@@ -36,7 +36,8 @@ public sealed class When_a_service_runs_before_its_node_does : IAsyncDisposable
         await BootAsync("""sleep 0.5; rm -f "$flag" """, isKnown);
 
         Assert.False(ranAtFirst);
-        Assert.Equal("#1381: service:web ran on n1 although nobody had ordered it; stopping it there", await _node.RaisedAsync(1381));
+        Assert.Equal(
+            "#1381: service:web was found running on n1 outside cluster control; stopping it there", await _node.RaisedAsync(1381));
         // What does not run is asked, and left alone.
         Assert.Equal(["monitor mail"], (await File.ReadAllLinesAsync(Path.Combine(_node.Root, "log"))).Where(line => line.EndsWith("mail", StringComparison.Ordinal)));
     }
@@ -48,7 +49,9 @@ public sealed class When_a_service_runs_before_its_node_does : IAsyncDisposable
         await BootAsync("exit 0", isKnown: true);
 
         await _node.UntilAsync(() => _node.Logs.Logged(1349).Count > 0, "it is said that it does not stop");
-        Assert.Contains("service:web runs on n1 although nobody ordered it, and could not be stopped", Assert.Single(_node.Logs.Logged(1349)), StringComparison.Ordinal);
+        Assert.Contains(
+            "service:web is running on n1 outside cluster control and could not be "
+            + "stopped", Assert.Single(_node.Logs.Logged(1349)), StringComparison.Ordinal);
     }
 
     /// <summary>Starts the node while "web" runs.</summary>

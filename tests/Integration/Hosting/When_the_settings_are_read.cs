@@ -13,7 +13,7 @@ public sealed class When_the_settings_are_read
 
         Assert.Equal(4, refused.Problems.Count);
         Assert.Contains(refused.Problems, problem => problem.StartsWith("Quorate:Database must be set", StringComparison.Ordinal));
-        Assert.Contains("Quorate:QuorumUrls: 'nonsense' is no http address", refused.Problems);
+        Assert.Contains("Quorate:QuorumUrls: 'nonsense' is not an HTTP or HTTPS URL", refused.Problems);
     }
 
     [Fact]

@@ -14,9 +14,9 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
     [Fact, Trait("Message", "37")]
     public Task Nothing_that_can_be_read() => AreRefusedAsync(37, [
         ("", "application/json", "empty"),
-        ("no JSON at all", "application/json", "no JSON"),
+        ("not JSON at all", "application/json", "not JSON"),
         ("""{"requestId": "r1", "serv""", "application/json", "cut short"),
-        ("""{"requestId": "r1", "service": "web"} and more""", "application/json", "no JSON"),
+        ("""{"requestId": "r1", "service": "web"} and more""", "application/json", "not JSON"),
         ("", Envelope, "empty"),
         ("""{"messageType": ["urn:message:Quorate.Contracts.V1:Disab""", Envelope, "cut short"),
         ("""{"requestId": "r1", "service": "web"}""", Envelope, "no envelope"),
@@ -38,8 +38,8 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
         ("""{"requestId": "r1", "service": "nosuch", "service": "web"}""", "application/json", "there twice"),
         ("""{"messageType": ["urn:message:Quorate.Contracts.V1:DisableService"], "message": {"requestId": "r1", "service": "nosuch", "SERVICE": "web"}}""", Envelope, "there twice"),
         ("""{"messageType": ["urn:message:Quorate.Contracts.V1:DisableService"], "MESSAGETYPE": [], "message": {"requestId": "r1", "service": "web"}}""", Envelope, "there twice"),
-        ("[]", "application/json", "no object"),
-        ("null", "application/json", "no object"),
+        ("[]", "application/json", "not a JSON object"),
+        ("null", "application/json", "not a JSON object"),
         ("""{"requestId": "r1", "service": ""}""", "application/json", "'service'"),
         ("""{"requestId": "r1", "service": 7}""", "application/json", "'service'"),
         ("""{"requestId": 7, "service": "web"}""", "application/json", "'requestId'"),
@@ -105,11 +105,11 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
     public async Task One_whose_error_queue_is_gone_is_answered_once_and_kept()
     {
         await BeginAsync();
-        await Outside.AskAsync("DisableService", "no JSON");
+        await Outside.AskAsync("DisableService", "not JSON");
         await Eventually.HoldsAsync("the first is kept", async () => await Outside.CountAsync(ErrorQueue) == 1);
         await Outside.DeleteAsync(ErrorQueue);
 
-        await Outside.AskAsync("DisableService", "no JSON either");
+        await Outside.AskAsync("DisableService", "not JSON either");
         await Eventually.HoldsAsync("the second is kept", async () => await Outside.CountAsync(ErrorQueue) == 1);
 
         Assert.Equal("success", (await Outside.AskAsync("RestartService", """{"requestId": "r2", "service": "web"}""")).Result);
@@ -140,7 +140,7 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
         OutsiderReply reply = await Outside.AskAsync("DisableService", """{"requestId": "r1", "service": "web"}""", message =>
             message.Headers = new Dictionary<string, object?> { ["MT-MessageType"] = new List<object?> { 1, 2 } });
 
-        Assert.Contains("MT-MessageType is no text", reply.Reason, StringComparison.Ordinal);
+        Assert.Contains("MT-MessageType is not a string", reply.Reason, StringComparison.Ordinal);
         await Cluster.UntilRaisedAsync(39);
     }
 
@@ -168,7 +168,7 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
 
     /// <summary>Whoever listens to the answers, and named no queue, learns of a refusal there alone.</summary>
     [Theory]
-    [InlineData("no JSON")]
+    [InlineData("not JSON")]
     [InlineData("""{"requestId": "r1", "service": "web", "contractVersion": 2}""")]
     [InlineData("""{"requestId": "r1", "service": "web", "service": "db"}""")]
     public async Task Everybody_who_listens_hears_of_a_refused_command(string body)

@@ -29,7 +29,7 @@ public sealed class When_maintenance_is_switched
         Assert.Equal(OnLeaseLoss.Maintenance, announced.StoredOnLeaseLoss);
         Assert.False(wasAnswered);
         Assert.Equal(ResultCode.Success, answer.Result);
-        Assert.Equal(["maintenance is on, confirmed by n1, n2", "offline, and told when they come back: n3"], answer.Reasons);
+        Assert.Equal(["maintenance is on, confirmed by n1, n2", "offline, notified when they rejoin: n3"], answer.Reasons);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class When_maintenance_is_switched
         await replica.PassAsync(6_000, ("n2", "b"));
 
         Assert.False(wasLost);
-        Assert.Equal("offline, and told when they come back: n1, n3", answer.Reasons[1]);
+        Assert.Equal("offline, notified when they rejoin: n1, n3", answer.Reasons[1]);
         Assert.Equal(NodeState.Lost, replica.Heard<MembershipChanged>()[^1].Nodes[0].State);
     }
 

@@ -39,7 +39,7 @@ public sealed class When_the_database_is_restored(RealEngines engines) : IAsyncL
         await replica.PassAsync(2_000, ("n1", "a2"));
 
         Assert.NotEqual(HeartbeatVerdict.Granted, first.Verdict);
-        Assert.StartsWith("#1130: The database went back: it stands at era 1, sequence ", raised.Text, StringComparison.Ordinal);
+        Assert.StartsWith("#1130: The database lost committed data: found era 1, sequence ", raised.Text, StringComparison.Ordinal);
         Assert.NotEqual(HeartbeatVerdict.Granted, (await replica.BeatAsync("n1", "a2")).Verdict);
         Assert.Equal(1, await CountAsync("SELECT COUNT(*) FROM quorum_arbiter_event WHERE what = 'went back'"));
     }
@@ -91,13 +91,14 @@ public sealed class When_the_database_is_restored(RealEngines engines) : IAsyncL
         await using QuorumReplica replica = await StartAsync();
         await replica.PassUntilHeardAsync<MessageRaised>(message => message.Number == 1130, ("n1", "a"), ("n2", "b"));
 
-        CommandAnswered before = await AcceptAsync(replica, answer => !answer.Reasons[0].Contains("leases of the forgotten time", StringComparison.Ordinal), ("n1", "a"), ("n2", "b"));
+        CommandAnswered before = await AcceptAsync(replica, answer => !answer.Reasons[0].Contains(
+            "leases that the database lost", StringComparison.Ordinal), ("n1", "a"), ("n2", "b"));
         await replica.Bus.TryPublishAsync(new AcknowledgeFence { RequestId = "off", Node = new NodeName("n3"), Incarnation = new Incarnation("c") });
         CommandAnswered off = await replica.HeardAsync<CommandAnswered>(answer => answer.RequestId == "off");
         CommandAnswered after = await AcceptAsync(replica, ("n1", "a"), ("n2", "b"));
 
         Assert.Equal((ResultCode.Again, ResultCode.Success, ResultCode.Success), (before.Result, off.Result, after.Result));
-        Assert.Contains("without this database knowing it: n3. Wait", before.Reasons[0], StringComparison.Ordinal);
+        Assert.Contains("not guaranteed to self-fence: n3. Wait", before.Reasons[0], StringComparison.Ordinal);
         Assert.DoesNotContain(replica.Heard<MembershipChanged>(), membership => membership.Nodes[2].State == NodeState.Fenced && membership.Nodes[2].Reason.Contains("guard", StringComparison.Ordinal));
     }
 

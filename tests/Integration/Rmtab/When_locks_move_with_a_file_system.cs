@@ -79,9 +79,9 @@ public sealed class When_locks_move_with_a_file_system : IDisposable
 
     [Theory, Trait("Message", "72")]
     [InlineData(null, "No such file or directory")]
-    [InlineData("exit 1", "exit status 1, as when the address has no host name")]
+    [InlineData("exit 1", "exit status 1, possibly because the address has no host name")]
     [InlineData("echo 'no such place' >&2; exit 1", "exit status 1: no such place")]
-    [InlineData("exec sleep 1000", "no end within 0.5 s")]
+    [InlineData("exec sleep 1000", "timed out after 0.5 s")]
     public async Task A_client_that_is_not_told_is_told_of(string? program, string error)
     {
         HoldLock(stateNumber: 7);
@@ -107,7 +107,9 @@ public sealed class When_locks_move_with_a_file_system : IDisposable
 
         ImmutableArray<RaisedMessage> raised = await recovery.NotifyAsync(recovery.Begin(MountPoint).TakeOver(), [], CancellationToken.None);
 
-        Assert.Equal(["#72: clunfsops: NFS syscall sm-notify failed: the service has no address that could be told; clients do not reclaim their locks."], Texts(raised));
+        Assert.Equal([
+            "#72: clunfsops: NFS syscall sm-notify failed: the service has no address to send notifications from; clients do not reclaim "
+            + "their locks."], Texts(raised));
     }
 
     /// <summary>

@@ -103,7 +103,8 @@ public abstract class When_messages_are_parked(RealEngines? servers) : A_schedul
             """);
         await Cluster.PassUntilAsync("#1521 is raised", () => Cluster.Raised.Any(message => message.Number == 1521));
 
-        Assert.Contains(Cluster.Raised, message => message.Text == "#1521: The room for parked messages of scheduler outbox is used up, the oldest are dropped");
+        Assert.Contains(Cluster.Raised, message => message.Text ==
+            "#1521: The limit of parked messages for scheduler outbox is reached, the oldest are dropped");
         Assert.Equal(ParkedBounds.ShownMax, (await QueuesAsync()).Parked.Count);
     }
 
@@ -258,7 +259,7 @@ public sealed class When_messages_are_parked_on_real_engines(RealEngines servers
         (HttpStatusCode status, ParkedActionView? outcome) = await PostAsync($"{parked.Id}/replay");
 
         Assert.Equal(HttpStatusCode.Conflict, status);
-        Assert.Contains("no more", Assert.Single(outcome!.Problems), StringComparison.Ordinal); // 409 has a body
+        Assert.Contains("no longer exists", Assert.Single(outcome!.Problems), StringComparison.Ordinal); // 409 has a body
         Assert.Equal(parked.Id, Assert.Single((await QueuesAsync()).Parked).Id);
     }
 

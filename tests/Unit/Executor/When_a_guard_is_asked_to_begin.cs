@@ -37,7 +37,8 @@ public sealed class When_a_guard_is_asked_to_begin
     {
         JournalEntry known = JournalRules.AfterBegin(null, Begin(5, NodeAction.Start), []);
 
-        Assert.Contains("not proven stopped", JournalRules.RefuseBegin(known, Begin(6, NodeAction.Start), hasLease: true), StringComparison.Ordinal);
+        Assert.Contains(
+            "not verified stopped", JournalRules.RefuseBegin(known, Begin(6, NodeAction.Start), hasLease: true), StringComparison.Ordinal);
     }
 
     [Fact]

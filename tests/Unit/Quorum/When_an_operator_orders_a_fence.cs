@@ -20,7 +20,7 @@ public sealed class When_an_operator_orders_a_fence
         FenceOrderDecision decision = FenceOrder.Decide(order, node, Cluster.Leased("n1", "a", 1), Cluster.Quorate);
 
         Assert.Equal((ResultCode.Success, new Incarnation("a")), (decision.Result, decision.Incarnation));
-        Assert.Equal("node 'n1', incarnation a, is being fenced; quorate fence log n1 tells how it ends", decision.Reason);
+        Assert.Equal("node 'n1', incarnation a, is being fenced; quorate fence log n1 shows the result", decision.Reason);
     }
 
     /// <summary>An acknowledgement is refused for a node that is online, and for a lost one an order changes nothing.</summary>
@@ -30,7 +30,7 @@ public sealed class When_an_operator_orders_a_fence
         LeaseRow online = Cluster.Leased("n1", "a", 1);
 
         Assert.Equal(
-            "it is online, so this is given up; once its devices work, quorate fence n1 orders it again: no answer",
+            "the node is online, so fencing is not retried; repair its devices, then run quorate fence n1: no answer",
             FenceOrder.Explain(online, Cluster.Quorate, "no answer"));
         Assert.Equal("no answer", FenceOrder.Explain(online.As(LeaseState.Lost), Cluster.Quorate, "no answer"));
         Assert.Equal("no answer", FenceOrder.Explain(online, Cluster.Quorate with { FormedAt = 6, Generation = 6 }, "no answer"));

@@ -131,7 +131,7 @@ public sealed class When_an_operator_works_on_the_cluster
 
         Assert.Equal(reason, answer?.Reasons[0]);
         Assert.Equal(reason is null ? null : ResultCode.Success, answer?.Result);
-        Assert.Equal(reason is null ? null : "offline, and told when they come back: n2", answer?.Reasons[1]);
+        Assert.Equal(reason is null ? null : "offline, notified when they rejoin: n2", answer?.Reasons[1]);
     }
 
     [Fact]

@@ -64,7 +64,8 @@ public sealed class When_fencing_is_due
 
         Assert.Empty(Beating(promised - 100));
         FencingClaim claim = Assert.Single(Beating(promised));
-        Assert.Equal((withdrawn.Incarnation, "it held a lease when quorum dissolved, and neither ended nor joined anew"), (claim.Incarnation, claim.Reason));
+        Assert.Equal((withdrawn.Incarnation,
+            "held a lease when quorum dissolved, and has neither stopped nor rejoined"), (claim.Incarnation, claim.Reason));
 
         ImmutableArray<FencingClaim> Beating(double milliseconds)
         {

@@ -16,7 +16,7 @@ public static class MetricCatalogue
 
     /// <summary>Runs of resource agents. The type is the resource's, <c>ip</c>, and not its name: there are fewer of them.</summary>
     public static readonly MetricDefinition AgentDuration = new(
-        "quorate.agent_duration", MetricKind.Histogram, "s", "How long runs of resource agents took", ["type", "action", "outcome"])
+        "quorate.agent_duration", MetricKind.Histogram, "s", "Duration of resource agent actions", ["type", "action", "outcome"])
     {
         Bounds = [0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600],
     };
@@ -35,15 +35,16 @@ public static class MetricCatalogue
 
     /// <summary>What is left of leases.</summary>
     public static readonly MetricDefinition LeaseMargin = new(
-        "quorate.lease_margin", MetricKind.Gauge, "s", "Time left until the lease of a node runs out; negative for one that is held beyond its end", ["node"]);
+        "quorate.lease_margin", MetricKind.Gauge, "s",
+            "Time until the lease of a node expires; negative if services are kept running after expiry", ["node"]);
 
     /// <summary>Messages in the broker's queues.</summary>
     public static readonly MetricDefinition QueueDepth = new(
-        "quorate.queue_depth", MetricKind.Gauge, "{message}", "Messages that wait in a queue of the broker to be handed out", ["queue"]);
+        "quorate.queue_depth", MetricKind.Gauge, "{message}", "Messages waiting for delivery in a broker queue", ["queue"]);
 
     /// <summary>Messages that failed.</summary>
     public static readonly MetricDefinition MessagesParked = new(
-        "quorate.messages_parked", MetricKind.Gauge, "{message}", "Messages that failed and wait for an operator, by the queue or outbox they failed in", ["queue"]);
+        "quorate.messages_parked", MetricKind.Gauge, "{message}", "Parked (dead-lettered) messages, by queue or outbox", ["queue"]);
 
     /// <summary>The oldest row of an outbox.</summary>
     public static readonly MetricDefinition OutboxAge = new(

@@ -56,7 +56,8 @@ public static class GuardLine
         byte[] text = JsonSerializer.SerializeToUtf8Bytes(value, type);
         if (text.Length > BytesMax)
         {
-            throw new InvalidOperationException($"a line of {text.Length} bytes is longer than the guard's {BytesMax}: the service has too many resources");
+            throw new InvalidOperationException(
+                $"a message of {text.Length} bytes exceeds the guard's limit of {BytesMax}: the service has too many resources");
         }
 
         return [.. text, (byte)'\n'];

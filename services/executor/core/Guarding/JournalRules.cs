@@ -20,7 +20,7 @@ public static class JournalRules
     /// <param name="hasLease">True while the incarnation's lease holds.</param>
     public static string? RefuseBegin(JournalEntry? known, GuardRequest.Begin begin, bool hasLease) => (known, begin) switch
     {
-        (_, { Action: NodeAction.Probe or NodeAction.Convalesce }) => $"{begin.Action} is no operation to journal",
+        (_, { Action: NodeAction.Probe or NodeAction.Convalesce }) => $"{begin.Action} is not a journalled operation",
         (_, { Epoch: < 1 }) => $"epoch {begin.Epoch} is below 1",
         ({ } entry, _) when begin.Epoch < entry.Epoch => $"epoch {begin.Epoch} is below {entry.Epoch}, the newest begun for {begin.Service} here",
         ({ } entry, _) when begin.Epoch == entry.Epoch && begin.Action != entry.Action =>
@@ -30,7 +30,7 @@ public static class JournalRules
         (_, { Action: NodeAction.Condstop or NodeAction.Condstart, Tree: null }) => "it names no tree",
         // What was only expected by migration is started over it.
         ({ IsStopProven: false, Action: not NodeAction.Receive } entry, { Action: NodeAction.Start or NodeAction.Receive }) when begin.Epoch > entry.Epoch =>
-            $"{begin.Service} was not proven stopped since epoch {entry.Epoch}: stop it first",
+            $"{begin.Service} was not verified stopped since epoch {entry.Epoch}: stop it first",
         _ => null,
     };
 
@@ -87,12 +87,14 @@ public static class JournalRules
     /// <summary>Why an operation may not end like that; null where it may.</summary>
     public static string? RefuseFinish(JournalEntry? known, GuardRequest.Finish finish) =>
         known is null ? $"nothing is journalled for {finish.Service}"
-        : known.Epoch != finish.Epoch ? $"epoch {known.Epoch} of {finish.Service} is under way, not {finish.Epoch}"
+        : known.Epoch != finish.Epoch ? $"epoch {known.Epoch} of {finish.Service} is in progress, not {finish.Epoch}"
         : finish.Outcome == OperationOutcome.Refused ? "a refused operation never began"
         : known.Action is not (NodeAction.Stop or NodeAction.Migrate) && finish is { Outcome: OperationOutcome.Succeeded, IsStopProven: true } ? "a start that succeeded does not leave the service stopped"
-        : known.Action is NodeAction.Stop or NodeAction.Migrate && finish is { Outcome: OperationOutcome.Succeeded, IsStopProven: false } ? "a stop succeeds only when it is proven"
+        : known.Action is NodeAction.Stop or NodeAction.Migrate && finish is { Outcome: OperationOutcome.Succeeded, IsStopProven: false }
+            ? "a stop succeeds only when it is verified"
         : finish.IsStopProven && known.StartEpoch != finish.StartEpoch
-            ? $"{finish.Service} runs here by the start of epoch {known.StartEpoch}, and what was proven stopped is that of epoch {finish.StartEpoch}"
+            ? $"{finish.Service} was started here in epoch {known.StartEpoch}, but the verified stop is for the start of epoch "
+                + $"{finish.StartEpoch}"
         : null;
 
     /// <summary>The journal once an operation has ended.</summary>
@@ -109,6 +111,7 @@ public static class JournalRules
     public static string? RefuseRun(JournalEntry? known, GuardRequest.Run run, bool hasLease) =>
         HarmlessActions.Contains(run.Invocation.Action) ? null
         : !hasLease ? $"{run.Invocation.Action} needs a valid lease, and there is none"
-        : known is not { Action: not NodeAction.Stop, IsStopProven: false } ? $"{run.Invocation.Action} needs a start of {run.Service} that was begun"
+        : known is not { Action: not NodeAction.Stop, IsStopProven: false }
+            ? $"{run.Invocation.Action} needs a start of {run.Service} in the journal"
         : null;
 }

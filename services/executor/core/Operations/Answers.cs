@@ -27,7 +27,7 @@ public static class Answers
     };
 
     /// <summary>Why the result of an operation is not known.</summary>
-    public const string Interrupted = "the executor ended while the operation ran and was started again";
+    public const string Interrupted = "the executor restarted during the operation";
 
     /// <summary>
     /// The result of an operation that a dead executor left unfinished, once its tree was probed. It is never a success: what the

@@ -24,12 +24,12 @@ public static class OperationAdmission
     {
         if (order.Node != node)
         {
-            return new Admission.Refuse(TakesEpoch: false, $"this is node {node}, the order is for {order.Node}");
+            return new Admission.Refuse(TakesEpoch: false, $"this is node {node}, the operation is for {order.Node}");
         }
 
         if (order.Incarnation != incarnation)
         {
-            return new Admission.Refuse(TakesEpoch: false, $"this is incarnation {incarnation}, the order is for {order.Incarnation}");
+            return new Admission.Refuse(TakesEpoch: false, $"this is incarnation {incarnation}, the operation is for {order.Incarnation}");
         }
 
         if (newest is not null && order.Epoch == newest.Order.Epoch)
@@ -39,7 +39,8 @@ public static class OperationAdmission
 
         if (newest is not null && order.Epoch < newest.Order.Epoch)
         {
-            return new Admission.Refuse(TakesEpoch: false, Text($"epoch {order.Epoch} is not above {newest.Order.Epoch}, the last one taken"));
+            return new Admission.Refuse(TakesEpoch: false,
+                Text($"epoch {order.Epoch} is not above {newest.Order.Epoch}, the last one accepted"));
         }
 
         return NewEpoch(order, lease, now, mayWait);
@@ -59,12 +60,12 @@ public static class OperationAdmission
     {
         if (order.Action != newest.Order.Action)
         {
-            return new Admission.Refuse(TakesEpoch: false, Text($"epoch {order.Epoch} was taken for another action, {newest.Order.Action}"));
+            return new Admission.Refuse(TakesEpoch: false, Text($"epoch {order.Epoch} was used for another action, {newest.Order.Action}"));
         }
 
         return newest.Answer is { } answer
-            ? new Admission.Repeat(answer, "this operation has ended before")
-            : new Admission.Busy("this operation is under way");
+            ? new Admission.Repeat(answer, "this operation has already finished")
+            : new Admission.Busy("this operation is in progress");
     }
 
     private static Admission NewEpoch(OperateService order, LeaseState lease, long now, bool mayWait)
@@ -93,12 +94,13 @@ public static class OperationAdmission
 
         if (order.Generation > 0 && order.Generation < lease.GrantedGeneration)
         {
-            return new Admission.Ignore(Text($"it was ordered in generation {order.Generation}, before quorum formed in {lease.GrantedGeneration}: whoever still wants it orders it again"));
+            return new Admission.Ignore(
+                Text($"generation {order.Generation} predates the quorum formed in {lease.GrantedGeneration}; resent if still needed"));
         }
 
         return order.ConfigurationDigest.Length == DigestLength && order.ConfigurationDigest.All(char.IsAsciiHexDigitLower)
             ? new Admission.Run(order.Reason)
-            : new Admission.Refuse(TakesEpoch: true, "the order names no configuration digest (64 lower-case hexadecimal digits)");
+            : new Admission.Refuse(TakesEpoch: true, "the operation has no configuration digest (64 lower-case hexadecimal digits)");
     }
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);

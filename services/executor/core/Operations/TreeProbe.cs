@@ -21,7 +21,7 @@ public sealed record TreeProbe(bool? IsRunning, bool IsWhole, string? Resource, 
     {
         if (answers.Count == 0)
         {
-            return new TreeProbe(false, true, null, null, "the service has no resource that runs");
+            return new TreeProbe(false, true, null, null, "the service has no runnable resource");
         }
 
         if (answers.All(answer => answer.State == ResourceRunState.NotRunning))
@@ -41,7 +41,7 @@ public sealed record TreeProbe(bool? IsRunning, bool IsWhole, string? Resource, 
         bool? isRunning = answers.Any(answer => answer.State == ResourceRunState.Running) ? true : null;
         string detail = state == ResourceRunState.Unknown ? AgentMeaning.Describe(run, result)
             : isAfterStop ? $"the monitor of {run.Resource} says that it still runs"
-            : $"{run.Resource} does not run, others of the service do";
+            : $"{run.Resource} does not run, but other resources of the service do";
         return new TreeProbe(isRunning, answers.All(answer => answer.State == ResourceRunState.Running), run.Resource, result.ExitCode, detail)
         {
             HasLeftover = answers.Any(answer => answer.Result.SystemState == SystemState.Present),

@@ -43,7 +43,8 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
             }
 
             problem = Libc.Access(candidate, Libc.AccessExecute) != 0 ? $"{candidate} is not executable: chmod +x it"
-                : MissingInterpreter(candidate) is { } interpreter ? $"{candidate} needs {interpreter}, which is not here: install it, or mend the first line"
+                : MissingInterpreter(candidate) is { } interpreter
+                    ? $"{candidate} needs {interpreter}, which is not installed: install it, or correct the #! line"
                 : "";
             return problem.Length == 0 ? candidate : null;
         }
@@ -94,7 +95,7 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
             case AgentClass.Lsb:
                 return InitScript.Candidates(invocation.File);
             default:
-                problem = $"'{NameOf(invocation)}' is no name of an agent";
+                problem = $"'{NameOf(invocation)}' is not a valid agent name";
                 return [];
         }
     }

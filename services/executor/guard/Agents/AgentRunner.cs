@@ -51,7 +51,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
 
         if (invocation.Action.Length == 0 || !invocation.Action.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_'))
         {
-            return $"'{invocation.Action}' is no action";
+            return $"'{invocation.Action}' is not a valid action";
         }
 
         if (invocation.Argument?.Contains('\0') == true)
@@ -63,7 +63,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         {
             if (!name.StartsWith(VariablePrefix, StringComparison.Ordinal) || name.Contains('=') || name.Contains('\0') || value.Contains('\0'))
             {
-                return $"'{name}' cannot be passed to an agent: only OCF_ variables without NUL are";
+                return $"'{name}' cannot be passed to an agent: only OCF_ variables without NUL are allowed";
             }
         }
 
@@ -210,8 +210,8 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         string errors = run.Errors.Text;
         string reason = end switch
         {
-            AgentEnd.TimedOut when exit is null => $"killed after {bound.TotalMilliseconds:F0} ms, but not gone: it hangs in the kernel",
-            AgentEnd.TimedOut => $"no end after {bound.TotalMilliseconds:F0} ms; killed with all it forked",
+            AgentEnd.TimedOut when exit is null => $"killed after {bound.TotalMilliseconds:F0} ms, but the process hangs in the kernel",
+            AgentEnd.TimedOut => $"still running after {bound.TotalMilliseconds:F0} ms; killed with its child processes",
             AgentEnd.NotStarted => errors.Trim(),
             _ when ExitReason(run.Errors.Tail) is { Length: > 0 } last => last,
             _ => ExitReason(errors),

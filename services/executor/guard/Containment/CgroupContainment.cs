@@ -26,7 +26,7 @@ internal sealed class CgroupContainment : IContainment
         Directory.CreateDirectory(_root);
         if (!File.Exists(Path.Combine(_root, EventsFile)))
         {
-            throw new IOException($"{_root} is no cgroup");
+            throw new IOException($"{_root} is not a cgroup");
         }
     }
 

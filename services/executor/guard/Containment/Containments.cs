@@ -21,7 +21,7 @@ internal static class Containments
 
         if (wanted == "cgroup")
         {
-            throw new StateDirectoryException($"--containment cgroup, but none can be made: {problem}");
+            throw new StateDirectoryException($"--containment cgroup: cannot create a cgroup: {problem}");
         }
 
         log.NoCgroup(problem);

@@ -80,7 +80,8 @@ internal sealed class StateDirectory : IDisposable
                 _ = Libc.Close(held);
                 string holder = File.Exists(holderFile) ? File.ReadAllText(holderFile) : "unknown";
                 throw new StateDirectoryException(
-                    $"another guard (process {holder}) holds {name}: one guard a state directory; stop that one, or give this node a directory of its own") { IsInUse = true };
+                    $"another guard (process {holder}) holds {name}: stop that guard, or give this node its own state "
+                    + "directory") { IsInUse = true };
             }
 
             File.WriteAllText(holderFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
@@ -208,5 +209,6 @@ internal sealed class StateDirectory : IDisposable
     }
 
     private static StateDirectoryException Unreadable(string file, Exception failure) => new(
-        $"{file} is unreadable ({failure.Message}): make sure by hand that nothing of this node's services runs, then delete it and start again", failure);
+        $"{file} is unreadable ({failure.Message}): make sure that no service is running on this node, then delete the file and restart "
+        + "the guard", failure);
 }

@@ -52,7 +52,7 @@ internal sealed class ExecutorSession
         if (!_reports.TryAdd(GuardLine.Write(report)))
         {
             Interlocked.Decrement(ref _unwritten);
-            Close("it reads nothing any more");
+            Close("the executor stopped reading");
         }
     }
 
@@ -81,7 +81,7 @@ internal sealed class ExecutorSession
                 if (buffer.Length > GuardLine.BytesMax)
                 {
                     refuse(GuardLine.IdOf(buffer.AsSpan(0, held)), $"a line longer than {GuardLine.BytesMax} bytes");
-                    Close("its line is too long");
+                    Close("the executor sent an oversized message");
                     break;
                 }
 
@@ -91,7 +91,7 @@ internal sealed class ExecutorSession
             nint read = ReadSome(buffer.AsSpan(held));
             if (read <= 0)
             {
-                Close("it closed its line");
+                Close("the executor closed the connection");
                 break;
             }
 
@@ -155,7 +155,7 @@ internal sealed class ExecutorSession
                     nint step = Libc.Write(_output, first + written, (nuint)line.Length - written);
                     if (step < 0 && Marshal.GetLastPInvokeError() != Libc.ErrorInterrupted)
                     {
-                        Close("its end of the line is closed");
+                        Close("cannot write to the executor");
                         _ = Libc.Close(_output);
                         return;
                     }

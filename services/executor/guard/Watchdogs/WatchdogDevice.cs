@@ -31,12 +31,14 @@ internal sealed unsafe class WatchdogDevice : IWatchdogDevice
         int descriptor = Libc.Open(path, Libc.OpenWriteOnly | Libc.OpenCloseOnExec);
         if (descriptor < 0)
         {
-            throw new WatchdogException($"the watchdog {path} cannot be opened: {Libc.Failure("open").Message}; only one process can have it, so see whether systemd (RuntimeWatchdogSec), sbd or watchdogd does");
+            throw new WatchdogException(
+                $"the watchdog {path} cannot be opened: {Libc.Failure("open").Message}; check whether systemd (RuntimeWatchdogSec), sbd or "
+                + "watchdogd is using it");
         }
 
         int seconds = timeoutSeconds;
         string problem = Libc.DeviceControl(descriptor, Libc.WatchdogSetTimeout, &seconds) == 0
-            ? "" : $"it does not take a timeout of {timeoutSeconds} s ({Libc.Failure("ioctl").Message})";
+            ? "" : $"cannot set a timeout of {timeoutSeconds} s ({Libc.Failure("ioctl").Message})";
         int actual;
         if (Libc.DeviceControl(descriptor, Libc.WatchdogGetTimeout, &actual) != 0)
         {
@@ -50,7 +52,8 @@ internal sealed unsafe class WatchdogDevice : IWatchdogDevice
         }
 
         Close(descriptor);
-        throw new WatchdogException($"{path} is no watchdog that can be used: {(problem.Length == 0 ? "it does not say its timeout" : problem)}");
+        throw new WatchdogException(
+            $"{path} is not a usable watchdog: {(problem.Length == 0 ? "it does not report its timeout" : problem)}");
     }
 
     /// <summary>Classifies the device by its identity and flags.</summary>

@@ -190,7 +190,7 @@ internal sealed class ExportHandshake(NodeName node, Incarnation incarnation, IE
             return await bus.AskRmtabAsync(request, cancellation) switch
             {
                 SendOutcome.NoQueue => "no rmtab service runs on this node",
-                SendOutcome.NoBroker => "the bus does not answer",
+                SendOutcome.NoBroker => "the broker is unavailable",
                 _ => null,
             };
         }

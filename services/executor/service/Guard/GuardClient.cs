@@ -64,7 +64,7 @@ public sealed class GuardClient : IAsyncDisposable
     /// <summary>The newest hello's incarnation; what requests are sent for.</summary>
     /// <exception cref="InvalidOperationException">Before the first hello.</exception>
     public Incarnation Incarnation =>
-        Volatile.Read(ref _greeting)?.Incarnation ?? throw new InvalidOperationException("the guard has not said hello yet");
+        Volatile.Read(ref _greeting)?.Incarnation ?? throw new InvalidOperationException("the handshake with the guard is not complete");
 
     /// <summary>Begins to read and write, and waits for the first hello: as long as the guard needs to prove an earlier incarnation ended.</summary>
     /// <exception cref="IOException">The guard went away first.</exception>
@@ -103,7 +103,8 @@ public sealed class GuardClient : IAsyncDisposable
         {
             GuardReport.Ran ran => ran.Result,
             GuardReport.Refused refused => throw new GuardRefusedException(refused.Reason),
-            GuardReport other => throw new InvalidDataException($"the guard answered a run by {other.GetType().Name}"),
+            GuardReport other => throw new InvalidDataException(
+                $"unexpected response from the guard to an agent run: {other.GetType().Name}"),
         };
     }
 
@@ -170,7 +171,8 @@ public sealed class GuardClient : IAsyncDisposable
             }
 
             // Refused: that incarnation has ended meanwhile, which is what was asked for, or the guard cannot do it.
-            string reason = await refusal is GuardReport.Refused refused ? refused.Reason : "the guard answered an end by something else";
+            string reason = await refusal is GuardReport.Refused refused ? refused.Reason
+                : "unexpected response from the guard to an end request";
             lock (_gate)
             {
                 return _lastEnded is { } last && last.Incarnation == request.Incarnation ? last : throw new GuardRefusedException(reason);
@@ -209,7 +211,7 @@ public sealed class GuardClient : IAsyncDisposable
     {
         if (_failure is { } failure)
         {
-            throw new IOException("the guard is gone", failure);
+            throw new IOException("the connection to the guard is closed", failure);
         }
     }
 
@@ -224,7 +226,7 @@ public sealed class GuardClient : IAsyncDisposable
             _pending.TryRemove(id, out _);
             throw failure is InvalidOperationException and not ChannelClosedException
                 ? new GuardRefusedException(failure.Message, failure)
-                : new IOException("the guard is gone", failure);
+                : new IOException("the connection to the guard is closed", failure);
         }
     }
 
@@ -232,7 +234,7 @@ public sealed class GuardClient : IAsyncDisposable
     {
         if (!_sending.Writer.TryWrite(GuardLine.Write(request)) && !_isUnread)
         {
-            Fail(new IOException($"the guard reads nothing: {SendQueueMax} lines wait"));
+            Fail(new IOException($"the guard has stopped reading: {SendQueueMax} messages are queued"));
         }
     }
 
@@ -267,7 +269,8 @@ public sealed class GuardClient : IAsyncDisposable
             GuardLineReader lines = new(_fromGuard);
             while (await lines.ReadAsync(_closing.Token) is { } line)
             {
-                Take(GuardLine.ReadReport(line.Span, out string problem) ?? throw new InvalidDataException($"unreadable line of the guard: {problem}"));
+                Take(GuardLine.ReadReport(line.Span, out string problem) ?? throw new InvalidDataException(
+                    $"invalid message from the guard: {problem}"));
             }
 
             Fail(failure: null);
@@ -296,7 +299,7 @@ public sealed class GuardClient : IAsyncDisposable
                 Complete(ran.Id, ran);
                 break;
             case GuardReport.Refused { Id: 0 } refused:
-                throw new InvalidDataException($"the guard could not read a line of ours: {refused.Reason}");
+                throw new InvalidDataException($"the guard could not parse a request: {refused.Reason}");
             case GuardReport.Refused refused:
                 Complete(refused.Id, refused);
                 break;
@@ -313,7 +316,7 @@ public sealed class GuardClient : IAsyncDisposable
                 TakeEnded(ended);
                 break;
             default:
-                throw new InvalidDataException($"unexpected line of the guard: {report.GetType().Name}");
+                throw new InvalidDataException($"unexpected message from the guard: {report.GetType().Name}");
         }
     }
 
@@ -365,7 +368,7 @@ public sealed class GuardClient : IAsyncDisposable
 
     private void Fail(Exception? failure)
     {
-        IOException gone = new("the guard is gone", failure);
+        IOException gone = new("the connection to the guard is closed", failure);
         TaskCompletionSource<GuardReport.Ended>? ending;
         lock (_gate)
         {

@@ -52,7 +52,7 @@ internal sealed class GuardLineReader(Stream stream)
         {
             if (_buffer.Length > GuardLine.BytesMax)
             {
-                throw new InvalidDataException($"a line of the guard is longer than {GuardLine.BytesMax} bytes");
+                throw new InvalidDataException($"a message from the guard is longer than {GuardLine.BytesMax} bytes");
             }
 
             Array.Resize(ref _buffer, Math.Min(_buffer.Length * 2, GuardLine.BytesMax + 1));

@@ -73,7 +73,7 @@ public sealed class GuardProcess : IAsyncDisposable
         // With a bound, this does not wait for the ends of its pipes, which what it ran may still hold.
         if (!_process.WaitForExit(ExitTimeMax))
         {
-            throw new TimeoutException($"the guard, process {Id}, does not end, SIGKILL notwithstanding");
+            throw new TimeoutException($"the guard, process {Id}, did not exit after SIGKILL");
         }
     }
 

@@ -258,7 +258,7 @@ internal sealed class HeartbeatLoop(
         if (!_isRejected && state.IsRejectedForGood(now) && !lease.OnLoss.IsSuspended)
         {
             _isRejected = true;
-            rejected($"the arbiter refuses this incarnation: {newest?.Reason}");
+            rejected($"the quorum service refuses this incarnation: {newest?.Reason}");
         }
     }
 

@@ -74,7 +74,7 @@ internal sealed class QuorumEndpoints : IDisposable
             HeartbeatAnswer? answer = await response.Content.ReadFromJsonAsync<HeartbeatAnswer>(Json, cancellation);
             if (answer is null || answer.Node != heartbeat.Node || answer.Incarnation != heartbeat.Incarnation)
             {
-                return $"{address} answered for somebody else";
+                return $"{address} responded for another node or incarnation";
             }
 
             answered(answer);
@@ -82,14 +82,15 @@ internal sealed class QuorumEndpoints : IDisposable
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
         {
-            return $"{address}: {(failure is OperationCanceledException ? "no answer in time" : ConnectionFailure.TextOf(failure))}";
+            return $"{address}: {(failure is OperationCanceledException ? "timed out" : ConnectionFailure.TextOf(failure))}";
         }
     }
 
     /// <summary>The token may have been replaced: the next heartbeat takes what the file holds now. Read only then, so that no hung disk holds up a heartbeat.</summary>
     private string RefusedBy(Uri address, HttpStatusCode status)
     {
-        string said = $"{address} answered {(int)status}: Quorate:TokenFile must name a file with a token of role node that counts there";
+        string said =
+            $"{address} answered {(int)status}: Quorate:TokenFile must name a file with a token of role node that this replica accepts";
         try
         {
             _token = ReadToken(_tokenFile);

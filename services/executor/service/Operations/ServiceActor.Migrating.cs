@@ -27,7 +27,7 @@ internal sealed partial class ServiceActor
 
         if (order.Peer is not { } target)
         {
-            return Unchanged("the order names no node to migrate to");
+            return Unchanged("the operation has no migration target");
         }
 
         _checks = null;

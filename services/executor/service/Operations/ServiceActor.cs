@@ -178,7 +178,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             NodeAction.Migrate => await MigrateAsync(order, cancellation),
             NodeAction.Condstop => await CondstopAsync(order, cancellation),
             NodeAction.Condstart => await CondstartAsync(order, cancellation),
-            _ => throw new InvariantViolation($"an order for {service} has no known action: {order.Action}"),
+            _ => throw new InvariantViolation($"an operation on {service} has an unknown action: {order.Action}"),
         };
         context.Ended(Answers.To(order, result));
     }
@@ -254,7 +254,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     {
         Outcome = OperationOutcome.Succeeded,
         IsRunning = false,
-        Detail = $"nothing of it was ever started here; {problem}",
+        Detail = $"the service was never started on this node; {problem}",
     };
 
     private async Task<OperationResult> ProbeAsync(OperateService order, CancellationToken cancellation)
@@ -294,7 +294,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         }
 
         OperationResult probe = _local is null
-            ? new OperationResult { Outcome = OperationOutcome.Failed, IsRunning = false, Detail = "nothing of it had begun" }
+            ? new OperationResult { Outcome = OperationOutcome.Failed, IsRunning = false, Detail = "the operation had not begun" }
             : (await context.Runner.ProbeAsync(service, _local, cancellation)).ToResult();
         bool wasWhole = journal is { Outcome: OperationOutcome.Succeeded } && journal.Epoch == order.Epoch && probe is { Outcome: OperationOutcome.Succeeded, Resource: null }
             && (probe.IsRunning == true || _local!.Monitor.IsEmpty); // A journal with an outcome has a tree.
@@ -375,7 +375,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
         string? failure = await checks.ConvalesceAsync(cancellation);
         return failure is null
-            ? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = "everything of it runs" }
+            ? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = "all resources are running" }
             : new OperationResult { Outcome = OperationOutcome.Failed, IsRunning = true, Detail = failure };
     }
 

@@ -109,7 +109,7 @@ internal sealed class StopVerification(
             Outcome = OperationOutcome.Failed,
             IsRunning = probe.IsRunning,
             Resource = probe.Resource,
-            Detail = $"not proven stopped: {probe.Detail}{contradiction}",
+            Detail = $"not verified stopped: {probe.Detail}{contradiction}",
             IsVerificationTimedOut = open.TrueForAll(check => check.MayStillSucceed),
         };
     }

@@ -36,7 +36,8 @@ internal sealed partial class TreeRunner
             return stopped;
         }
 
-        OperationResult done = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = $"{down.Length} resources are proven stopped; the rest runs on" };
+        OperationResult done = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail =
+            $"{down.Length} resources are verified stopped; the others keep running" };
         return await TryBeginAsync(order, kept, cancellation) ?? await FinishAsync(order, kept, done, isStopProven: false, cancellation);
     }
 
@@ -56,7 +57,8 @@ internal sealed partial class TreeRunner
         }
 
         begun();
-        OperationResult result = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = "it runs as the configuration has it" };
+        OperationResult result = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail =
+            "the running resources match the configuration" };
         foreach (AgentInvocation run in up.Select(RunOf).OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node)))
         {
             AgentResult ended = await StartAsync(order.Service, run, cancellation);

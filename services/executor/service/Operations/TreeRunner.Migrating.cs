@@ -32,7 +32,7 @@ internal sealed partial class TreeRunner
         }
 
         begun();
-        OperationResult done = new() { Outcome = OperationOutcome.Succeeded, Detail = "it may come" };
+        OperationResult done = new() { Outcome = OperationOutcome.Succeeded, Detail = "ready to receive the migration" };
         return await FinishAsync(order, expected, done, isStopProven: false, cancellation);
     }
 
@@ -41,7 +41,7 @@ internal sealed partial class TreeRunner
     {
         if (Migration.Leave(resource, order.Node, target) is not { } run)
         {
-            return Refused($"{resource.Label} has no agent that migrates");
+            return Refused($"the agent of {resource.Label} does not support migration");
         }
 
         if (await TryBeginAsync(order, local, cancellation) is { } refused)
@@ -52,7 +52,7 @@ internal sealed partial class TreeRunner
         AgentResult left = await RunAsync(order.Service, OnNode.Named(run, order.Node), cancellation);
         if (left.IsSuccess)
         {
-            return await SettleMigrationAsync(order, local, "its agent says that it was migrated", cancellation);
+            return await SettleMigrationAsync(order, local, "the agent reported a successful migration", cancellation);
         }
 
         string told = Told(order.Service, run, left);
@@ -78,7 +78,7 @@ internal sealed partial class TreeRunner
             Outcome = hasLeft ? OperationOutcome.Succeeded : OperationOutcome.Failed,
             IsRunning = probe.IsRunning,
             Resource = hasLeft ? null : probe.Resource,
-            Detail = hasLeft ? $"{known}, and it is proven not to run here" : $"{known}; {probe.Detail}",
+            Detail = hasLeft ? $"{known}, and the service is verified stopped on this node" : $"{known}; {probe.Detail}",
         };
         return await FinishAsync(order, local, result, isStopProven: hasLeft, cancellation);
     }

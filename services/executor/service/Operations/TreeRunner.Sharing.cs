@@ -14,7 +14,8 @@ namespace Quorate.Executor.Service.Operations;
 internal sealed partial class TreeRunner
 {
     /// <summary>Nobody waits for a turn longer than its own run may take: where a server does not answer, all who share it fail soon, and not one after the other.</summary>
-    private static readonly AgentResult TooLate = new() { End = AgentEnd.TimedOut, Reason = "another service was mounting or unmounting it all that time" };
+    private static readonly AgentResult TooLate = new() { End = AgentEnd.TimedOut, Reason =
+        "another service was still mounting or unmounting the shared file system" };
 
     /// <summary>One at a time for each mount point, so that no start finds a file system mounted that is just being unmounted.</summary>
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);

@@ -129,7 +129,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
             {
                 Outcome = OperationOutcome.Failed,
                 IsRunning = null,
-                Detail = $"the guard did not accept the end of it: {refusal.Message}; {result.Detail}",
+                Detail = $"the guard rejected the result: {refusal.Message}; {result.Detail}",
             };
         }
     }
@@ -184,7 +184,8 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         }
 
         OperationResult ended = await verification.ConcludeAsync(() => OwnOf(service, monitors), cancellation)
-            ?? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false, Detail = "every resource is proven stopped" };
+            ?? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false, Detail =
+                "every resource is verified stopped" };
         return ended with { Detail = Joined(complaints, ended.Detail) };
     }
 

@@ -20,7 +20,9 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
         if (await configurations.GetAsync(order.ConfigurationDigest, () => bus.Publish(request), cancellation) is not { } result)
         {
             messages.Raise(CatalogueMessage.ConfigurationUnreachable, order.Service);
-            return new TreeLookup(null, $"configuration version {order.ConfigurationVersion} ({Short(order)}) is not on this node and nobody sent it: check the scheduler and the bus");
+            return new TreeLookup(null,
+                $"configuration version {order.ConfigurationVersion} ({Short(order)}) is not on this node and no scheduler sent it: check "
+                + "the schedulers and the broker");
         }
 
         if (result.Configuration is not { } configuration)
@@ -46,7 +48,9 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
         }
 
         TellNoTree(order);
-        return new TreeLookup(null, $"{node.Label} (line {node.Line}): it names no agent that this version can run; give an ocf resource agent=\"provider:Type\", or use one instead", node.Label);
+        return new TreeLookup(null,
+            $"{node.Label} (line {node.Line}) names no agent that this version can run; use an ocf resource with "
+            + "agent=\"provider:Type\"", node.Label);
     }
 
     /// <summary>Only what is to run needs the tree of a configuration: whatever runs is stopped and probed by the tree it was started with (rule S10).</summary>
@@ -63,7 +67,7 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
     {
         if (local.Tree is not { } running)
         {
-            return new ChangeLookup(null, null, "the journal does not say what runs of it");
+            return new ChangeLookup(null, null, "the journal does not record which resources of the service are running");
         }
 
         TreeLookup present = await FindAsync(order, cancellation);
@@ -80,7 +84,7 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
 
         if (configurations.Find(local.ConfigurationDigest)?.Configuration is not { } old || configurations.Find(order.ConfigurationDigest)?.Configuration is not { } wanted)
         {
-            return new ChangeLookup(null, null, "a configuration that was here just now is gone; it is looked for again");
+            return new ChangeLookup(null, null, "the cached configuration is no longer available and will be fetched again");
         }
 
         return new ChangeLookup(ConfigurationDelta.Between(old, wanted).Compare(running, tree), tree, "");

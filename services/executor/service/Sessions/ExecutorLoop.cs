@@ -149,7 +149,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
         _unproven = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            Task leaving = parts.Guard.LeaveAsync("the executor was told to end", limit.Token);
+            Task leaving = parts.Guard.LeaveAsync("executor shutdown requested", limit.Token);
             if (await Task.WhenAny(leaving, _unproven.Task) != leaving)
             {
                 limit.CancelAfter(TimeSpan.FromMilliseconds(greeting.StopDeadlineMilliseconds) + LeaveMargin);

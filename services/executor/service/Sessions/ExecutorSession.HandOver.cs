@@ -27,7 +27,8 @@ internal sealed partial class ExecutorSession
             {
                 await UntilHandedOverAsync(_work.Token);
                 int left = MayRun.Length;
-                _parts.Guard.Leave(Incarnation, left == 0 ? "all its services have left" : $"nobody moves the {left} services that are left");
+                _parts.Guard.Leave(Incarnation, left == 0 ? "all its services have left"
+                    : $"the remaining {left} services were not relocated");
             }
             catch (OperationCanceledException) when (_work.IsCancellationRequested)
             {

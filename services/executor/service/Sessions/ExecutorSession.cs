@@ -216,7 +216,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         }
         catch (Exception failure)
         {
-            _broken.TrySetException(new InvariantViolation($"an order that waited for the lease could not be taken: {failure.Message}", failure));
+            _broken.TrySetException(new InvariantViolation(
+                $"cannot accept an operation that was waiting for the lease: {failure.Message}", failure));
         }
     }
 
@@ -226,14 +227,14 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         bool isStart = OperationAdmission.StartsService(_store.Find(order.Service), order);
         if (_store.Put(_store.Begin(order)) is { } failure and not TimeoutException && isStart) // A slow disk is left to the guard.
         {
-            Refuse(order, takesEpoch: true, $"this node cannot write it down: {failure.Message}");
+            Refuse(order, takesEpoch: true, $"this node cannot save the operation record: {failure.Message}");
             return;
         }
 
         _parts.Crash.Reached(CrashPoints.Committed, nameof(OperateService));
         if (!ActorOf(order.Service, journal: null).TryOperate(order))
         {
-            Refuse(order, takesEpoch: true, "too many operations wait for this service on this node");
+            Refuse(order, takesEpoch: true, "too many operations are queued for this service on this node");
         }
 
         _worked.Raise();
@@ -337,7 +338,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             ServiceActor actor = ActorOf(taken.Order.Service, journal: null);
             if (!Restored.TryCarryOn(taken, journal, actor))
             {
-                throw new InvariantViolation($"the first work for {taken.Order.Service} found its queue full");
+                throw new InvariantViolation($"the queue of {taken.Order.Service} was full before its first operation");
             }
         }
     }
@@ -372,7 +373,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         }
         catch (Exception failure)
         {
-            _broken.TrySetException(new InvariantViolation($"work on a service ended unexpectedly: {failure.Message}", failure));
+            _broken.TrySetException(new InvariantViolation($"a service operation ended unexpectedly: {failure.Message}", failure));
         }
     }
 

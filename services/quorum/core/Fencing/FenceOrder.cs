@@ -16,14 +16,16 @@ public static class FenceOrder
     {
         _ when node is null => new(ResultCode.NoNode, null, $"there is no node '{order.Node}'"),
         _ when !node.HasFenceDevice =>
-            new(ResultCode.Invalid, null, $"node '{order.Node}' has no fence device: switch it off by hand, then say `quorate fence ack {order.Node}`"),
+            new(ResultCode.Invalid, null,
+                $"node '{order.Node}' has no fence device: power it off manually, then run `quorate fence ack {order.Node}`"),
         null => new(ResultCode.NoNode, null, $"node '{order.Node}' never joined: there is nothing to fence"),
         _ when order.Incarnation is { } meant && meant != current.Incarnation =>
             new(ResultCode.Invalid, null, $"node '{order.Node}' is incarnation {current.Incarnation} by now; {meant} has ended"),
-        { HasEnded: true } => new(ResultCode.Success, null, $"node '{order.Node}', incarnation {current.Incarnation}, ended before: {current.Reason}"),
-        _ when !arbiter.IsQuorate => new(ResultCode.Quorum, null, "the cluster is not quorate, and fences nobody until it is"),
+        { HasEnded: true } => new(ResultCode.Success, null,
+            $"node '{order.Node}', incarnation {current.Incarnation}, has already ended: {current.Reason}"),
+        _ when !arbiter.IsQuorate => new(ResultCode.Quorum, null, "the cluster is not quorate; fencing requires quorum"),
         _ => new(ResultCode.Success, current.Incarnation,
-            $"node '{order.Node}', incarnation {current.Incarnation}, is being fenced; quorate fence log {order.Node} tells how it ends"),
+            $"node '{order.Node}', incarnation {current.Incarnation}, is being fenced; quorate fence log {order.Node} shows the result"),
     };
 
     /// <summary>What an administrator is told when every round failed. A node that is online was only cut off because somebody wanted it: that order is over.</summary>
@@ -31,6 +33,6 @@ public static class FenceOrder
     /// <param name="arbiter">A node that must come anew counts as lost though its heartbeats arrive (rule S1).</param>
     /// <param name="failure">What the devices answered.</param>
     public static string Explain(LeaseRow? row, ArbiterState arbiter, string failure) => row is { State: LeaseState.Live } && !row.MustComeAnew(arbiter)
-        ? $"it is online, so this is given up; once its devices work, quorate fence {row.Node} orders it again: {failure}"
+        ? $"the node is online, so fencing is not retried; repair its devices, then run quorate fence {row.Node}: {failure}"
         : failure;
 }

@@ -49,7 +49,7 @@ public static class FenceProcedure
 
         IEnumerable<string> failures = results.Where(HasFailed).Select(result => Describe(methods, result))
             .Concat(methods.Where(FencesNothing).Select(method => $"method {method.Name} contains only heuristics"));
-        return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for it" : string.Join("; ", failures));
+        return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for the node" : string.Join("; ", failures));
     }
 
     /// <summary>A result in words: which device, what it was told, what came of it.</summary>
@@ -163,7 +163,7 @@ public static class FenceProcedure
             {
                 Pause = device.Attempts == 0 ? TimeSpan.Zero : RoundPause,
             },
-            (null, []) => new FenceStep.Finished("it has ended"),
+            (null, []) => new FenceStep.Finished("the incarnation has ended"),
             _ => new FenceStep.StaysOff(string.Join("; ", failed)),
         };
     }

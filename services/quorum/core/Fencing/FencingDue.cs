@@ -59,7 +59,8 @@ public static class FencingDue
         if (fence is null || IsGivenUp(fence, row, watch))
         {
             return !reading.Arbiter.IsMaintenance && IsLostForLongEnough(row, watch, reading, configuration, timing)
-                ? new(row.Node, row.Incarnation, fence, 1, row.State == LeaseState.Lost ? row.Reason : "it held a lease when quorum dissolved, and neither ended nor joined anew")
+                ? new(row.Node, row.Incarnation, fence, 1, row.State == LeaseState.Lost ? row.Reason
+                    : "held a lease when quorum dissolved, and has neither stopped nor rejoined")
                 : null;
         }
 

@@ -24,7 +24,7 @@ public static class MaintenanceProgress
         ILookup<Standing, string> nodes = configuration.Nodes
             .ToLookup(node => StandingOf(rows.FirstOrDefault(row => row.Node == node.Name), request.IsOn), node => node.Name.Value);
         ImmutableArray<string> offline = nodes[Standing.Offline].Any()
-            ? [$"offline, and told when they come back: {Names(nodes[Standing.Offline])}"] : [];
+            ? [$"offline, notified when they rejoin: {Names(nodes[Standing.Offline])}"] : [];
         return nodes switch
         {
             _ when !nodes[Standing.Waiting].Any() => new(ResultCode.Success, [$"maintenance is {state}, confirmed by {Names(nodes[Standing.Confirmed])}", .. offline]),

@@ -10,7 +10,8 @@ public static class Restraint
     /// <summary>Locks or unlocks the cluster.</summary>
     public static RestraintDecision Lock(ArbiterState state, bool isOn) => (isOn, state) switch
     {
-        (true, { IsQuorate: false }) => new(state, ResultCode.Quorum, "the cluster is not quorate; when quorum forms a lock would end anyway"),
+        (true, { IsQuorate: false }) => new(state, ResultCode.Quorum,
+            "the cluster is not quorate; a lock would be released when quorum forms"),
         (true, { IsLocked: true }) => new(state, ResultCode.Success, "the cluster is locked already"),
         (true, _) => new(state with { IsLocked = true }, ResultCode.Success, "the cluster is locked: nothing is started until it is unlocked"),
         (false, { IsLocked: false }) => new(state, ResultCode.Success, "the cluster was not locked"),
@@ -30,7 +31,8 @@ public static class Restraint
             _ when configuration.FindNode(node) is null && !isDrained => new(state, ResultCode.NoNode, $"there is no node {node}"),
             true when isDrained => new(state, ResultCode.Success, $"{node} is drained already"),
             true => new(
-                state with { Drained = [.. state.Drained.Add(node).Order()] }, ResultCode.Success, $"{node} is drained: its services leave, and nothing is started there"),
+                state with { Drained = [.. state.Drained.Add(node).Order()] }, ResultCode.Success,
+                    $"{node} is drained: its services are moved off, and none is started there"),
             false when !isDrained => new(state, ResultCode.Success, $"{node} was not drained"),
             _ => new(state with { Drained = state.Drained.Remove(node) }, ResultCode.Success, $"{node} may run services again"),
         };

@@ -37,7 +37,7 @@ internal sealed class ArbiterFile(string directory)
             }
 
             ArbiterSight read = ArbiterSight.Of(JsonSerializer.Deserialize<ArbiterPoint>(File.ReadAllBytes(FullName), Json));
-            return read.Era > 0 ? read : throw Unusable("it holds no point of the arbiter");
+            return read.Era > 0 ? read : throw Unusable("it contains no database position");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -51,8 +51,9 @@ internal sealed class ArbiterFile(string directory)
 
     private SettingsException Unusable(string reason, Exception? cause = null)
     {
-        string text = $"{FullName} cannot be used ({reason}): it remembers how far the database had counted. Repair it, or remove it if the "
-            + "database has surely forgotten nothing";
+        string text =
+            $"{FullName} cannot be used ({reason}). The file records the latest database position, to detect data loss. Repair it, or "
+            + "remove it if you are sure that the database has lost no committed data";
         return cause is null ? new SettingsException(text) : new SettingsException(text, cause);
     }
 }

@@ -16,9 +16,11 @@ internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTi
     /// <inheritdoc/>
     public IReadOnlyList<string> Degradations =>
     [
-        .. _failure is { } failure ? [$"how far the database counts cannot be written down: {failure}"] : Array.Empty<string>(),
-        .. view.Arbiter.IsTrusted ? [] : new[] { "the database went back (#1130): no lease is given, see `quorate arbiter status`" },
-        .. view.BeatFailure is { } beat ? new[] { $"this replica cannot beat, so it judges nobody: {beat}" } : [],
+        .. _failure is { } failure ? [$"cannot save the database position to the state directory: {failure}"] : Array.Empty<string>(),
+        .. view.Arbiter.IsTrusted ? [] : new[] {
+            "the database lost committed data (#1130): no leases are granted, see `quorate arbiter status`" },
+        .. view.BeatFailure is { } beat ? new[] {
+            $"cannot write the replica heartbeat, so failure detection is paused on this replica: {beat}" } : [],
     ];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -17,7 +17,7 @@ internal static class ConfigurationFile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw Unusable($"{failure.Message} Quorate:ConfigurationFile names the cluster.conf to read", failure);
+            throw Unusable($"{failure.Message} Set Quorate:ConfigurationFile to the path of cluster.conf", failure);
         }
 
         ConfigurationResult result = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);

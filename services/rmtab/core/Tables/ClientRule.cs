@@ -22,11 +22,11 @@ internal static class ClientRule
     public static string? Breach(ReadOnlySpan<char> host, ReadOnlySpan<char> path) => path switch
     {
         _ when host.IsEmpty => "there is no host before the path",
-        _ when host.ContainsAnyExcept(HostCharacters) => "the host has a character that is in no address and no name",
+        _ when host.ContainsAnyExcept(HostCharacters) => "the host contains an invalid character",
         not ['/', ..] => "the path is not absolute",
         [_, .., '/'] => "the path ends in a slash",
         _ when path.Contains(':') => "the path has a ':', which rpc.mountd takes for the end of the path",
-        _ when path.ContainsAny(NotInPaths) || path.ContainsAnyExceptInRange('\0', '\xff') => "the path has a character that no path can have",
+        _ when path.ContainsAny(NotInPaths) || path.ContainsAnyExceptInRange('\0', '\xff') => "the path contains an invalid character",
         _ when host.Length > HostLengthMax || path.Length > PathLengthMax || host.Length + path.Length > HostAndPathLengthMax =>
             "it is longer than rpc.mountd reads",
         _ => null,

@@ -13,7 +13,7 @@ public sealed class ClientTable : IEquatable<ClientTable>
     {
         foreach ((ClientKey client, uint count) in Counts)
         {
-            if ((count == 0 ? "it counts no mounts" : ClientRule.Breach(client.Host, client.Path)) is { } breach)
+            if ((count == 0 ? "the mount count is zero" : ClientRule.Breach(client.Host, client.Path)) is { } breach)
             {
                 throw new ArgumentException($"'{client.Host}:{client.Path}' cannot be in a table: {breach}", nameof(counts));
             }

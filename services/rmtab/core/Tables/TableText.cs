@@ -140,7 +140,7 @@ public static class TableText
         bool isAddressWithColons = host.Contains(':');
         if (isAddressWithColons && !IsVersion6(host))
         {
-            return "the host has a ':' and is no IPv6 address";
+            return "the host has a ':' but is not an IPv6 address";
         }
 
         ReadOnlySpan<char> directory = TablePath.WithoutTrailingSlashes(path);
@@ -167,7 +167,7 @@ public static class TableText
             int digit = Digits.IndexOf(char.ToLowerInvariant(character), StringComparison.Ordinal);
             if (digit < 0 || digit >= numberBase)
             {
-                return text[0] == '-' ? "the count is negative" : "the count is no number";
+                return text[0] == '-' ? "the count is negative" : "the count is not a number";
             }
 
             value = (value * (uint)numberBase) + (uint)digit;
@@ -178,6 +178,6 @@ public static class TableText
         }
 
         count = (uint)value;
-        return text.IsEmpty ? "the count is missing after the last ':'" : count == 0 ? "it counts no mounts" : null;
+        return text.IsEmpty ? "the count is missing after the last ':'" : count == 0 ? "the mount count is zero" : null;
     }
 }

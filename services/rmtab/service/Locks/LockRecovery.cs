@@ -77,7 +77,7 @@ internal sealed class LockRecovery(LockSettings settings)
 
         if (addresses.IsEmpty)
         {
-            return [Failed(Notifying, $"the service has no address that could be told; {NotReclaimed}")];
+            return [Failed(Notifying, $"the service has no address to send notifications from; {NotReclaimed}")];
         }
 
         await Turn.WaitAsync(cancellation);
@@ -169,7 +169,8 @@ internal sealed class LockRecovery(LockSettings settings)
             catch (OperationCanceledException)
             {
                 program.Kill(entireProcessTree: true);
-                return [Failed(operation, string.Create(CultureInfo.InvariantCulture, $"no end within {settings.NotifyTimeMax.TotalSeconds} s; {NotReclaimed}"))];
+                return [Failed(operation, string.Create(CultureInfo.InvariantCulture,
+                    $"timed out after {settings.NotifyTimeMax.TotalSeconds} s; {NotReclaimed}"))];
             }
         }
         catch (Win32Exception failure)
@@ -180,7 +181,7 @@ internal sealed class LockRecovery(LockSettings settings)
 
     /// <summary>Most of its complaints are in the system's log, and none on its standard error.</summary>
     private static string Reason(string complaint) =>
-        complaint.Trim() is { Length: > 0 } said ? $": {said.ReplaceLineEndings(", ")}" : ", as when the address has no host name";
+        complaint.Trim() is { Length: > 0 } said ? $": {said.ReplaceLineEndings(", ")}" : ", possibly because the address has no host name";
 
     /// <summary>With blanks and the like as mount tables write them, <c>\040</c>, which is how the kernel reads a path here.</summary>
     private static string Escaped(string path) =>

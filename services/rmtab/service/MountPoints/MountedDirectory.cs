@@ -60,10 +60,10 @@ internal sealed partial class MountedDirectory : IDisposable
             }
 
             string root = string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{handle.DangerousGetHandle()}");
-            string realPath = new FileInfo(root).LinkTarget ?? throw new IOException($"{root} is no link: /proc is not mounted");
+            string realPath = new FileInfo(root).LinkTarget ?? throw new IOException($"{root} is not a link: /proc is not mounted");
             if (realPath.AsSpan().ContainsAny(':', Unreadable))
             {
-                throw new IOException($"rpc.mountd keeps no clients of a directory whose name has a ':', or is not UTF-8: {realPath}");
+                throw new IOException($"rpc.mountd cannot track clients of a directory whose name has a ':' or is not UTF-8: {realPath}");
             }
 
             return new MountedDirectory(handle, root, status, realPath);

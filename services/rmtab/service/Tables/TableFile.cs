@@ -35,7 +35,7 @@ internal static class TableFile
             case { IsRegular: false }:
                 throw new IOException("Not an ordinary file");
             case { Size: > SizeMax } large:
-                throw new IOException($"{large.Size} bytes are more than a table can have ({SizeMax})");
+                throw new IOException($"The file has {large.Size} bytes; the limit is {SizeMax}");
             default:
                 // Held by itself, since a link may have taken its place by now.
                 using (HeldPath file = HeldPath.FindFile(path) ?? throw new IOException("It was replaced while it was being opened"))
@@ -74,7 +74,8 @@ internal static class TableFile
 
         if (kept.Length + added.Length > RejectedSizeMax)
         {
-            throw new IOException($"its bad lines do not fit into {path} ({RejectedSizeMax} bytes at most): look at both, and move them away");
+            throw new IOException(
+                $"its bad lines do not fit into {path} ({RejectedSizeMax} bytes at most): inspect both files and move them away");
         }
 
         DurableFile.Replace(path, Encoding.Latin1.GetBytes(kept + added), Private);

@@ -13,7 +13,7 @@ internal static partial class Log
     public static partial void EventIgnored(this ILogger logger, ServiceName service, string cause, string reason);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ServiceParked, EventName = nameof(CatalogueMessage.ServiceParked), Level = LogLevel.Critical,
-        Message = "#1203: Service {Service} is parked, nothing moves it: {Why}. This is a defect; keep the history and report it")]
+        Message = "#1203: Service {Service} is parked after an internal error: {Why}. This is a defect; keep the history and report it")]
     public static partial void ServiceParked(this ILogger logger, ServiceName service, string why);
 
     [LoggerMessage(EventId = 1204, Level = LogLevel.Warning,

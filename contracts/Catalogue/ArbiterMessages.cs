@@ -11,10 +11,10 @@ internal static class ArbiterMessages
     [
         new(CatalogueMessage.ArbiterWentBack, Alert, Quorum,
             "The database lost committed data: found <point>, expected at least <point>", ["Stored", "Highest"],
-            "A backup was restored, or a standby without the latest commits was promoted. The database no longer shows reliably where "
-            + "services run. Quorum dissolves and no node gets a lease.",
-            "If a newer copy of the database exists, stop the quorum replicas and restore that copy. Otherwise run `quorate arbiter "
-            + "status`, make sure that no node runs services, and run `quorate arbiter accept`."),
+            "A backup was restored, or a standby without the latest commits was promoted. "
+            + "The database no longer shows reliably where services run. Quorum dissolves and no node gets a lease.",
+            "If a newer copy of the database exists, stop the quorum replicas and restore that copy. "
+            + "Otherwise run `quorate arbiter status`, make sure that no node runs services, and run `quorate arbiter accept`."),
 
         new(CatalogueMessage.ArbiterAccepted, Warning, Quorum,
             "A database that lost committed data was accepted, era <number> begins", ["Era"],

@@ -12,8 +12,8 @@ internal static class DaemonMessages
         new(CatalogueMessage.QuorumDissolved, Emergency, Quorum,
             "Quorum Dissolved", [],
             "The online nodes have too few votes for quorum. Leases are not renewed, and the nodes stop their services.",
-            "Restore nodes or their network until `quorate status` shows quorate; services then start automatically. An unreachable node "
-            + "remains lost until it is fenced or confirms that its services have stopped."),
+            "Restore nodes or their network until `quorate status` shows quorate; services then start automatically. "
+            + "An unreachable node remains lost until it is fenced or confirms that its services have stopped."),
 
         new(CatalogueMessage.ServiceFailed, Alert, Scheduler,
             "Service <name> returned failure code.  Last owner: <name>", ["Service", "LastOwner"],
@@ -25,8 +25,8 @@ internal static class DaemonMessages
         new(CatalogueMessage.ServiceFailedOwnerUnknown, Alert, Scheduler,
             "Service <name> returned failure code.  Last owner: <integer>", ["Service", "LastOwnerId"],
             "The service failed as in #2. Its last owner is no longer in the configuration, so only the node id is shown.",
-            "Find the node's name in `quorate history SERVICE` and make sure that no resource of the service is active there. Then run "
-            + "`quorate disable SERVICE --confirm-stopped NODE` and `quorate enable SERVICE`."),
+            "Find the node's name in `quorate history SERVICE` and make sure that no resource of the service is active there. "
+            + "Then run `quorate disable SERVICE --confirm-stopped NODE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.InterventionRequired, Alert, Scheduler,
             "Administrator intervention required.", [],
@@ -35,10 +35,10 @@ internal static class DaemonMessages
 
         new(CatalogueMessage.ConfigurationUnreachable, Critical, Configuration,
             "Couldn't connect to ccsd!", [],
-            "The configuration could not be fetched: a starting process cannot reach the database, or no scheduler sent the configuration "
-            + "version that a node needs for an operation.",
-            "Check that the database and a scheduler are running, and that this process can connect to the database and the broker. The "
-            + "process retries for a limited time, and a refused start is retried."),
+            "The configuration could not be fetched: a starting process cannot reach the database, "
+            + "or no scheduler sent the configuration version that a node needs for an operation.",
+            "Check that the database and a scheduler are running, and that this process can connect to the database and the broker. "
+            + "The process retries for a limited time, and a refused start is retried."),
 
         new(CatalogueMessage.ServicesNotLoaded, Critical, Configuration,
             "Error loading services", [],
@@ -49,8 +49,8 @@ internal static class DaemonMessages
             "Error building resource tree", [],
             "Part of cluster.conf is not a valid resource tree. On a scheduler, the initial configuration has errors and is used without "
             + "that part. On a node, the service is unknown or has a resource without an agent, and is not started.",
-            "Run `quorate validate` on the file and correct the errors. If only one node reports this, upgrade it to the version of the "
-            + "others."),
+            "Run `quorate validate` on the file and correct the errors. "
+            + "If only one node reports this, upgrade it to the version of the others."),
 
         new(CatalogueMessage.StartupFailed, Critical, Scheduler,
             "Couldn't initialize services", [],
@@ -60,10 +60,10 @@ internal static class DaemonMessages
 
         new(CatalogueMessage.ClusterUnreachable, Critical, Executor,
             "Couldn't connect to cluster", [],
-            "No quorum replica responded to this node's heartbeats over the bus or HTTP, so the node has no lease. Replicas cannot admit a "
-            + "node while the database is unavailable.",
-            "Check PostgreSQL, the quorum replicas and the network between them and this node. The node keeps retrying and starts no "
-            + "services."),
+            "No quorum replica responded to this node's heartbeats over the bus or HTTP, so the node has no lease. "
+            + "Replicas cannot admit a node while the database is unavailable.",
+            "Check PostgreSQL, the quorum replicas and the network between them and this node. "
+            + "The node keeps retrying and starts no services."),
 
         new(CatalogueMessage.ListenerNotOpened, Critical, Quorum,
             "Couldn't set up listen socket", [],
@@ -72,22 +72,22 @@ internal static class DaemonMessages
 
         new(CatalogueMessage.StateListenerNotOpened, Critical, Scheduler,
             "Couldn't set up VF listen socket", [],
-            "The process could not open one of its queues within ten seconds of startup. The broker is unavailable, or a queue of that "
-            + "name exists with different arguments.",
-            "Check the broker's address and permissions. If the broker rejects the queue's arguments, delete the leftover queue. The "
-            + "process retries automatically."),
+            "The process could not open one of its queues within ten seconds of startup. "
+            + "The broker is unavailable, or a queue of that name exists with different arguments.",
+            "Check the broker's address and permissions. If the broker rejects the queue's arguments, delete the leftover queue. "
+            + "The process retries automatically."),
 
         new(CatalogueMessage.StopFailed, Critical, Scheduler,
             "RG <name> failed to stop; intervention required", ["Service"],
             "A resource failed to stop on the owner, or its stop could not be verified. The service is now failed.",
-            "Find the resource in `quorate history SERVICE` and stop it manually on that node. Then run `quorate disable SERVICE` and "
-            + "`quorate enable SERVICE`."),
+            "Find the resource in `quorate history SERVICE` and stop it manually on that node. "
+            + "Then run `quorate disable SERVICE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.CleanupAfterStartFailed, Critical, Scheduler,
             "Service <name> failed to stop cleanly", ["Service"],
             "A start failed, and so did the stop of the partly started resources. The service cannot start on another node.",
-            "Stop the remaining resources manually (`quorate history SERVICE` names them) or reboot the node. Then run `quorate disable "
-            + "SERVICE` and `quorate enable SERVICE`."),
+            "Stop the remaining resources manually (`quorate history SERVICE` names them) or reboot the node. "
+            + "Then run `quorate disable SERVICE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.StateNotSent, Error, Scheduler,
             "Failed to send <integer> bytes to <integer>", ["Bytes", "NodeId"],

@@ -22,8 +22,8 @@ internal static class EvaluationMessages
         new(CatalogueMessage.DomainScoreInvalid, Error, Scheduler,
             "Code path error: Invalid return from node_in_domain()", [],
             "An internal error occurred during service placement, such as an invalid failover domain score.",
-            "Report the bug with the log, the configuration and the service's history. If a service is named, only that service is "
-            + "skipped. Otherwise no service is placed, and placement is retried."),
+            "Report the bug with the log, the configuration and the service's history. "
+            + "If a service is named, only that service is skipped. Otherwise no service is placed, and placement is retried."),
 
         new(CatalogueMessage.EvaluationLockFailed, Error, Scheduler,
             "Unable to obtain cluster lock: <error>", ["Error"],
@@ -39,43 +39,43 @@ internal static class EvaluationMessages
 
         new(CatalogueMessage.FailbackNotRequested, Error, Scheduler,
             "Unable to inform partner to start failback", [],
-            "A preferred node joined, but the failback could not begin: the database write failed, or the current owner has no queue on "
-            + "the broker. The service keeps running on its current owner.",
-            Advice.Database + " If the database is healthy, check the owner's connection to the broker. The failback is retried "
-                + "automatically."),
+            "A preferred node joined, but the failback could not begin: "
+            + "the database write failed, or the current owner has no queue on the broker. The service keeps running on its current owner.",
+            Advice.Database + " If the database is healthy, check the owner's connection to the broker. "
+                + "The failback is retried automatically."),
 
         new(CatalogueMessage.TransitionNotInitialized, Error, Executor,
             "Cannot initialize services", [],
-            "The executor could not initialize a new incarnation, for example its operation records, and exits. The guard restarts the "
-            + "executor, and stops the node's services if the lease expires.",
+            "The executor could not initialize a new incarnation, for example its operation records, and exits. "
+            + "The guard restarts the executor, and stops the node's services if the lease expires.",
             "See the preceding line in the node's log. The usual cause is a full disk or an unwritable state directory."),
 
         new(CatalogueMessage.MessageHeaderNotReceived, Error, Scheduler,
             "Error receiving message header", [],
-            "A message body is empty, truncated or not JSON. The message was moved to the error queue, and the sender was notified if it "
-            + "named a reply queue.",
-            "Inspect the message with `quorate queues` and correct the sending program; docs/automation.md describes the format. Then run "
-            + "`quorate queues drop ID --yes`. Services are not affected."),
+            "A message body is empty, truncated or not JSON. "
+            + "The message was moved to the error queue, and the sender was notified if it named a reply queue.",
+            "Inspect the message with `quorate queues` and correct the sending program; docs/automation.md describes the format. "
+            + "Then run `quorate queues drop ID --yes`. Services are not affected."),
 
         new(CatalogueMessage.MessageMagicInvalid, Error, Scheduler,
             "Invalid magic: Wanted 0x<hex>, got 0x<hex>", ["Wanted", "Got"],
             "A message has an unsupported format or contract version and was moved to the error queue.",
-            "Inspect the message with `quorate queues`. If your own program sent it, change the program to send version 1. If Quorate sent "
-            + "it, upgrade all processes to the same version and run `quorate queues replay ID`."),
+            "Inspect the message with `quorate queues`. If your own program sent it, change the program to send version 1. "
+            + "If Quorate sent it, upgrade all processes to the same version and run `quorate queues replay ID`."),
 
         new(CatalogueMessage.MessageIncomplete, Error, Scheduler,
             "Error receiving entire request", [],
-            "A message has missing or invalid fields, or was published to the wrong exchange. It was moved to the error queue, and the "
-            + "sender was notified if it named a reply queue.",
-            "Read the error in `quorate queues`, correct the sending program and resend the message. Then run `quorate queues drop ID "
-            + "--yes`. Services are not affected."),
+            "A message has missing or invalid fields, or was published to the wrong exchange. "
+            + "It was moved to the error queue, and the sender was notified if it named a reply queue.",
+            "Read the error in `quorate queues`, correct the sending program and resend the message. "
+            + "Then run `quorate queues drop ID --yes`. Services are not affected."),
 
         new(CatalogueMessage.ActionReplyFailed, Error, Scheduler,
             "Error replying to action request.", [],
-            "A command was executed or refused, but the response could not be delivered: the reply queue does not exist or rejects "
-            + "messages.",
-            "Query the service's state, or resend the command with the same request id to get the stored response. If the error repeats, "
-            + "correct reply_to in the sending program."),
+            "A command was executed or refused, but the response could not be delivered: "
+            + "the reply queue does not exist or rejects messages.",
+            "Query the service's state, or resend the command with the same request id to get the stored response. "
+            + "If the error repeats, correct reply_to in the sending program."),
 
         new(CatalogueMessage.ReportLockFailed, Error, Scheduler,
             "Couldn't obtain lock for RG <name>: <error>", ["Service", "Error"],

@@ -27,13 +27,13 @@ internal static class FencingMessages
         new(CatalogueMessage.FenceDeviceFailed, Error, Quorum,
             "A fence device of node <name> failed: <text>", ["Node", "What"],
             "A fence agent could not be run, timed out or reported a failure. The next device or method is tried.",
-            "Check the device's address, user and password, and run its agent manually with the status action. Repair the device even if "
-            + "another method succeeded."),
+            "Check the device's address, user and password, and run its agent manually with the status action. "
+            + "Repair the device even if another method succeeded."),
 
         new(CatalogueMessage.FencingFailed, Alert, Quorum,
             "Fencing of node <name> failed, waiting for an administrator: <text>", ["Node", "Why"],
-            "All fence methods of the node failed in every round. The node may still be running its services, so they cannot start "
-            + "elsewhere.",
+            "All fence methods of the node failed in every round. "
+            + "The node may still be running its services, so they cannot start elsewhere.",
             "Run `quorate fence log` to see the device errors. If the node is lost, fencing is retried every minute; to proceed without "
             + "it, verify that the machine is powered off, then run `quorate fence ack NODE`. If the node is online, the request is not "
             + "retried: repair the device, then run `quorate fence NODE`. If a failed stop caused the fencing, stop the remaining "

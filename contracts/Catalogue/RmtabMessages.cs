@@ -16,10 +16,10 @@ internal static class RmtabMessages
 
         new(CatalogueMessage.RmtabNotReread, Error, Rmtab,
             "Failed to reread rmtab: <error>", ["Error"],
-            "The changed NFS client table could not be read, so the last valid version remains in use. If the message names lines, only "
-            + "those are invalid and were skipped.",
-            "Check the file and its file system. Invalid lines are saved in rmtab.rejected in the same directory; restore any real client "
-            + "manually as HOST:PATH:0x00000001."),
+            "The changed NFS client table could not be read, so the last valid version remains in use. "
+            + "If the message names lines, only those are invalid and were skipped.",
+            "Check the file and its file system. "
+            + "Invalid lines are saved in rmtab.rejected in the same directory; restore any real client manually as HOST:PATH:0x00000001."),
 
         new(CatalogueMessage.RmtabUpdateNotPruned, Error, Rmtab,
             "Failed to prune rmtab: <error>", ["Error"],
@@ -53,29 +53,29 @@ internal static class RmtabMessages
 
         new(CatalogueMessage.PrivateRmtabNotRead, Error, Rmtab,
             "Failed to read <filename>: <error>", ["File", "Error"],
-            "The client list on the exported file system could not be read when the export started. If the message names lines, only those "
-            + "are invalid.",
-            "Check the file and its file system. The last list received over the bus is used instead. Invalid lines are saved in "
-            + "rmtab.rejected in the same directory."),
+            "The client list on the exported file system could not be read when the export started. "
+            + "If the message names lines, only those are invalid.",
+            "Check the file and its file system. The last list received over the bus is used instead. "
+            + "Invalid lines are saved in rmtab.rejected in the same directory."),
 
         new(CatalogueMessage.SystemRmtabNotRead, Error, Rmtab,
             "Failed to read /var/lib/nfs/rmtab: <error>", ["Error"],
-            "The node's NFS client table could not be read when an export started, so the export's clients are not merged yet. If the "
-            + "message names lines, only those are invalid.",
-            "Check the file's permissions and its file system; the merge is retried. Invalid lines are saved in rmtab.rejected in the same "
-            + "directory."),
+            "The node's NFS client table could not be read when an export started, so the export's clients are not merged yet. "
+            + "If the message names lines, only those are invalid.",
+            "Check the file's permissions and its file system; the merge is retried. "
+            + "Invalid lines are saved in rmtab.rejected in the same directory."),
 
         new(CatalogueMessage.SystemRmtabNotPruned, Error, Rmtab,
             "Failed to prune rmtab: <error>", ["Error"],
-            "The mount point was inaccessible when the export started, so its entries in the client table cannot be identified. All "
-            + "entries are kept.",
+            "The mount point was inaccessible when the export started, so its entries in the client table cannot be identified. "
+            + "All entries are kept.",
             "Check that the file system is mounted, then restart the service that contains the export."),
 
         new(CatalogueMessage.SystemRmtabNotWritten, Error, Rmtab,
             "Failed to write /var/lib/nfs/rmtab: <error>", ["Error"],
             "The merged client list could not be written to the node's table. The previous table is intact.",
-            "Check free space and permissions in /var/lib/nfs, and whether another program holds .rmtab.lock. The write is retried. Until "
-            + "it succeeds, clients of the previous owner may get stale file handles."),
+            "Check free space and permissions in /var/lib/nfs, and whether another program holds .rmtab.lock. The write is retried. "
+            + "Until it succeeds, clients of the previous owner may get stale file handles."),
 
         new(CatalogueMessage.PrivateRmtabNotWritten, Error, Rmtab,
             "Failed to write <filename>: <error>", ["File", "Error"],
@@ -84,8 +84,8 @@ internal static class RmtabMessages
 
         new(CatalogueMessage.RmtabNotInitialized, Error, Rmtab,
             "Couldn't initialize - exiting", [],
-            "The clurmtabd command failed to start and exits; the preceding message gives the reason. The quorate-rmtab service logs #8 "
-            + "instead.",
+            "The clurmtabd command failed to start and exits; the preceding message gives the reason. "
+            + "The quorate-rmtab service logs #8 instead.",
             "Correct the preceding error and restart clurmtabd."),
 
         new(CatalogueMessage.RmtabNotDetached, Error, Rmtab,

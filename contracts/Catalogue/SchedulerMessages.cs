@@ -13,7 +13,7 @@ internal static class SchedulerMessages
             "Service <name> is parked after an internal error: <text>", ["Service", "Why"],
             "An internal error occurred for this service. To prevent split-brain, it is parked (quarantined) and is not started or moved. "
             + "Other services are not affected.",
-            "Check where the service runs, with `quorate status` and on the nodes. Save `quorate history SERVICE` and the scheduler's log "
-            + "for a bug report, then run `quorate unpark SERVICE`."),
+            "Check where the service runs, with `quorate status` and on the nodes. "
+            + "Save `quorate history SERVICE` and the scheduler's log for a bug report, then run `quorate unpark SERVICE`."),
     ];
 }

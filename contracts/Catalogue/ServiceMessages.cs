@@ -17,8 +17,8 @@ internal static class ServiceMessages
         new(CatalogueMessage.StartRefusedServiceFailed, Error, Scheduler,
             "Service <name> has failed on all applicable members; can not start.", ["Service"],
             "The service is failed because a stop could not be verified. Starting it could run it on two nodes (split-brain).",
-            "Find the last owner with `quorate why SERVICE` and make sure that no resource of the service is active there. Then run "
-            + "`quorate disable SERVICE` and `quorate enable SERVICE`."),
+            "Find the last owner with `quorate why SERVICE` and make sure that no resource of the service is active there. "
+            + "Then run `quorate disable SERVICE` and `quorate enable SERVICE`."),
 
         new(CatalogueMessage.StartInvalidState, Error, Scheduler,
             "Cannot start service <name>: Invalid State <integer>", ["Service", "State"],
@@ -98,8 +98,8 @@ internal static class ServiceMessages
         new(CatalogueMessage.RelocateConnectionFailed, Error, Scheduler,
             "Failed opening connection to member #<integer>", ["NodeId"],
             "The target node of a relocation is online but has no queue on the broker, so the start was not delivered.",
-            "Check the node's connection to the broker. The start is resent at its deadline and when the node reconnects. No other node is "
-            + "tried meanwhile, because a start cannot be revoked."),
+            "Check the node's connection to the broker. The start is resent at its deadline and when the node reconnects. "
+            + "No other node is tried meanwhile, because a start cannot be revoked."),
 
         new(CatalogueMessage.RelocateRequestNotSent, Error, Scheduler,
             "Error sending relocate request to member #<integer>", ["NodeId"],
@@ -109,8 +109,8 @@ internal static class ServiceMessages
         new(CatalogueMessage.RelocateReplyMangled, Error, Scheduler,
             "Mangled reply from member #<integer> during RG relocate", ["NodeId"],
             "The result of a relocation came from a node or incarnation that was not sent the operation, and was ignored.",
-            "The operation is resent to the target node at its deadline. Identify the sender, and check whether two clusters share a "
-            + "broker without distinct prefixes."),
+            "The operation is resent to the target node at its deadline. "
+            + "Identify the sender, and check whether two clusters share a broker without distinct prefixes."),
 
         new(CatalogueMessage.RelocateReplyInvalid, Error, Scheduler,
             "Invalid reply from member <integer> during relocate operation!", ["NodeId"],
@@ -133,8 +133,8 @@ internal static class ServiceMessages
             "Run `quorate why SERVICE` for the cause and the next step, and `quorate logs SERVICE` for the agent's output."),
         new(CatalogueMessage.RanWithoutOrder, Warning, Executor,
             "<name> was found running on <node> outside cluster control; stopping it there", ["Service", "Node"],
-            "A joining node found the service already running. It was started outside Quorate, at boot or manually, and may have run on "
-            + "two nodes at once (split-brain).",
+            "A joining node found the service already running. "
+            + "It was started outside Quorate, at boot or manually, and may have run on two nodes at once (split-brain).",
             "Let only Quorate start the service: use `systemctl disable` for its units, `virsh autostart --disable` for its guest and "
             + "`noauto` for its file systems in /etc/fstab. Check any shared storage for corruption."),
     ];

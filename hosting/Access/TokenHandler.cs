@@ -39,10 +39,10 @@ internal sealed class TokenHandler(
         return ApiProblem.WriteAsync(
             Context, StatusCodes.Status401Unauthorized, "a token is needed",
             Sent() is { Length: > 0 }
-                ? "this token is not known here and may have been replaced. Ask an administrator to add one to Quorate:TokensFile with "
-                    + "quorate token new"
-                : $"a token of role {RoleNeeded()} is required. Send Authorization: Bearer TOKEN; for the quorate command, set "
-                    + "QUORATE_TOKEN, QUORATE_TOKEN_FILE or --token-file. Create a token with quorate token new");
+                ? "this token is not known here and may have been replaced. "
+                    + "Ask an administrator to add one to Quorate:TokensFile with quorate token new"
+                : $"a token of role {RoleNeeded()} is required. Send Authorization: Bearer TOKEN; for the quorate command, "
+                    + "set QUORATE_TOKEN, QUORATE_TOKEN_FILE or --token-file. Create a token with quorate token new");
     }
 
     protected override Task HandleForbiddenAsync(AuthenticationProperties properties) => ApiProblem.WriteAsync(

@@ -69,8 +69,8 @@ internal sealed class CheckedEnvelope(string prefix) : IMessageDeserializer
             {
                 throw new BodyRefusedException(
                     CatalogueMessage.MessageIncomplete,
-                    $"the envelope's {field} cannot be read: {failure.Message} Use GUIDs for ids and URIs for addresses, or send plain "
-                    + "JSON");
+                    $"the envelope's {field} cannot be read: "
+                    + $"{failure.Message} Use GUIDs for ids and URIs for addresses, or send plain JSON");
             }
         }
     }
@@ -84,8 +84,8 @@ internal sealed class CheckedEnvelope(string prefix) : IMessageDeserializer
         {
             throw new BodyRefusedException(
                 CatalogueMessage.MessageHeaderNotReceived,
-                "the body has no envelope: messageType or message is missing. Send plain JSON as application/json to the exchange of its "
-                + "type");
+                "the body has no envelope: messageType or message is missing. "
+                + "Send plain JSON as application/json to the exchange of its type");
         }
         string[] types = [.. named.EnumerateArray().Where(static type => type.ValueKind == JsonValueKind.String).Select(static type => type.GetString()!)];
         BodyCheck.RequireSame(origin, types);

@@ -136,8 +136,8 @@ internal sealed class BrokerQueues(QuorateOptions options)
         if (delivery.IsForeign)
         {
             return
-                $"{delivery.View(bodyMax: 0).Id} stays parked: its sender is not authorized to send this message; identify the sender, "
-                + "then drop the message";
+                $"{delivery.View(bodyMax: 0).Id} stays parked: its sender is not authorized to send this message; "
+                + "identify the sender, then drop the message";
         }
         // The client has no timeout for a confirm, and the caller's lock blocks the other replicas meanwhile.
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

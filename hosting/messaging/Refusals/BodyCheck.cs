@@ -115,8 +115,8 @@ internal static partial class BodyCheck
         {
             throw new BodyRefusedException(
                 CatalogueMessage.MessageIncomplete,
-                "cannot determine what type of message this is: publish it to the exchange of its type, such as EnableService, or set the "
-                + $"header MT-MessageType to {UrnPrefix}{typeof(ICommand).Namespace}:TYPE");
+                "cannot determine what type of message this is: publish it to the exchange of its type, such as EnableService, "
+                + $"or set the header MT-MessageType to {UrnPrefix}{typeof(ICommand).Namespace}:TYPE");
         }
         // What is not ours at all (a fault, a ping of the bus itself) is for the bus to judge, which puts aside without a word what nobody handles.
         bool mustBeOurs = origin?.Urn is { } sent && Types.ContainsKey(sent);
@@ -149,8 +149,8 @@ internal static partial class BodyCheck
         if (urns.FirstOrDefault(urn => !urn.Equals(origin.Urn, StringComparison.OrdinalIgnoreCase) && Types.ContainsKey(urn)) is { } other)
         {
             throw new ForeignMessageException(
-                $"a message of type '{Shortened(other)}' was published to the exchange '{Shortened(origin.Exchange)}': publish it to the "
-                + "exchange of its own type");
+                $"a message of type '{Shortened(other)}' was published to the exchange '{Shortened(origin.Exchange)}': "
+                + "publish it to the exchange of its own type");
         }
     }
 

@@ -108,8 +108,8 @@ internal sealed class RefusalFilter(
             Result = ResultCode.Fail,
             Code = (int)ResultCode.Fail,
             Reasons = [
-                $"the command could not be handled: {why}; its message is parked and takes effect if an operator replays it (quorate "
-                + "queues)"],
+                $"the command could not be handled: {why}; "
+                + "its message is parked and takes effect if an operator replays it (quorate queues)"],
         };
         await bus.TryDeliverAsync(answer, typeof(CommandAnswered), null, CancellationToken.None);
         if (Deliveries.ReplyToOf(context) is { } sender)

@@ -69,8 +69,8 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
         catch (OperationInterruptedException refused) when (refused.ShutdownReason?.ReplyCode == AccessRefused)
         {
             throw new InvalidOperationException(
-                $"the broker denied the response to {to.Address}: this service's user needs the permission to write to "
-                + "amq.default", refused);
+                $"the broker denied the response to {to.Address}: this service's user needs the permission to write to amq.default",
+                refused);
         }
     }
 

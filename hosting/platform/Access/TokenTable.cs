@@ -44,8 +44,8 @@ public sealed class TokenTable
         if (tokens.Count == 0 && problems.Count == 0)
         {
             problems.Add(
-                $"{source} holds no token, so all requests would be denied. Run quorate token new --role operator --name NAME --file "
-                + $"{source}");
+                $"{source} holds no token, so all requests would be denied. "
+                + $"Run quorate token new --role operator --name NAME --file {source}");
         }
         return problems.Count == 0 ? new TokenTable(tokens.ToImmutable()) : throw new SettingsException(problems);
     }

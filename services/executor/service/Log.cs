@@ -118,8 +118,8 @@ internal static partial class Log
     public static partial void FinishRefused(this ILogger logger, NodeAction action, string service, long epoch, string reason);
 
     [LoggerMessage(EventId = 1339, Level = LogLevel.Error,
-        Message = "The result for {Service}, epoch {Epoch}, is reported but cannot be saved: {Reason}. Check free space in the executor's "
-            + "state directory")]
+        Message = "The result for {Service}, epoch {Epoch}, is reported but cannot be saved: {Reason}. "
+            + "Check free space in the executor's state directory")]
     public static partial void AnswerNotKept(this ILogger logger, string service, long epoch, string reason);
 
     [LoggerMessage(EventId = 1340, Level = LogLevel.Debug, Message = "{Service}: {Resource} {Action}: {End} {ExitCode} after {Milliseconds} ms")]
@@ -149,13 +149,13 @@ internal static partial class Log
     public static partial void SubtreeRestarted(this ILogger logger, string service, string subtree, int count, int max);
 
     [LoggerMessage(EventId = 1346, Level = LogLevel.Error,
-        Message = "{Service}: non-critical {Subtree} is left stopped; the rest keeps running. Restart it with `quorate convalesce "
-            + "{Service}`")]
+        Message = "{Service}: non-critical {Subtree} is left stopped; the rest keeps running. "
+            + "Restart it with `quorate convalesce {Service}`")]
     public static partial void SubtreeLeftStopped(this ILogger logger, string service, string subtree);
 
     [LoggerMessage(EventId = 1362, Level = LogLevel.Error,
-        Message = "{Service}: cannot stop the failed non-critical {Subtree}: {Reason}. The service keeps running; the stop is retried when "
-            + "the service stops")]
+        Message = "{Service}: cannot stop the failed non-critical {Subtree}: {Reason}. "
+            + "The service keeps running; the stop is retried when the service stops")]
     public static partial void SubtreeNotStopped(this ILogger logger, string service, string subtree, string reason);
 
     [LoggerMessage(EventId = 1363, Level = LogLevel.Error,

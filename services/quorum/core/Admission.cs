@@ -187,8 +187,8 @@ public static class Admission
         return heartbeat.ProvenEnded.Contains(earlier.Incarnation)
             ? Admit(situation, earlier.Become(LeaseState.Left, situation.Now, "its guard verified that all services have stopped"))
             : new AdmissionDecision.Refuse(
-                $"node '{heartbeat.Node}' has another incarnation that is {earlier.State.ToString().ToLowerInvariant()}; that one must "
-                + "leave, be verified stopped or be fenced first",
+                $"node '{heartbeat.Node}' has another incarnation that is {earlier.State.ToString().ToLowerInvariant()}; "
+                + "that one must leave, be verified stopped or be fenced first",
                 earlier.Incarnation);
     }
 

@@ -74,6 +74,6 @@ public static class TimeFencing
 
     private static string ReasonFor(LeaseRow row) => row.GrantedIn == 0
         ? "lost, and was never given a lease"
-        : $"its guard has ended all services (self-fencing): {(row.StopDeadline + row.Watchdog).TotalMilliseconds:0} ms passed after its "
-            + "lease expired";
+        : "its guard has ended all services (self-fencing): "
+            + $"{(row.StopDeadline + row.Watchdog).TotalMilliseconds:0} ms passed after its lease expired";
 }

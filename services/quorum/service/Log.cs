@@ -60,8 +60,8 @@ internal static partial class Log
     public static partial void FencingInterrupted(this ILogger logger, string node, string reason);
 
     [LoggerMessage(EventId = 1115, Level = LogLevel.Warning,
-        Message = "Fencing of node {Node}, incarnation {Incarnation}, stopped on this replica: another replica took over, or fencing is no "
-            + "longer permitted")]
+        Message = "Fencing of node {Node}, incarnation {Incarnation}, stopped on this replica: "
+            + "another replica took over, or fencing is no longer permitted")]
     public static partial void FencingNotOurs(this ILogger logger, string node, string incarnation);
 
     [LoggerMessage(EventId = 1116, Level = LogLevel.Error, Message = "Fencing of node {Node}: round {Round} of {Rounds} failed: {Reason}")]
@@ -127,8 +127,8 @@ internal static partial class Log
     public static partial void ConfigurationUnusable(this ILogger logger, int version, string digest);
 
     [LoggerMessage(EventId = 1138, Level = LogLevel.Warning,
-        Message = "Using the stored configuration (version {Stored}), not {File} (version {Offered}). Run `quorate config apply` to change "
-            + "it")]
+        Message = "Using the stored configuration (version {Stored}), not {File} (version {Offered}). "
+            + "Run `quorate config apply` to change it")]
     public static partial void StoredConfigurationUsed(this ILogger logger, int stored, string file, int offered);
 
     [LoggerMessage(EventId = 1136, Level = LogLevel.Warning, Message = "Request {RequestId}: {Result}, {Reason}")]

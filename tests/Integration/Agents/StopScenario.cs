@@ -25,8 +25,8 @@ internal sealed class StopScenario(ExecutingNode node, string services)
     public async Task LoseLeaseAsync()
     {
         node.AnswersHeartbeats = false;
-        await node.UntilAsync(() => node.Log.Any(line => line.Contains(
-            "ended, all services verified", StringComparison.Ordinal)), "the end");
+        await node.UntilAsync(
+            () => node.Log.Any(line => line.Contains("ended, all services verified", StringComparison.Ordinal)), "the end");
         Assert.DoesNotContain(node.Log, line => line.Contains("[1411]", StringComparison.Ordinal));
     }
 }

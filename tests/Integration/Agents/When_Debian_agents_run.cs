@@ -67,8 +67,9 @@ public sealed class When_Debian_agents_run : IAsyncLifetime, IAsyncDisposable
 
         OperationEnded stopped = await _node.Node.OrderAsync(NodeAction.Stop, 1, _node.Node.Configure(resources));
 
-        Assert.True(stopped is { Outcome: OperationOutcome.Succeeded, IsRunning: false, Detail
-            : "every resource is verified stopped" }, stopped.Detail);
+        Assert.True(
+            stopped is { Outcome: OperationOutcome.Succeeded, IsRunning: false, Detail: "every resource is verified stopped" },
+            stopped.Detail);
     }
 
     [DebianAgentsFact]

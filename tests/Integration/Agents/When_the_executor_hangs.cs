@@ -39,7 +39,7 @@ public sealed class When_the_executor_hangs : IAsyncLifetime, IAsyncDisposable
         Assert.Empty(_node.Node.View.MayRun);
         // Within its deadline: nothing was left for an escalation.
         Assert.DoesNotContain(_node.Node.Log, line => line.Contains("[1411]", StringComparison.Ordinal));
-        Assert.Contains(_node.Node.Log, line => line.Contains(
-            $"incarnation {first} ended, all services verified stopped", StringComparison.Ordinal));
+        Assert.Contains(
+            _node.Node.Log, line => line.Contains($"incarnation {first} ended, all services verified stopped", StringComparison.Ordinal));
     }
 }

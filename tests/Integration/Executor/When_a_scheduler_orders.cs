@@ -237,8 +237,8 @@ public sealed class When_a_scheduler_orders : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal((OperationOutcome.Failed, "ocf:w", (int?)null), (stopped.Outcome, stopped.Resource, stopped.ExitCode));
         Assert.Equal(
-            "not verified stopped: the monitor of ocf:w says that it still runs, although its stop returned 0. If ocf:w cannot report that "
-            + "it is stopped (a hook script), set __trust_stop=\"1\" on it",
+            "not verified stopped: the monitor of ocf:w says that it still runs, although its stop returned 0. "
+            + "If ocf:w cannot report that it is stopped (a hook script), set __trust_stop=\"1\" on it",
             stopped.Detail);
     }
 

@@ -50,8 +50,8 @@ public sealed class When_a_service_runs_before_its_node_does : IAsyncDisposable
 
         await _node.UntilAsync(() => _node.Logs.Logged(1349).Count > 0, "it is said that it does not stop");
         Assert.Contains(
-            "service:web is running on n1 outside cluster control and could not be "
-            + "stopped", Assert.Single(_node.Logs.Logged(1349)), StringComparison.Ordinal);
+            "service:web is running on n1 outside cluster control and could not be stopped",
+            Assert.Single(_node.Logs.Logged(1349)), StringComparison.Ordinal);
     }
 
     /// <summary>Starts the node while "web" runs.</summary>

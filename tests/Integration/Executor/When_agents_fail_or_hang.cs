@@ -52,8 +52,8 @@ public sealed class When_agents_fail_or_hang : IAsyncLifetime, IAsyncDisposable
 
         Assert.Equal((OperationOutcome.Failed, "ocf:ip", (int?)null), (answer.Outcome, answer.Resource, answer.ExitCode));
         Assert.Equal(
-            "stop of ocf:ip returned 1 (generic error); not verified stopped: the monitor of ocf:ip says that it still "
-            + "runs", answer.Detail);
+            "stop of ocf:ip returned 1 (generic error); not verified stopped: the monitor of ocf:ip says that it still runs",
+            answer.Detail);
         Assert.Equal(["stop script", "stop ip", "stop fs"], Done()[3..]);
         Assert.Equal((false, true, false), (Runs("fs"), Runs("ip"), Runs("script")));
     }

@@ -90,9 +90,9 @@ public sealed class When_a_watchdog_is_fed : IDisposable
         await node.RemoveAsync();
 
         Assert.Equal(3, code);
-        Assert.Contains(what == "file"
-            ? $"{path} is not a usable "
-                + "watchdog" : $"the watchdog {path} cannot be opened: open: No such file", errors, StringComparison.Ordinal);
+        Assert.Contains(
+            what == "file" ? $"{path} is not a usable watchdog" : $"the watchdog {path} cannot be opened: open: No such file",
+            errors, StringComparison.Ordinal);
     }
 
     [Theory]

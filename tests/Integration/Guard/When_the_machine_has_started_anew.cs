@@ -55,8 +55,8 @@ public sealed class When_the_machine_has_started_anew
         await File.WriteAllTextAsync(file, "1 reboot open another life\n");
         await using (GuardProcess guard = node.Serve())
         {
-            await GuardedNode.UntilAsync(() => node.Log.Any(line => line.Contains(
-                "not verified stopped", StringComparison.Ordinal)), "a round has failed");
+            await GuardedNode.UntilAsync(
+                () => node.Log.Any(line => line.Contains("not verified stopped", StringComparison.Ordinal)), "a round has failed");
 
             using Process kill = Process.Start("kill", ["-TERM", $"{guard.Id}"]);
 

@@ -28,8 +28,8 @@ public sealed class When_an_order_to_fence_fails : IDisposable
         await replica.PassAsync(RetriedWithin, All);
 
         Assert.StartsWith(
-            "#1122: Fencing of node n3 failed, waiting for an administrator: the node is online, so fencing is not retried; repair its "
-            + "devices, then run quorate fence n3: method 1",
+            "#1122: Fencing of node n3 failed, waiting for an administrator: the node is online, so fencing is not retried; "
+            + "repair its devices, then run quorate fence n3: method 1",
             raised.Text, StringComparison.Ordinal);
         Assert.Equal(calls, _agent.Calls.Count);
         Assert.Equal(HeartbeatVerdict.Granted, (await replica.BeatAsync("n3", "c")).Verdict);

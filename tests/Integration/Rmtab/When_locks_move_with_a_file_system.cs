@@ -108,8 +108,8 @@ public sealed class When_locks_move_with_a_file_system : IDisposable
         ImmutableArray<RaisedMessage> raised = await recovery.NotifyAsync(recovery.Begin(MountPoint).TakeOver(), [], CancellationToken.None);
 
         Assert.Equal([
-            "#72: clunfsops: NFS syscall sm-notify failed: the service has no address to send notifications from; clients do not reclaim "
-            + "their locks."], Texts(raised));
+            "#72: clunfsops: NFS syscall sm-notify failed: the service has no address to send notifications from; "
+            + "clients do not reclaim their locks."], Texts(raised));
     }
 
     /// <summary>

@@ -119,8 +119,8 @@ public sealed class When_a_guard_is_asked_to_adjust_a_service
         JournalEntry known = JournalRules.AfterBegin(Started(), Begin(2, action, New), []);
 
         Assert.Contains(
-            "not verified "
-            + "stopped", JournalRules.RefuseBegin(known, Begin(3, NodeAction.Start, New), hasLease: true), StringComparison.Ordinal);
+            "not verified stopped",
+            JournalRules.RefuseBegin(known, Begin(3, NodeAction.Start, New), hasLease: true), StringComparison.Ordinal);
     }
 
     /// <summary>An agent that takes over new values does something; like a start it needs a lease and a service that may run.</summary>

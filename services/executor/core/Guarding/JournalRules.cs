@@ -93,8 +93,8 @@ public static class JournalRules
         : known.Action is NodeAction.Stop or NodeAction.Migrate && finish is { Outcome: OperationOutcome.Succeeded, IsStopProven: false }
             ? "a stop succeeds only when it is verified"
         : finish.IsStopProven && known.StartEpoch != finish.StartEpoch
-            ? $"{finish.Service} was started here in epoch {known.StartEpoch}, but the verified stop is for the start of epoch "
-                + $"{finish.StartEpoch}"
+            ? $"{finish.Service} was started here in epoch {known.StartEpoch}, "
+                + $"but the verified stop is for the start of epoch {finish.StartEpoch}"
         : null;
 
     /// <summary>The journal once an operation has ended.</summary>

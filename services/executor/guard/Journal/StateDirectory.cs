@@ -80,8 +80,8 @@ internal sealed class StateDirectory : IDisposable
                 _ = Libc.Close(held);
                 string holder = File.Exists(holderFile) ? File.ReadAllText(holderFile) : "unknown";
                 throw new StateDirectoryException(
-                    $"another guard (process {holder}) holds {name}: stop that guard, or give this node its own state "
-                    + "directory") { IsInUse = true };
+                    $"another guard (process {holder}) holds {name}: "
+                    + "stop that guard, or give this node its own state directory") { IsInUse = true };
             }
 
             File.WriteAllText(holderFile, Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
@@ -209,6 +209,6 @@ internal sealed class StateDirectory : IDisposable
     }
 
     private static StateDirectoryException Unreadable(string file, Exception failure) => new(
-        $"{file} is unreadable ({failure.Message}): make sure that no service is running on this node, then delete the file and restart "
-        + "the guard", failure);
+        $"{file} is unreadable ({failure.Message}): "
+        + "make sure that no service is running on this node, then delete the file and restart the guard", failure);
 }

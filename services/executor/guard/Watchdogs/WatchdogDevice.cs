@@ -32,8 +32,8 @@ internal sealed unsafe class WatchdogDevice : IWatchdogDevice
         if (descriptor < 0)
         {
             throw new WatchdogException(
-                $"the watchdog {path} cannot be opened: {Libc.Failure("open").Message}; check whether systemd (RuntimeWatchdogSec), sbd or "
-                + "watchdogd is using it");
+                $"the watchdog {path} cannot be opened: {Libc.Failure("open").Message}; "
+                + "check whether systemd (RuntimeWatchdogSec), sbd or watchdogd is using it");
         }
 
         int seconds = timeoutSeconds;

@@ -21,8 +21,8 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
         {
             messages.Raise(CatalogueMessage.ConfigurationUnreachable, order.Service);
             return new TreeLookup(null,
-                $"configuration version {order.ConfigurationVersion} ({Short(order)}) is not on this node and no scheduler sent it: check "
-                + "the schedulers and the broker");
+                $"configuration version {order.ConfigurationVersion} ({Short(order)}) is not on this node and no scheduler sent it: "
+                + "check the schedulers and the broker");
         }
 
         if (result.Configuration is not { } configuration)
@@ -49,8 +49,8 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
 
         TellNoTree(order);
         return new TreeLookup(null,
-            $"{node.Label} (line {node.Line}) names no agent that this version can run; use an ocf resource with "
-            + "agent=\"provider:Type\"", node.Label);
+            $"{node.Label} (line {node.Line}) names no agent that this version can run; use an ocf resource with agent=\"provider:Type\"",
+            node.Label);
     }
 
     /// <summary>Only what is to run needs the tree of a configuration: whatever runs is stopped and probed by the tree it was started with (rule S10).</summary>

@@ -52,8 +52,8 @@ internal sealed class ArbiterFile(string directory)
     private SettingsException Unusable(string reason, Exception? cause = null)
     {
         string text =
-            $"{FullName} cannot be used ({reason}). The file records the latest database position, to detect data loss. Repair it, or "
-            + "remove it if you are sure that the database has lost no committed data";
+            $"{FullName} cannot be used ({reason}). The file records the latest database position, to detect data loss. "
+            + "Repair it, or remove it if you are sure that the database has lost no committed data";
         return cause is null ? new SettingsException(text) : new SettingsException(text, cause);
     }
 }

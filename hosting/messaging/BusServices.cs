@@ -84,20 +84,15 @@ public static class BusServices
     {
         // A line for each request (a heartbeat is one) would bury what an operator looks for.
         logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
-        if (Processes.Systemd.LogsToJournal())
-        {
-            return logging.AddSystemdConsole();
-        }
-
         logging.AddSimpleConsole(static console =>
         {
             console.SingleLine = true;
             console.UseUtcTimestamp = true;
             console.IncludeScopes = false;
-            console.TimestampFormat = "yyyy-MM-ddTHH:mm:ss.fffZ ";
+            console.TimestampFormat = Processes.LogLayout.TimestampFormat;
             console.ColorBehavior = LoggerColorBehavior.Disabled;
         });
-        return logging;
+        return Processes.Systemd.LogsToJournal() ? logging.AddSystemdConsole() : logging;
     }
 
     internal static void AddCommon(IServiceCollection services, QuorateOptions options)

@@ -42,7 +42,7 @@ public static class ProgramRun
             await TellAsync(host, component, failure);
             return ExitNotStarted;
         }
-        Systemd.NotifyReady(Console.Error.WriteLine);
+        Systemd.NotifyReady(problem => host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(Category).NotNotified(problem));
         await host.WaitForShutdownAsync(cancellationToken);
         return 0;
     }
@@ -53,8 +53,14 @@ public static class ProgramRun
     /// <returns><see cref="ExitUnusableSettings"/>.</returns>
     public static async Task<int> RefuseAsync(TextWriter error, SettingsException unusable)
     {
-        await error.WriteLineAsync(unusable.Message);
-        await error.WriteLineAsync(MessageText.Format(CatalogueMessage.StartupFailed));
+        bool isJournal = Systemd.LogsToJournal();
+        foreach (string problem in unusable.Problems)
+        {
+            await error.WriteLineAsync(LogLayout.Format("crit", Category, Log.NotStartedId, problem, isJournal));
+        }
+
+        string text = MessageText.Format(CatalogueMessage.StartupFailed);
+        await error.WriteLineAsync(LogLayout.Format("crit", Category, (int)CatalogueMessage.StartupFailed, text, isJournal));
         return ExitUnusableSettings;
     }
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using Quorate.Contracts;
 using Quorate.Executor.Guard.Native;
@@ -7,12 +6,13 @@ using Quorate.Hosting.Processes;
 namespace Quorate.Executor.Guard;
 
 /// <summary>
-/// The guard's log: one line an event on standard error, <c>TIME LEVEL [EVENT] NODE: TEXT</c>. A thread of its own writes, and lines
+/// The guard's log: one line an event on standard error, in the <see cref="LogLayout"/>. A thread of its own writes, and lines
 /// that do not fit are counted and dropped: a full pipe must never keep a guard from its deadline. The library's logging is left
 /// out to start fast and stay small; events 1400 to 1499, and #69 of the catalogue.
 /// </summary>
 internal sealed class Log : IDisposable
 {
+    private const string Category = "Quorate.Executor.Guard";
     private const int LinesMax = 1024;
     private const int TextMax = 4096;
     private const int StandardError = 2;
@@ -40,10 +40,10 @@ internal sealed class Log : IDisposable
     public void ExecutorStarted(int process) => Add("info", 1402, $"executor started, process {process}");
 
     public void ExecutorSilent(TimeSpan waited) =>
-        Add("warn", 1428, $"the executor does not take up the next incarnation within {waited.TotalSeconds:F0} s, and is killed");
+        Add("warn", 1428, $"the executor did not accept the new incarnation within {waited.TotalSeconds:F0} s; killing it");
 
     public void ExecutorGone(string how, TimeSpan backOff) =>
-        Add("warn", 1403, $"executor gone ({how}); started again in {backOff.TotalMilliseconds:F0} ms, same incarnation");
+        Add("warn", 1403, $"executor exited ({how}); restarting it in {backOff.TotalMilliseconds:F0} ms with the same incarnation");
 
     public void LeaseExpired(Incarnation incarnation, long lateMilliseconds) =>
         Add("crit", 1404, $"lease of incarnation {incarnation} expired {lateMilliseconds} ms ago without a renewal: stopping all services");
@@ -58,65 +58,76 @@ internal sealed class Log : IDisposable
 
     public void AgentFailed(string service, string what) => Add("warn", 1406, $"{service}: {what}");
 
-    public void StopUnproven(string reason) => Add("err", 1407, $"not proven stopped: {reason}");
+    public void StopUnproven(string reason) => Add("fail", 1407, $"not verified stopped: {reason}");
 
     public void IncarnationEnded(Incarnation incarnation) =>
-        Add("info", 1408, $"incarnation {incarnation} ended, all services proven stopped");
+        Add("info", 1408, $"incarnation {incarnation} ended, all services verified stopped");
 
     public void Rebooting(string reason) => Add("crit", 1409, $"rebooting this node: {reason}");
 
-    public void RebootFailed(string reason) => Add("crit", 1410, $"cannot reboot this node, so it goes on stopping: {reason}");
+    public void RebootFailed(string reason) => Add("crit", 1410, $"cannot reboot this node; still trying to stop its services: {reason}");
 
     public void NotEscalating(string reason) =>
-        Add("crit", 1411, $"the stop deadline passed and this guard must not reboot (--escalate none): {reason}. Nothing is started here until all is proven stopped");
+        Add("crit", 1411,
+            $"the stop deadline passed and rebooting is disabled (--escalate none): {reason}. "
+            + "No service starts on this node until all are verified stopped");
 
     public void RequestRefused(string request, string reason) => Add("warn", 1412, $"refused {request}: {reason}");
 
     public void NoCgroup(string problem) =>
-        Add("warn", 1413, $"no cgroup can be made ({problem}): services are held together by process marks: a daemon that clears its environment is killed at the end of the lease, but not by a stop that leaves it");
+        Add("warn", 1413,
+            $"cannot create a cgroup ({problem}); tracking service processes by their environment. "
+            + "A daemon that clears its environment is killed at lease expiry, but not after a service stop");
 
-    public void JournalUnwritable(string service, string problem) => Add("crit", 1414, $"the journal of {service} cannot be written: {problem}");
+    public void JournalUnwritable(string service, string problem) =>
+        Add("crit", 1414, $"the journal of {service} cannot be written: {problem}. Check the state directory");
 
-    public void HandingOver(string reason) => Add("info", 1426, $"{reason}: its services move to other nodes first");
+    public void HandingOver(string reason) => Add("info", 1426, $"{reason}: moving services to other nodes first");
 
     public void Leaving(string reason) => Add("info", 1415, $"leaving: {reason}");
 
-    public void ExecutorNotReading() => Add("err", 1416, "the executor reads nothing any more: ending it");
+    public void ExecutorNotReading() => Add("fail", 1416, "the executor has stopped reading the guard's messages; terminating it");
 
-    public void BadOption(string problem) => Add("err", 1417, problem);
+    public void BadOption(string problem) => Add("fail", 1417, problem);
 
     public void StateUnusable(string problem) => Add("crit", 1418, problem);
 
     public void ExecutorUnstartable(string problem) => Add("crit", 1419, $"the executor cannot be started: {problem}");
 
     public void WatchdogArmed(string path, TimeSpan timeout, TimeSpan asked) => Add(
-        "info", 1420, $"watchdog {path} is armed: unfed for {timeout.TotalSeconds:F0} s it resets this machine{(timeout == asked ? "" : $" ({asked.TotalSeconds:F0} s were asked for)")}");
+        "info", 1420,
+            $"watchdog {path} is armed with a timeout of {timeout.TotalSeconds:F0} s"
+            + $"{(timeout == asked ? "" : $" ({asked.TotalSeconds:F0} s requested)")}");
 
     public void WatchdogLimited(string path, string reason) =>
         Add("warn", 1429, $"watchdog {path} does not replace a fence device: {reason}. Give this node a fence device if it has none");
 
     public void ExecutorHangs(TimeSpan waited) =>
-        Add("err", 1430, $"the executor has no lease and has not responded for {waited.TotalSeconds:F0} s; restarting it");
+        Add("fail", 1430, $"the executor has no lease and has not responded for {waited.TotalSeconds:F0} s; restarting it");
 
     public void MemoryNotLocked(string problem) =>
         Add("warn", 1431, $"cannot lock the guard's memory, so paging can delay it: {problem}. Grant it CAP_IPC_LOCK");
 
-    public void NotNotified(string problem) => Add("err", 1432, problem);
+    public void NotNotified(string problem) => Add("fail", 1432, problem);
 
-    public void NoWatchdog(string problem) => Add("warn", 1421, $"no watchdog is used, so nothing is promised of one: {problem}");
+    public void NoWatchdog(string problem) =>
+        Add("warn", 1421, $"running without a watchdog, so this node is not reset if the guard hangs: {problem}");
 
     public void WatchdogStarves(TimeSpan timeout) =>
-        Add("crit", 1422, $"the stop deadline passed without proof: the watchdog is not fed any more and resets this machine within {timeout.TotalSeconds:F0} s");
+        Add("crit", 1422,
+            $"the stop deadline passed without a verified stop: the watchdog resets this machine within {timeout.TotalSeconds:F0} s");
 
-    public void WatchdogNotFed() => Add("err", 1423, "the watchdog did not take its food; it is tried again");
+    public void WatchdogNotFed() => Add("fail", 1423, "the watchdog keepalive failed; retrying");
 
     public void LeaseHeld(Incarnation incarnation, long lateMilliseconds, OnLeaseLoss onLeaseLoss) => Add(
-        "crit", 1424, $"lease of incarnation {incarnation} expired {lateMilliseconds} ms ago without a renewal: its services go on ({onLeaseLoss}), nothing is started");
+        "crit", 1424,
+            $"lease of incarnation {incarnation} expired {lateMilliseconds} ms ago without a renewal: "
+            + $"services keep running ({onLeaseLoss}), but none can start");
 
-    public void OnLeaseLossSet(OnLeaseLoss onLeaseLoss) => Add("warn", 1425, $"from now on, when the lease runs out: {onLeaseLoss}");
+    public void OnLeaseLossSet(OnLeaseLoss onLeaseLoss) => Add("warn", 1425, $"the lease loss policy is now {onLeaseLoss}");
 
     public void SignalIgnored(string signal) => Add(
-        "info", 1427, $"{signal} changes nothing here: a configuration comes into force by 'quorate config apply', and 'quorate status' shows what runs");
+        "info", 1427, $"{signal} ignored: use 'quorate config apply' to change the configuration and 'quorate status' to list services");
 
     /// <summary>A line as it is, for the usage text.</summary>
     public void Plain(string line) => _lines.TryAdd($"{line}\n");
@@ -133,27 +144,21 @@ internal sealed class Log : IDisposable
 
     private void Add(string level, int number, string text)
     {
-        string flat = text.ReplaceLineEndings(" ");
-        string line = string.Create(CultureInfo.InvariantCulture,
-            $"{DateTimeOffset.UtcNow:yyyy-MM-ddTHH:mm:ss.fffZ} {level} [{number}] {_node}: {flat[..Math.Min(flat.Length, TextMax)]}\n");
-        if (_isJournal)
-        {
-            string priority = level switch { "crit" => "<2>", "err" => "<3>", "warn" => "<4>", _ => "<6>" };
-            line = priority + line;
-        }
-
-        if (!_lines.TryAdd(line))
+        if (!_lines.TryAdd(Format(level, number, text)))
         {
             Interlocked.Increment(ref _dropped);
         }
     }
+
+    private string Format(string level, int number, string text) =>
+        LogLayout.Format(level, Category, number, $"{_node}: {text[..Math.Min(text.Length, TextMax)]}", _isJournal) + "\n";
 
     private unsafe void Write()
     {
         while (_lines.TryTake(out string? line))
         {
             long dropped = Interlocked.Exchange(ref _dropped, 0);
-            byte[] bytes = Encoding.UTF8.GetBytes(dropped > 0 ? $"({dropped} lines dropped)\n{line}" : line);
+            byte[] bytes = Encoding.UTF8.GetBytes(dropped > 0 ? Format("warn", 1433, $"{dropped} log lines dropped") + line : line);
             fixed (byte* first = bytes)
             {
                 _ = Libc.Write(StandardError, first, (nuint)bytes.Length);

@@ -14,7 +14,6 @@ try
 }
 catch (SettingsException failure)
 {
-    await Console.Error.WriteAsync("quorate-executor: ");
     return await ProgramRun.RefuseAsync(Console.Error, failure);
 }
 

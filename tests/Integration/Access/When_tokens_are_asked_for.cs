@@ -100,7 +100,8 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         using HttpResponseMessage unknown = await apis.AskAsync("scheduler", "GET", "/api/cluster", "a-token-that-nobody-knows");
 
         Assert.Contains(
-            apis.Log.Lines, line => line.Contains("1533 POST /api/services/web/no-such requested by operators-name", StringComparison.Ordinal));
+            apis.Log.Lines,
+            line => line.Contains("1533 POST /api/services/web/no-such requested by operators-name", StringComparison.Ordinal));
         Assert.All(apis.Secrets.Append("a-token-that-nobody-knows"), secret =>
             Assert.DoesNotContain(apis.Log.Lines, line => line.Contains(secret, StringComparison.Ordinal)));
     }

@@ -3,7 +3,7 @@ asyncapi: 3.0.0
 info:
   title: Quorate
   version: 1.0.0
-  description: "Commands and queries are plain JSON, published to the exchange of their name (behind the bus prefix of the cluster, when it has one) with any routing key. Give reply_to a queue of your own, or amq.rabbitmq.reply-to, and the answer comes there as plain JSON with your correlation_id; its AMQP type is the name of the message. correlation_id and message_id are optional. A command is idempotent by requestId: sent again it changes nothing and gets the same answer. expiresAt, and the expiration of AMQP, are honoured. Unknown fields are ignored. What cannot be understood is answered with the reason, raised as #37, #38 or #39, and kept in the error queue. Events come in MassTransit's envelope: read the field message. Declare your queue and its bindings with each connection: a broker that loses its power forgets what was declared in the last seconds before."
+  description: "Publish a command or query as plain JSON to the exchange of the same name (after the cluster's bus prefix, if any), with any routing key. Set reply_to to your own queue or amq.rabbitmq.reply-to. The response is plain JSON with your correlation_id; its AMQP type is the name of the message. correlation_id and message_id are optional. A command is idempotent by requestId: a duplicate only gets the same response. expiresAt and AMQP expiration are honored. Unknown fields are ignored. An invalid message gets an error response, raises #37, #38 or #39, and is kept in the error queue. Events use MassTransit's envelope: read the message field. Declare your queue and bindings on every connection: after a power failure, a broker can lose its most recent declarations."
 defaultContentType: application/json
 channels:
   AcceptArbiter:
@@ -453,7 +453,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/AcceptArbiter'
-    summary: 'An operator takes a database that went back for the truth: a new era begins (rule S14). Bound to the era that is not trusted: a late copy finds a newer one and changes nothing. Answered by CommandAnswered.'
+    summary: Accept a database that lost committed data, and begin a new era. The command names the untrusted era, so a late duplicate has no effect. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -465,7 +465,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/AcknowledgeFence'
-    summary: 'An operator says that a lost node runs nothing any more (power cut, unplugged). Bound to one incarnation: if another one has joined meanwhile it is refused. Answered by CommandAnswered.'
+    summary: 'Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted. Refused if another incarnation of the node has joined. The response is CommandAnswered.'
     reply:
       address:
         location: $message.header#/replyTo
@@ -477,7 +477,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/ApplyConfiguration'
-    summary: 'Put a new cluster.conf into force: it is checked first, kept under its digest, given to every service of the cluster, and what runs follows it. Answered by CommandAnswered. Idempotent.'
+    summary: Validate, store and activate a new cluster.conf, and reconfigure the running services. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -489,7 +489,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/ConfirmServiceStopped'
-    summary: "An operator's word that a service whose stop was never proven does not run on Node: it may start anywhere again. Answered by CommandAnswered."
+    summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
     reply:
       address:
         location: $message.header#/replyTo
@@ -501,7 +501,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/ConvalesceService'
-    summary: Start again what was left stopped of a running service as non-critical. Answered by CommandAnswered.
+    summary: Restart the failed non-critical resources of a running service, like clusvcadm -c. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -513,7 +513,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/DisableService'
-    summary: Stop the service and keep it off until it is enabled; the only way out of failed. Answered by CommandAnswered.
+    summary: Stop the service until it is enabled, like clusvcadm -d. Also clears the failed state. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -525,7 +525,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/DrainNode'
-    summary: 'Take a node out of use: its services leave it, and nothing is started there until it is undrained, over restarts too. Answered by CommandAnswered. Idempotent.'
+    summary: Move all services off a node, and start none there until it is undrained. Persists across restarts. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -537,7 +537,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/EnableService'
-    summary: Start the service, on Node or the best node. Answered by CommandAnswered.
+    summary: Start the service on Node or on the best node, like clusvcadm -e. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -549,7 +549,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/FenceNode'
-    summary: "Cut a node off by its fence devices, now: an operator's order, or a service's when a stop failed. Bound to one incarnation. Answered by CommandAnswered as soon as it is accepted or refused; what comes of it is told by FenceAttempted and MembershipChanged. Asked for again while it is under way, it is accepted and changes nothing."
+    summary: Fence one incarnation of a node with its fence devices. Sent by an operator, or by the scheduler after a failed stop. CommandAnswered reports whether the command was accepted; FenceAttempted and MembershipChanged report the outcome. Repeating the command while fencing is in progress has no effect.
     reply:
       address:
         location: $message.header#/replyTo
@@ -561,7 +561,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/FreezeService'
-    summary: 'Leave the service alone, whatever happens, until it is unfrozen: it is neither recovered, moved nor stopped. Answered by CommandAnswered.'
+    summary: Suspend recovery, relocation and stopping of the service until it is unfrozen, like clusvcadm -Z. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -573,7 +573,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/LockServices'
-    summary: 'Lock the cluster: nothing is started, recovered or moved until it is unlocked, or until quorum forms anew; stops go on. Answered by CommandAnswered. Idempotent.'
+    summary: Lock the cluster, like clusvcadm -l. Services can stop, but are not started, recovered or moved until the cluster is unlocked or quorum forms again. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -585,7 +585,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/MigrateService'
-    summary: 'Move a service to Node while it runs: one whose resource can do that and has none below it, such as a vm. Answered by CommandAnswered.'
+    summary: Live-migrate a service to Node, like clusvcadm -M. Requires a resource that supports migration and has no children, such as a vm. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -597,7 +597,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/RelocateService'
-    summary: Move the service to Node or the best other node; if nobody can run it, back to its owner. Answered by CommandAnswered.
+    summary: Move the service to Node or the best other node, like clusvcadm -r. If no other node can start it, the service returns to its owner. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -609,7 +609,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/RestartService'
-    summary: Stop the service and start it on the same node. Answered by CommandAnswered.
+    summary: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -621,7 +621,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/SetMaintenance'
-    summary: 'Switches maintenance of the whole cluster on or off: while it is on, no node stops its services for want of a lease, none is called lost, and nothing is recovered or fenced by itself. Answered by CommandAnswered once every node that is online has confirmed it, with the names of those that are not, or after half a minute with the names of those that did not confirm. Idempotent.'
+    summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
     reply:
       address:
         location: $message.header#/replyTo
@@ -633,7 +633,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/StopService'
-    summary: Stop the service until the next node transition evaluates it again, or until it is enabled. Answered by CommandAnswered.
+    summary: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -645,7 +645,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/UndrainNode'
-    summary: Put a drained node into use again. Answered by CommandAnswered. Idempotent.
+    summary: Let a drained node run services again. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -657,7 +657,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/UnfreezeService'
-    summary: Take care of the service again. One whose owner died while it was frozen is started on the best node. Answered by CommandAnswered.
+    summary: Resume management of the service, like clusvcadm -U. If its owner failed while it was frozen, the service starts on the best node. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -669,7 +669,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/UnlockServices'
-    summary: 'Unlock the cluster: what happened meanwhile is looked at. Answered by CommandAnswered. Idempotent.'
+    summary: Unlock the cluster and resume deferred starts and recoveries, like clusvcadm -u. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -681,7 +681,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/UnparkService'
-    summary: 'Take a service up again that was set aside after an internal error (flag parked): somebody has looked at it. Answered by CommandAnswered. Idempotent.'
+    summary: Resume management of a service that was quarantined after an internal error (flag parked). Check first where the service runs. Idempotent. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -693,7 +693,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/GetCluster'
-    summary: Asks for the cluster at a glance. Answered by ClusterView, as GET /api/cluster and quorate status --json.
+    summary: Query the cluster status. The response is ClusterView, as for GET /api/cluster.
     reply:
       address:
         location: $message.header#/replyTo
@@ -707,7 +707,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/GetHistory'
-    summary: Asks for the transitions of one service. Answered by ServiceHistory, or by NotFound for a name that is not configured.
+    summary: Query the transitions of a service. The response is ServiceHistory, or NotFound for an unknown service.
     reply:
       address:
         location: $message.header#/replyTo
@@ -720,7 +720,7 @@ operations:
     action: receive
     channel:
       $ref: '#/channels/GetService'
-    summary: Asks for one service. Answered by ServiceView, or by NotFound for a name that is not configured.
+    summary: Query one service. The response is ServiceView, or NotFound for an unknown service.
     reply:
       address:
         location: $message.header#/replyTo
@@ -736,32 +736,32 @@ operations:
     action: send
     channel:
       $ref: '#/channels/CommandAnsweredEvent'
-    summary: The final answer to a command, published once for each request id and kept for queries.
+    summary: The result of a command. It is published once per request id and stored for queries.
   FenceAttemptedEvent:
     action: send
     channel:
       $ref: '#/channels/FenceAttemptedEvent'
-    summary: A fence agent ended. Published by quorum from the transaction that stored it; kept by the scheduler for queries.
+    summary: The result of one run of a fence agent. The quorum service publishes it, and the scheduler stores it for queries.
   MembershipChangedEvent:
     action: send
     channel:
       $ref: '#/channels/MembershipChangedEvent'
-    summary: 'The whole membership, published by quorum with every new generation and again every ttl; a receiver keeps the highest generation it saw. A node appears once, with its newest incarnation: an older incarnation that is not named has ended (rule S5).'
+    summary: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
   MessageRaisedEvent:
     action: send
     channel:
       $ref: '#/channels/MessageRaisedEvent'
-    summary: A numbered message (contracts/Catalogue) was raised somewhere in the cluster.
+    summary: A component raised a numbered message. See docs/messages.md.
   QuorumDissolvedEvent:
     action: send
     channel:
       $ref: '#/channels/QuorumDissolvedEvent'
-    summary: Votes fell below quorum (#1). Every executor stops all it runs (#69); the distributed state stays as it is. Permission is withdrawn by not renewing leases, so losing this message is safe (rule S1).
+    summary: The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer renewed, so safety does not depend on the delivery of this message.
   QuorumFormedEvent:
     action: send
     channel:
       $ref: '#/channels/QuorumFormedEvent'
-    summary: Enough votes are present again; published by quorum once for the generation in which it became true.
+    summary: The cluster gained quorum. Published once, for the generation in which quorum formed.
   ServiceTransitionedEvent:
     action: send
     channel:
@@ -771,7 +771,7 @@ components:
   messages:
     AcceptArbiter:
       name: AcceptArbiter
-      summary: 'An operator takes a database that went back for the truth: a new era begins (rule S14). Bound to the era that is not trusted: a late copy finds a newer one and changes nothing. Answered by CommandAnswered.'
+      summary: Accept a database that lost committed data, and begin a new era. The command names the untrusted era, so a late duplicate has no effect. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/AcceptArbiter'
@@ -782,7 +782,7 @@ components:
           era: 3
     AcknowledgeFence:
       name: AcknowledgeFence
-      summary: 'An operator says that a lost node runs nothing any more (power cut, unplugged). Bound to one incarnation: if another one has joined meanwhile it is refused. Answered by CommandAnswered.'
+      summary: 'Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted. Refused if another incarnation of the node has joined. The response is CommandAnswered.'
       contentType: application/json
       payload:
         $ref: '#/components/schemas/AcknowledgeFence'
@@ -794,7 +794,7 @@ components:
           incarnation: 3f2a9c51-1
     ApplyConfiguration:
       name: ApplyConfiguration
-      summary: 'Put a new cluster.conf into force: it is checked first, kept under its digest, given to every service of the cluster, and what runs follows it. Answered by CommandAnswered. Idempotent.'
+      summary: Validate, store and activate a new cluster.conf, and reconfigure the running services. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/ApplyConfiguration'
@@ -806,7 +806,7 @@ components:
           baseVersion: 3
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
-      summary: "An operator's word that a service whose stop was never proven does not run on Node: it may start anywhere again. Answered by CommandAnswered."
+      summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
       contentType: application/json
       payload:
         $ref: '#/components/schemas/ConfirmServiceStopped'
@@ -818,7 +818,7 @@ components:
           node: n2
     ConvalesceService:
       name: ConvalesceService
-      summary: Start again what was left stopped of a running service as non-critical. Answered by CommandAnswered.
+      summary: Restart the failed non-critical resources of a running service, like clusvcadm -c. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/ConvalesceService'
@@ -830,7 +830,7 @@ components:
           node: n2
     DisableService:
       name: DisableService
-      summary: Stop the service and keep it off until it is enabled; the only way out of failed. Answered by CommandAnswered.
+      summary: Stop the service until it is enabled, like clusvcadm -d. Also clears the failed state. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/DisableService'
@@ -842,7 +842,7 @@ components:
           node: n2
     DrainNode:
       name: DrainNode
-      summary: 'Take a node out of use: its services leave it, and nothing is started there until it is undrained, over restarts too. Answered by CommandAnswered. Idempotent.'
+      summary: Move all services off a node, and start none there until it is undrained. Persists across restarts. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/DrainNode'
@@ -853,7 +853,7 @@ components:
           node: n2
     EnableService:
       name: EnableService
-      summary: Start the service, on Node or the best node. Answered by CommandAnswered.
+      summary: Start the service on Node or on the best node, like clusvcadm -e. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/EnableService'
@@ -865,7 +865,7 @@ components:
           node: n2
     FenceNode:
       name: FenceNode
-      summary: "Cut a node off by its fence devices, now: an operator's order, or a service's when a stop failed. Bound to one incarnation. Answered by CommandAnswered as soon as it is accepted or refused; what comes of it is told by FenceAttempted and MembershipChanged. Asked for again while it is under way, it is accepted and changes nothing."
+      summary: Fence one incarnation of a node with its fence devices. Sent by an operator, or by the scheduler after a failed stop. CommandAnswered reports whether the command was accepted; FenceAttempted and MembershipChanged report the outcome. Repeating the command while fencing is in progress has no effect.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/FenceNode'
@@ -878,7 +878,7 @@ components:
           reason: started on n2 (best)
     FreezeService:
       name: FreezeService
-      summary: 'Leave the service alone, whatever happens, until it is unfrozen: it is neither recovered, moved nor stopped. Answered by CommandAnswered.'
+      summary: Suspend recovery, relocation and stopping of the service until it is unfrozen, like clusvcadm -Z. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/FreezeService'
@@ -890,7 +890,7 @@ components:
           node: n2
     LockServices:
       name: LockServices
-      summary: 'Lock the cluster: nothing is started, recovered or moved until it is unlocked, or until quorum forms anew; stops go on. Answered by CommandAnswered. Idempotent.'
+      summary: Lock the cluster, like clusvcadm -l. Services can stop, but are not started, recovered or moved until the cluster is unlocked or quorum forms again. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/LockServices'
@@ -900,7 +900,7 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
     MigrateService:
       name: MigrateService
-      summary: 'Move a service to Node while it runs: one whose resource can do that and has none below it, such as a vm. Answered by CommandAnswered.'
+      summary: Live-migrate a service to Node, like clusvcadm -M. Requires a resource that supports migration and has no children, such as a vm. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/MigrateService'
@@ -912,7 +912,7 @@ components:
           node: n2
     RelocateService:
       name: RelocateService
-      summary: Move the service to Node or the best other node; if nobody can run it, back to its owner. Answered by CommandAnswered.
+      summary: Move the service to Node or the best other node, like clusvcadm -r. If no other node can start it, the service returns to its owner. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/RelocateService'
@@ -924,7 +924,7 @@ components:
           node: n2
     RestartService:
       name: RestartService
-      summary: Stop the service and start it on the same node. Answered by CommandAnswered.
+      summary: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/RestartService'
@@ -936,7 +936,7 @@ components:
           node: n2
     SetMaintenance:
       name: SetMaintenance
-      summary: 'Switches maintenance of the whole cluster on or off: while it is on, no node stops its services for want of a lease, none is called lost, and nothing is recovered or fenced by itself. Answered by CommandAnswered once every node that is online has confirmed it, with the names of those that are not, or after half a minute with the names of those that did not confirm. Idempotent.'
+      summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/SetMaintenance'
@@ -947,7 +947,7 @@ components:
           isOn: true
     StopService:
       name: StopService
-      summary: Stop the service until the next node transition evaluates it again, or until it is enabled. Answered by CommandAnswered.
+      summary: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/StopService'
@@ -960,7 +960,7 @@ components:
           hold: true
     UndrainNode:
       name: UndrainNode
-      summary: Put a drained node into use again. Answered by CommandAnswered. Idempotent.
+      summary: Let a drained node run services again. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/UndrainNode'
@@ -971,7 +971,7 @@ components:
           node: n2
     UnfreezeService:
       name: UnfreezeService
-      summary: Take care of the service again. One whose owner died while it was frozen is started on the best node. Answered by CommandAnswered.
+      summary: Resume management of the service, like clusvcadm -U. If its owner failed while it was frozen, the service starts on the best node. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/UnfreezeService'
@@ -983,7 +983,7 @@ components:
           node: n2
     UnlockServices:
       name: UnlockServices
-      summary: 'Unlock the cluster: what happened meanwhile is looked at. Answered by CommandAnswered. Idempotent.'
+      summary: Unlock the cluster and resume deferred starts and recoveries, like clusvcadm -u. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/UnlockServices'
@@ -993,7 +993,7 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
     UnparkService:
       name: UnparkService
-      summary: 'Take a service up again that was set aside after an internal error (flag parked): somebody has looked at it. Answered by CommandAnswered. Idempotent.'
+      summary: Resume management of a service that was quarantined after an internal error (flag parked). Check first where the service runs. Idempotent. The response is CommandAnswered.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/UnparkService'
@@ -1005,7 +1005,7 @@ components:
           node: n2
     GetCluster:
       name: GetCluster
-      summary: Asks for the cluster at a glance. Answered by ClusterView, as GET /api/cluster and quorate status --json.
+      summary: Query the cluster status. The response is ClusterView, as for GET /api/cluster.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/GetCluster'
@@ -1015,7 +1015,7 @@ components:
           view: view in words
     GetHistory:
       name: GetHistory
-      summary: Asks for the transitions of one service. Answered by ServiceHistory, or by NotFound for a name that is not configured.
+      summary: Query the transitions of a service. The response is ServiceHistory, or NotFound for an unknown service.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/GetHistory'
@@ -1026,7 +1026,7 @@ components:
           before: 7
     GetService:
       name: GetService
-      summary: Asks for one service. Answered by ServiceView, or by NotFound for a name that is not configured.
+      summary: Query one service. The response is ServiceView, or NotFound for an unknown service.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/GetService'
@@ -1036,7 +1036,7 @@ components:
           view: view in words
     CommandAnswered:
       name: CommandAnswered
-      summary: The final answer to a command, published once for each request id and kept for queries.
+      summary: The result of a command. It is published once per request id and stored for queries.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/CommandAnswered'
@@ -1142,7 +1142,7 @@ components:
             remedy: remedy in words
     NotFound:
       name: NotFound
-      summary: The answer to a query about something that does not exist, or that cannot be answered now.
+      summary: The error response to a query.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/NotFound'
@@ -1153,7 +1153,7 @@ components:
           reason: started on n2 (best)
     PlacementView:
       name: PlacementView
-      summary: 'Why a service is where it is, or runs nowhere: what is stored of it, and what the planner would do with it now.'
+      summary: The stored state of a service and the placement decision that the scheduler would make now.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/PlacementView'
@@ -1230,7 +1230,7 @@ components:
               purpose: purpose in words
     ServiceHistory:
       name: ServiceHistory
-      summary: The answer to GetHistory.
+      summary: The response to GetHistory.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/ServiceHistory'
@@ -1320,7 +1320,7 @@ components:
           warning: warning in words
     ServiceView:
       name: ServiceView
-      summary: 'A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").'
+      summary: The status of a service.
       contentType: application/json
       payload:
         $ref: '#/components/schemas/ServiceView'
@@ -1339,7 +1339,7 @@ components:
           freshness: fresh
     CommandAnsweredEvent:
       name: CommandAnswered
-      summary: The final answer to a command, published once for each request id and kept for queries.
+      summary: The result of a command. It is published once per request id and stored for queries.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1373,7 +1373,7 @@ components:
             - 'n1: it runs there already'
     FenceAttemptedEvent:
       name: FenceAttempted
-      summary: A fence agent ended. Published by quorum from the transaction that stored it; kept by the scheduler for queries.
+      summary: The result of one run of a fence agent. The quorum service publishes it, and the scheduler stores it for queries.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1408,7 +1408,7 @@ components:
             replica: replica in words
     MembershipChangedEvent:
       name: MembershipChanged
-      summary: 'The whole membership, published by quorum with every new generation and again every ttl; a receiver keeps the highest generation it saw. A node appears once, with its newest incarnation: an older incarnation that is not named has ended (rule S5).'
+      summary: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1463,7 +1463,7 @@ components:
                 movesServices: true
     MessageRaisedEvent:
       name: MessageRaised
-      summary: A numbered message (contracts/Catalogue) was raised somewhere in the cluster.
+      summary: A component raised a numbered message. See docs/messages.md.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1509,7 +1509,7 @@ components:
               isTruncated: true
     QuorumDissolvedEvent:
       name: QuorumDissolved
-      summary: Votes fell below quorum (#1). Every executor stops all it runs (#69); the distributed state stays as it is. Permission is withdrawn by not renewing leases, so losing this message is safe (rule S1).
+      summary: The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer renewed, so safety does not depend on the delivery of this message.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1533,7 +1533,7 @@ components:
             generation: 7
     QuorumFormedEvent:
       name: QuorumFormed
-      summary: Enough votes are present again; published by quorum once for the generation in which it became true.
+      summary: The cluster gained quorum. Published once, for the generation in which quorum formed.
       contentType: application/vnd.masstransit+json
       payload:
         type: object
@@ -1591,35 +1591,35 @@ components:
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         era:
           type: integer
-          description: The era of the database that went back, as quorate arbiter status shows it.
+          description: The era of the untrusted database, from quorate arbiter status.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - era
-      description: 'An operator takes a database that went back for the truth: a new era begins (rule S14). Bound to the era that is not trusted: a late copy finds a newer one and changes nothing. Answered by CommandAnswered.'
+      description: Accept a database that lost committed data, and begin a new era. The command names the untrusted era, so a late duplicate has no effect. The response is CommandAnswered.
     AcknowledgeFence:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         node:
           type: string
           minLength: 1
@@ -1629,29 +1629,29 @@ components:
           - string
           - "null"
           minLength: 1
-          description: The incarnation meant, as quorate status --json shows it; without it the command is refused (rule S5).
+          description: The lost incarnation, from quorate status --json. The command is refused without it.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - node
-      description: 'An operator says that a lost node runs nothing any more (power cut, unplugged). Bound to one incarnation: if another one has joined meanwhile it is refused. Answered by CommandAnswered.'
+      description: 'Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted. Refused if another incarnation of the node has joined. The response is CommandAnswered.'
     ApplyConfiguration:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         text:
           type: string
-          description: The whole file; its config_version must be above the one in force.
+          description: The whole file. Its config_version must be greater than the active one.
         baseVersion:
           type:
           - integer
@@ -1659,162 +1659,162 @@ components:
           description: The version that was edited. If set, the scheduler sets config_version to the next number, and refuses the command with code -6 if another version is active.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - text
-      description: 'Put a new cluster.conf into force: it is checked first, kept under its digest, given to every service of the cluster, and what runs follows it. Answered by CommandAnswered. Idempotent.'
+      description: Validate, store and activate a new cluster.conf, and reconfigure the running services. Idempotent. The response is CommandAnswered.
     ConfirmServiceStopped:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: Where it may still have run; any other is refused.
+          description: The node with the unverified stop. Any other node is refused.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: "An operator's word that a service whose stop was never proven does not run on Node: it may start anywhere again. Answered by CommandAnswered."
+      description: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
     ConvalesceService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Start again what was left stopped of a running service as non-critical. Answered by CommandAnswered.
+      description: Restart the failed non-critical resources of a running service, like clusvcadm -c. The response is CommandAnswered.
     DisableService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Stop the service and keep it off until it is enabled; the only way out of failed. Answered by CommandAnswered.
+      description: Stop the service until it is enabled, like clusvcadm -d. Also clears the failed state. The response is CommandAnswered.
     DrainNode:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         node:
           type: string
           minLength: 1
           description: The name of the node, as in clusternode/@name.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - node
-      description: 'Take a node out of use: its services leave it, and nothing is started there until it is undrained, over restarts too. Answered by CommandAnswered. Idempotent.'
+      description: Move all services off a node, and start none there until it is undrained. Persists across restarts. Idempotent. The response is CommandAnswered.
     EnableService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Start the service, on Node or the best node. Answered by CommandAnswered.
+      description: Start the service on Node or on the best node, like clusvcadm -e. The response is CommandAnswered.
     FenceNode:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         node:
           type: string
           minLength: 1
@@ -1824,306 +1824,306 @@ components:
           - string
           - "null"
           minLength: 1
-          description: The incarnation meant; without it the one that is there when the command arrives.
+          description: The incarnation to fence; by default, the current one when the command arrives.
         reason:
           type: string
-          description: Why, in words, for the history.
+          description: The reason to record in the history.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - node
-      description: "Cut a node off by its fence devices, now: an operator's order, or a service's when a stop failed. Bound to one incarnation. Answered by CommandAnswered as soon as it is accepted or refused; what comes of it is told by FenceAttempted and MembershipChanged. Asked for again while it is under way, it is accepted and changes nothing."
+      description: Fence one incarnation of a node with its fence devices. Sent by an operator, or by the scheduler after a failed stop. CommandAnswered reports whether the command was accepted; FenceAttempted and MembershipChanged report the outcome. Repeating the command while fencing is in progress has no effect.
     FreezeService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: 'Leave the service alone, whatever happens, until it is unfrozen: it is neither recovered, moved nor stopped. Answered by CommandAnswered.'
+      description: Suspend recovery, relocation and stopping of the service until it is unfrozen, like clusvcadm -Z. The response is CommandAnswered.
     LockServices:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
-      description: 'Lock the cluster: nothing is started, recovered or moved until it is unlocked, or until quorum forms anew; stops go on. Answered by CommandAnswered. Idempotent.'
+      description: Lock the cluster, like clusvcadm -l. Services can stop, but are not started, recovered or moved until the cluster is unlocked or quorum forms again. Idempotent. The response is CommandAnswered.
     MigrateService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: 'Move a service to Node while it runs: one whose resource can do that and has none below it, such as a vm. Answered by CommandAnswered.'
+      description: Live-migrate a service to Node, like clusvcadm -M. Requires a resource that supports migration and has no children, such as a vm. The response is CommandAnswered.
     RelocateService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Move the service to Node or the best other node; if nobody can run it, back to its owner. Answered by CommandAnswered.
+      description: Move the service to Node or the best other node, like clusvcadm -r. If no other node can start it, the service returns to its owner. The response is CommandAnswered.
     RestartService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Stop the service and start it on the same node. Answered by CommandAnswered.
+      description: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
     SetMaintenance:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         isOn:
           type: boolean
-          description: True switches it on.
+          description: True turns maintenance mode on.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - isOn
-      description: 'Switches maintenance of the whole cluster on or off: while it is on, no node stops its services for want of a lease, none is called lost, and nothing is recovered or fenced by itself. Answered by CommandAnswered once every node that is online has confirmed it, with the names of those that are not, or after half a minute with the names of those that did not confirm. Idempotent.'
+      description: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
     StopService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         hold:
           type:
           - boolean
           - "null"
-          description: True to keep it stopped whatever nodes come and go, until it is enabled.
+          description: True keeps the service stopped until it is enabled, even if nodes join or leave.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Stop the service until the next node transition evaluates it again, or until it is enabled. Answered by CommandAnswered.
+      description: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
     UndrainNode:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         node:
           type: string
           minLength: 1
           description: The name of the node, as in clusternode/@name.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - node
-      description: Put a drained node into use again. Answered by CommandAnswered. Idempotent.
+      description: Let a drained node run services again. Idempotent. The response is CommandAnswered.
     UnfreezeService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: Take care of the service again. One whose owner died while it was frozen is started on the best node. Answered by CommandAnswered.
+      description: Resume management of the service, like clusvcadm -U. If its owner failed while it was frozen, the service starts on the best node. The response is CommandAnswered.
     UnlockServices:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
-      description: 'Unlock the cluster: what happened meanwhile is looked at. Answered by CommandAnswered. Idempotent.'
+      description: Unlock the cluster and resume deferred starts and recoveries, like clusvcadm -u. Idempotent. The response is CommandAnswered.
     UnparkService:
       type: object
       properties:
         requestId:
           type: string
-          description: Chosen by the sender, 1 to 200 characters; the same id is the same command and gets the same answer.
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
         expiresAt:
           type:
           - string
           - "null"
           format: date-time
-          description: A command that was not taken by then is refused and changes nothing; null waits as long as it must. UTC or with offset.
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         service:
           type: string
           minLength: 1
-          description: The service meant; a name without ':' means service:NAME.
+          description: The service. A name without ':' means service:NAME.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node meant, where the command takes one; null lets the planner choose.
+          description: The target node, if the command takes one. Null lets the scheduler choose.
         contractVersion:
           const: 1
-          description: The version of the contracts; another one is refused (#38). May be left out.
+          description: Optional. Other versions are refused (#38).
       required:
       - requestId
       - service
-      description: 'Take a service up again that was set aside after an internal error (flag parked): somebody has looked at it. Answered by CommandAnswered. Idempotent.'
+      description: Resume management of a service that was quarantined after an internal error (flag parked). Check first where the service runs. Idempotent. The response is CommandAnswered.
     GetCluster:
       type: object
       properties:
@@ -2137,7 +2137,7 @@ components:
           - string
           - "null"
           description: doctor selects DoctorView as the response, which can take 30 s.
-      description: Asks for the cluster at a glance. Answered by ClusterView, as GET /api/cluster and quorate status --json.
+      description: Query the cluster status. The response is ClusterView, as for GET /api/cluster.
     GetHistory:
       type: object
       properties:
@@ -2149,15 +2149,15 @@ components:
           type:
           - integer
           - "null"
-          description: How many of the newest, 1 to 1000; what is above or below is taken as the nearest of these.
+          description: The number of most recent transitions to return, clamped to the range 1 to 1000.
         before:
           type:
           - integer
           - "null"
-          description: 'The id of a transition: those before it are given, to go back page by page. Null begins with the newest.'
+          description: 'For pagination: return only transitions older than this id. Null starts at the newest.'
       required:
       - service
-      description: Asks for the transitions of one service. Answered by ServiceHistory, or by NotFound for a name that is not configured.
+      description: Query the transitions of a service. The response is ServiceHistory, or NotFound for an unknown service.
     GetService:
       type: object
       properties:
@@ -2172,7 +2172,7 @@ components:
           description: 'Selects another response: why, resources or logs, as the HTTP routes of these names.'
       required:
       - service
-      description: Asks for one service. Answered by ServiceView, or by NotFound for a name that is not configured.
+      description: Query one service. The response is ServiceView, or NotFound for an unknown service.
     CommandAnswered:
       type: object
       properties:
@@ -2190,13 +2190,13 @@ components:
           type:
           - string
           - "null"
-          description: An order about a node or the whole cluster by its OrderName; null for any other command.
+          description: The name of a node or cluster command, such as drain; null for other commands.
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: The node that such an order is about; null for one about the cluster.
+          description: The subject of a node command; null for a cluster command.
         result:
           enum:
           - success
@@ -2219,10 +2219,10 @@ components:
           - fail
         code:
           type: integer
-          description: 'The number of Result: 0, or negative as the original had it.'
+          description: "Result as rgmanager's numeric code: 0 or negative."
         isRefused:
           type: boolean
-          description: True when nothing was tried, because the state of the service or of the cluster forbids it.
+          description: True if the command was not attempted because of the state of the service or cluster.
         owner:
           type:
           - string
@@ -2233,13 +2233,13 @@ components:
           type: array
           items:
             type: string
-          description: Every reason, per node where nodes were tried.
+          description: The reasons for the result, including one for each node that was tried.
       required:
       - requestId
       - operation
       - result
       - code
-      description: The final answer to a command, published once for each request id and kept for queries.
+      description: The result of a command. It is published once per request id and stored for queries.
     ClusterView:
       type: object
       properties:
@@ -2255,10 +2255,10 @@ components:
           type: integer
         isMaintenance:
           type: boolean
-          description: "True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order."
+          description: True in maintenance mode, which suspends automatic recovery, relocation and fencing.
         isLocked:
           type: boolean
-          description: True while an operator keeps the cluster from starting anything.
+          description: True while the cluster is locked, so that no service starts.
         configurationVersion:
           type: integer
         configurationDigest:
@@ -2292,16 +2292,16 @@ components:
                 format: date-time
               isDrained:
                 type: boolean
-                description: 'True while services are kept from it: an operator drained it, or it hands over what it runs.'
+                description: True if an operator drained the node, or if it is shutting down.
               isHandingOver:
                 type: boolean
-                description: True while it was told to stop and has not left yet; it is drained then.
+                description: True while the node is shutting down and handing over its services.
               onLeaseLoss:
                 enum:
                 - stop
                 - keep
                 - maintenance
-                description: What its guard does when its lease runs out, as confirmed by the node.
+                description: The action on lease expiry, as confirmed by the node.
               problems:
                 type: array
                 items:
@@ -2337,7 +2337,7 @@ components:
             - state
             - votes
             - since
-            description: A node as every interface shows it (DESIGN 5, "one schema").
+            description: The status of a node.
         services:
           type: array
           items:
@@ -2374,7 +2374,7 @@ components:
                 type: array
                 items:
                   type: string
-                description: frozen, partial, held.
+                description: Such as frozen, partial, held or parked.
               restarts:
                 type: integer
               since:
@@ -2397,7 +2397,7 @@ components:
             - restarts
             - since
             - reason
-            description: 'A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").'
+            description: The status of a service.
         warnings:
           type:
           - array
@@ -2582,18 +2582,18 @@ components:
           - noService
           - abort
           - fail
-          description: 'noService; again when the database is away: ask again; fail for a defect of ours.'
+          description: noService for an unknown service, invalid for an invalid query, again if the database is unavailable (retry later), or fail for an internal error.
         code:
           type: integer
           description: The number of Result.
         reason:
           type: string
-          description: What is not there, and what to do.
+          description: The error and the next step.
       required:
       - result
       - code
       - reason
-      description: The answer to a query about something that does not exist, or that cannot be answered now.
+      description: The error response to a query.
     PlacementView:
       type: object
       properties:
@@ -2631,7 +2631,7 @@ components:
               type: array
               items:
                 type: string
-              description: frozen, partial, held.
+              description: Such as frozen, partial, held or parked.
             restarts:
               type: integer
             since:
@@ -2656,16 +2656,16 @@ components:
           - reason
         action:
           type: string
-          description: 'What the planner wants: leavealone start takeover relocate migrate stay stop condstop condstart replace release markremoved awaitfencing markdisabled giveup; none for a service that is not planned.'
+          description: 'The planned action: leavealone start takeover relocate migrate stay stop condstop condstart replace release markremoved awaitfencing markdisabled giveup; none if the service is excluded from placement.'
         node:
           type:
           - string
           - "null"
           minLength: 1
-          description: 'Where it would run: the target, or the owner of one that stays; null for nowhere.'
+          description: The target node, or the owner if the service stays; null if it would not run.
         reason:
           type: string
-          description: Why, in a sentence.
+          description: The reason for the action.
         nodes:
           type: array
           items:
@@ -2685,7 +2685,7 @@ components:
             required:
             - node
             - score
-            description: One node as the planner sees it for one service.
+            description: The suitability of one node for one service.
           description: Every configured node, in the configured order.
         last:
           type:
@@ -2706,19 +2706,19 @@ components:
               description: The node that was chosen; null for none.
             reason:
               type: string
-              description: Why, in a sentence.
+              description: The reason for the decision.
             nodes:
               type: array
               items:
                 $ref: '#/components/schemas/PlacementView/properties/nodes/items'
-                description: One node as the planner sees it for one service.
+                description: The suitability of one node for one service.
               description: Every node configured then, in the configured order.
           required:
           - at
           - action
           - reason
           - nodes
-          description: The last time it was decided where it should run; null for a service that was never placed.
+          description: The last placement decision; null if the service was never placed.
         diagnosis:
           type:
           - object
@@ -2890,7 +2890,7 @@ components:
       - action
       - reason
       - nodes
-      description: 'Why a service is where it is, or runs nowhere: what is stored of it, and what the planner would do with it now.'
+      description: The stored state of a service and the placement decision that the scheduler would make now.
     ServiceHistory:
       type: object
       properties:
@@ -2942,7 +2942,7 @@ components:
                 type: string
               cause:
                 type: string
-                description: 'Who asked: a request id, or the event that led to it.'
+                description: The request or event that caused the transition.
             required:
             - id
             - at
@@ -2951,12 +2951,12 @@ components:
             - epoch
             - reason
             - cause
-            description: "One line of a service's history: who, when, from, to, why, which epoch."
+            description: One state transition in the history of a service.
           description: Oldest first.
       required:
       - service
       - transitions
-      description: The answer to GetHistory.
+      description: The response to GetHistory.
     ServiceLogsView:
       type: object
       properties:
@@ -3071,7 +3071,7 @@ components:
               type: array
               items:
                 type: string
-              description: frozen, partial, held.
+              description: Such as frozen, partial, held or parked.
             restarts:
               type: integer
             since:
@@ -3238,7 +3238,7 @@ components:
           type: array
           items:
             type: string
-          description: frozen, partial, held.
+          description: Such as frozen, partial, held or parked.
         restarts:
           type: integer
         since:
@@ -3261,7 +3261,7 @@ components:
       - restarts
       - since
       - reason
-      description: 'A service as every interface shows it: CLI, HTTP, SQL and bus (DESIGN 5, "one schema").'
+      description: The status of a service.
     FenceAttempted:
       type: object
       properties:
@@ -3273,7 +3273,7 @@ components:
           minLength: 1
         round:
           type: integer
-          description: How often all methods have been gone through, this time included; from 1.
+          description: The number of the pass through the node's fence methods, from 1.
         method:
           type: string
           description: method/@name.
@@ -3291,7 +3291,7 @@ components:
           description: done isOff isOn failed timedOut unstartable.
         detail:
           type: string
-          description: The agent's last words, or why it could not run; without passwords; may be empty.
+          description: The end of the agent's output, or the reason that it could not run. Contains no passwords; may be empty.
         at:
           type: string
           format: date-time
@@ -3314,7 +3314,7 @@ components:
       - at
       - durationMilliseconds
       - replica
-      description: A fence agent ended. Published by quorum from the transaction that stored it; kept by the scheduler for queries.
+      description: The result of one run of a fence agent. The quorum service publishes it, and the scheduler stores it for queries.
     MembershipChanged:
       type: object
       properties:
@@ -3333,24 +3333,24 @@ components:
           description: The part of Votes that comes from quorumd; null while no tie-breaker is in use.
         isMaintenance:
           type: boolean
-          description: "True while an operator works on the cluster: nothing is recovered, moved or fenced but on an operator's order."
+          description: True in maintenance mode, which suspends automatic recovery, relocation and fencing.
         isLocked:
           type: boolean
-          description: True while an operator keeps the cluster from starting anything.
+          description: True while the cluster is locked, so that no service starts.
         configurationVersion:
           type: integer
-          description: The configuration by which votes and nodes are counted here; 0 from a replica that does not say. Schedulers tell quorum of a newer one until it has it.
+          description: The configuration version used to count votes; 0 from an older replica. Schedulers resend a newer configuration until the quorum service reports it here.
         configurationDigest:
           type: string
-          description: Its digest; empty where that is not said.
+          description: The digest of that configuration; empty if not reported.
         databaseCreatedAt:
           type: integer
-          description: 'When the database that counts the generations got its first table, in unix milliseconds; 0 from a version that does not say. A scheduler takes no generation of another database: an earlier cluster left it at the broker.'
+          description: When the database was initialized, in Unix milliseconds; 0 from an older replica. Schedulers ignore memberships from another database, which an earlier cluster may have left on the broker.
         trace:
           type:
           - string
           - "null"
-          description: The W3C traceparent of what led to this generation, the loss of a node for one; null when nobody records it. It is here beside the message's own, since whoever heard of a generation when it was said again goes on from its cause all the same.
+          description: The W3C traceparent of the cause of this generation, such as a node loss; null without tracing. Unlike the message's trace header, it stays the same when the generation is republished.
         fenceWarnings:
           type:
           - array
@@ -3409,19 +3409,19 @@ components:
                 format: date-time
               reason:
                 type: string
-                description: Why it is in this state, in words.
+                description: The reason for the node's state.
               isDrained:
                 type: boolean
-                description: 'True while services are kept from it: an operator drained it, or it hands over what it runs.'
+                description: True if an operator drained the node, or if it is shutting down.
               isHandingOver:
                 type: boolean
-                description: True while it was told to stop and has not left yet; it is drained then.
+                description: True while the node is shutting down and handing over its services.
               onLeaseLoss:
                 enum:
                 - stop
                 - keep
                 - maintenance
-                description: What its guard does when its lease runs out, as confirmed by the node.
+                description: The action on lease expiry, as confirmed by the node.
               problems:
                 type:
                 - array
@@ -3460,7 +3460,7 @@ components:
       - votes
       - votesNeeded
       - nodes
-      description: 'The whole membership, published by quorum with every new generation and again every ttl; a receiver keeps the highest generation it saw. A node appears once, with its newest incarnation: an older incarnation that is not named has ended (rule S5).'
+      description: The full membership, published by the quorum service for each generation and repeated once per lease time. Receivers keep the highest generation. Each node appears once, with its newest incarnation; older incarnations have ended.
     MessageRaised:
       type: object
       properties:
@@ -3468,7 +3468,7 @@ components:
           type: integer
         text:
           type: string
-          description: The filled template, as logged.
+          description: The message text, as logged.
         at:
           type: string
           format: date-time
@@ -3556,7 +3556,7 @@ components:
       - text
       - at
       - component
-      description: A numbered message (contracts/Catalogue) was raised somewhere in the cluster.
+      description: A component raised a numbered message. See docs/messages.md.
     QuorumDissolved:
       type: object
       properties:
@@ -3564,7 +3564,7 @@ components:
           type: integer
       required:
       - generation
-      description: Votes fell below quorum (#1). Every executor stops all it runs (#69); the distributed state stays as it is. Permission is withdrawn by not renewing leases, so losing this message is safe (rule S1).
+      description: The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer renewed, so safety does not depend on the delivery of this message.
     QuorumFormed:
       type: object
       properties:
@@ -3572,7 +3572,7 @@ components:
           type: integer
       required:
       - generation
-      description: Enough votes are present again; published by quorum once for the generation in which it became true.
+      description: The cluster gained quorum. Published once, for the generation in which quorum formed.
     ServiceTransitioned:
       type: object
       properties:

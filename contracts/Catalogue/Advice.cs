@@ -16,5 +16,5 @@ internal static class Advice
 
     /// <summary>A message whose row could not be read lies in the error queue.</summary>
     public const string Replay =
-        " Then replay the service's parked messages with `quorate queues replay ID`; `quorate queues` lists the ids.";
+        "Then replay the service's parked messages with `quorate queues replay ID`; `quorate queues` lists the ids.";
 }

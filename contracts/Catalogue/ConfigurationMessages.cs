@@ -222,7 +222,7 @@ internal static class ConfigurationMessages
         new(CatalogueMessage.DependencyCircle, Error, Configuration,
             "<names> depend on each other in a circle: none of them can ever start", ["Services"],
             "The dependencies form a cycle, so each service waits for another to start.",
-            "Remove one of the dependencies."),
+            "Remove one of the dependencies to break the cycle."),
 
         new(CatalogueMessage.IgnoredBelowDefinition, Warning, Configuration,
             "<element> stands below <element> in resources and has no effect there", ["Element", "Definition"],

@@ -361,13 +361,11 @@ internal sealed partial class ClusterApi : IDisposable
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
-                tried.Add(string.Create(CultureInfo.InvariantCulture,
-                    $"{address.AbsoluteUri.TrimEnd('/')} (timed out after {timeout.TotalSeconds:0} s)"));
+                tried.Add($"{address.AbsoluteUri.TrimEnd('/')} (timed out after {timeout.TotalSeconds:0} s)");
             }
         }
 
-        throw new NoAnswerException(
-            $"no answer from {string.Join(", ", tried)}; is a scheduler running there? {ApiAddress.Variable} sets the address");
+        throw new NoAnswerException($"no answer from {string.Join(", ", tried)}; check the schedulers and {ApiAddress.Variable}");
     }
 
     internal static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
@@ -378,8 +376,7 @@ internal sealed partial class ClusterApi : IDisposable
         }
         catch (JsonException malformed)
         {
-            throw new NoAnswerException(
-                $"{response.RequestMessage?.RequestUri} returned an invalid response: {malformed.Message}", malformed);
+            throw new NoAnswerException($"invalid response from {response.RequestMessage?.RequestUri}: {malformed.Message}", malformed);
         }
     }
 

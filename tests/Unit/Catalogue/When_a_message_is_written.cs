@@ -56,7 +56,7 @@ public sealed class When_a_message_is_written
     {
         var refused = Assert.Throws<ArgumentException>(() => MessageText.Format(CatalogueMessage.ServiceFailed, "service:web"));
 
-        Assert.Contains("2 holes", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("2 placeholders", refused.Message, StringComparison.Ordinal);
         Assert.Contains("1 values", refused.Message, StringComparison.Ordinal);
     }
 

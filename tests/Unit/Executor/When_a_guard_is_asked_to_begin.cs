@@ -78,7 +78,7 @@ public sealed class When_a_guard_is_asked_to_begin
             Id = 1, Incarnation = new("i"), Service = new("service:a"), Epoch = 7, Outcome = OperationOutcome.Succeeded, StartEpoch = 6, IsStopProven = true,
         };
 
-        Assert.Contains("start of epoch 5", JournalRules.RefuseFinish(known, finish), StringComparison.Ordinal);
+        Assert.Contains("started here in epoch 5", JournalRules.RefuseFinish(known, finish), StringComparison.Ordinal);
         Assert.Null(JournalRules.RefuseFinish(known, finish with { StartEpoch = 5 }));
     }
 

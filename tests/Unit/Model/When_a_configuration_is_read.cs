@@ -145,7 +145,7 @@ public sealed class When_a_configuration_is_read
     [InlineData("""<dependency name="a"><target name="a" require="always"/></dependency>""", "Q1052", "service:a names itself")]
     [InlineData("""<dependency name="a"><target name="b"/></dependency>""", "Q1058", "asks for nothing")]
     [InlineData("""<dependency name="a"><aim name="b"/></dependency>""", "Q1058", "<aim> below the dependency of service:a was skipped")]
-    [InlineData("""<dependency name="a"><target name="b" require="often" colocate="never"/></dependency>""", "Q1058", "none of start, always, never")]
+    [InlineData("""<dependency name="a"><target name="b" require="often" colocate="never"/></dependency>""", "Q1058", "not one of start, always, never")]
     [InlineData("""<dependency name="a"><target name="b" require="never" colocate="always"/></dependency>""", "Q1058", "has no meaning")]
     [InlineData("""<dependency name="a"><target name="b" require="start"/></dependency><dependency name="b"><target name="a" require="always"/></dependency>""", "Q1055", "circular dependency"), Trait("Message", "1055")]
     public void What_is_wrong_with_a_dependency_is_said(string dependencies, string code, string text)

@@ -119,7 +119,7 @@ public sealed class When_the_arbiter_goes_back
         ArbiterAcceptanceDecision decision = Accept(1, Restored with { IsTrusted = false }, default, TimeSpan.FromMinutes(1), Cluster.Leased("n1", "a", 1), row);
 
         Assert.Equal((isAccepted ? ResultCode.Success : ResultCode.Again, isAccepted), (decision.Result, decision.NewEra is not null));
-        Assert.Equal(!isAccepted, decision.Reason.Contains("it: n2. Wait", StringComparison.Ordinal));
+        Assert.Equal(!isAccepted, decision.Reason.Contains("self-fence: n2. Wait", StringComparison.Ordinal));
     }
 
     /// <summary>A machine that stands still takes its guard with it: where there is a device, time ends only what a watchdog ends.</summary>

@@ -19,7 +19,7 @@ internal sealed class Outages(ILogger<Outages> logger) : IEndpointFilter
             return TypedResults.Json(
                 new ProblemDetails
                 {
-                    Title = "the database is unavailable",
+                    Title = "the database does not answer",
                     Detail = $"{failure.Message}. See `quorate status`. "
                         + "Try again in a moment; a command sent again with the same requestId is executed only once",
                     Status = StatusCodes.Status503ServiceUnavailable,

@@ -105,12 +105,12 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
         }
         catch (BusUnavailableException away)
         {
-            return Unavailable("the broker is unavailable",
+            return Unavailable("the broker does not answer",
                 $"{away.Message}. Nothing was lost; any message not yet replayed stays parked. Try again in a moment");
         }
         catch (TimeoutException busy)
         {
-            return Unavailable("another queue operation is in progress", $"{busy.Message}. Try again in a moment");
+            return Unavailable("somebody else is at the queues", $"{busy.Message}. Try again in a moment");
         }
     }
 

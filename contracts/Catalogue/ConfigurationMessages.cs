@@ -15,7 +15,7 @@ internal static class ConfigurationMessages
             "Correct the syntax at that position, often a missing end tag or quotation mark, and run `quorate validate` again."),
 
         new(CatalogueMessage.ConfigurationNotACluster, Error, Configuration,
-            "the outermost element is <element>, not cluster; this is no cluster configuration", ["Element"],
+            "the root element is <element>, not cluster; this is not a cluster configuration", ["Element"],
             "The file is well-formed XML, but its root element is not cluster.",
             "Check that you named the right file."),
 
@@ -55,7 +55,7 @@ internal static class ConfigurationMessages
             "Give each node a unique nodeid of 1 or more."),
 
         new(CatalogueMessage.NumberInvalid, Warning, Configuration,
-            "<element>: <attribute> is not a number or length of time that can be used here", ["Element", "Attribute"],
+            "<element>: <attribute> is not a valid number or duration", ["Element", "Attribute"],
             "The value is malformed or out of range. The warning says which value is used instead.",
             "Use a whole number or, for a duration, a value such as 30, 90s or 1h30m."),
 
@@ -85,7 +85,7 @@ internal static class ConfigurationMessages
             "No action is needed. To silence the warning, remove the label and device attributes and keep the quorumd element."),
 
         new(CatalogueMessage.TwoNodesNeedEachOther, Warning, Configuration,
-            "of two nodes with equal votes neither has quorum alone", [],
+            "neither of the two nodes has quorum alone", [],
             "Half of the votes is not a majority, so the loss of either node stops all services.",
             "Set two_node and expected_votes to 1, or add a third node."),
 
@@ -95,7 +95,7 @@ internal static class ConfigurationMessages
             "Merge the second section into the first."),
 
         new(CatalogueMessage.FenceDeviceUnknown, Error, Configuration,
-            "node <name> is to be fenced by device <name>, which is not defined", ["Node", "Device"],
+            "node <name> uses fence device <name>, which is not defined", ["Node", "Device"],
             "The method names a device that is not defined in fencedevices, so this method cannot fence the node.",
             "Define the device or correct its name."),
 
@@ -110,17 +110,17 @@ internal static class ConfigurationMessages
             "Rename or remove one of them."),
 
         new(CatalogueMessage.FenceAgentInvalid, Warning, Configuration,
-            "node <name> is to be fenced by device <name>, whose agent cannot be used", ["Node", "Device"],
+            "node <name> uses fence device <name>, whose agent cannot be used", ["Node", "Device"],
             "The device's agent attribute is missing or is a path, so the method cannot fence the node.",
             "Name an installed fence agent, such as fence_ipmilan; the package fence-agents has them."),
 
         new(CatalogueMessage.LeaseLossPolicyUnknown, Warning, Configuration,
-            "node <name>: what it does without a lease is unknown; stop is used", ["Node"],
+            "node <name>: unknown on_lease_loss value; stop is used", ["Node"],
             "The value of on_lease_loss must be stop or keep.",
             "Omit the attribute to stop services on lease loss. Use keep, which needs a fence device, to leave them running."),
 
         new(CatalogueMessage.KeepWithoutFenceDevice, Error, Configuration,
-            "node <name> is to keep its services without a lease and has no fence device that works; stop is used", ["Node"],
+            "node <name>: on_lease_loss=keep requires a usable fence device; stop is used", ["Node"],
             "A node with on_lease_loss=keep does not self-fence, so its services cannot fail over without a fence device.",
             "Give the node a fence device, or remove on_lease_loss."),
 
@@ -130,7 +130,7 @@ internal static class ConfigurationMessages
             "Add the attribute name, or remove the domain."),
 
         new(CatalogueMessage.DomainNodeUnknown, Warning, Configuration,
-            "domain <domain> names <name>, which is no node of this cluster", ["Domain", "Node"],
+            "domain <domain> names <name>, which is not a node of this cluster", ["Domain", "Node"],
             "The entry matches no clusternode, so it has no effect.",
             "Correct the name or remove the entry."),
 
@@ -175,27 +175,27 @@ internal static class ConfigurationMessages
             "Correct its spelling, remove it, or run an OCF agent with the element ocf."),
 
         new(CatalogueMessage.ChildForbidden, Error, Configuration,
-            "<element> must not stand below <element>; it was skipped", ["Element", "Parent"],
+            "<element> is not allowed in <element>; it was skipped", ["Element", "Parent"],
             "The parent's resource type does not allow children of this type.",
             "Move the resource next to its parent or into another resource."),
 
         new(CatalogueMessage.NestedTooDeep, Error, Configuration,
-            "<element> stands too many levels deep; it was skipped", ["Element"],
+            "<element> is nested too deeply; it was skipped", ["Element"],
             "The resource tree exceeds the maximum nesting depth.",
             "Flatten the tree by making nested resources siblings."),
 
         new(CatalogueMessage.ActionOverrideInvalid, Warning, Configuration,
-            "<element>: an action has no name or its agent has none like it; it is ignored", ["Element"],
+            "<element>: an action has no name or is unknown to the agent; it is ignored", ["Element"],
             "The action element has no name, or matches none of the agent's actions by name and depth.",
             "Correct name and depth; to add a status check give it depth, timeout and interval."),
 
         new(CatalogueMessage.IgnoredBesideReference, Warning, Configuration,
-            "what stands below a reference to <element> has no effect", ["Element"],
+            "an action in a reference to <element> has no effect", ["Element"],
             "The actions of a shared resource are read only from its definition.",
             "Move the action to the definition in the resources section."),
 
         new(CatalogueMessage.TypeNotYetRun, Warning, Configuration,
-            "resources of type <name> are not yet run by this version", ["Type"],
+            "resources of type <name> are not supported by this version", ["Type"],
             "The resource type is known but has no agent, so the resource will fail to start.",
             "Use an OCF agent instead, with the ocf element."),
 
@@ -220,38 +220,38 @@ internal static class ConfigurationMessages
             "Check that the cluster does what you need without it."),
 
         new(CatalogueMessage.DependencyCircle, Error, Configuration,
-            "<names> depend on each other in a circle: none of them can ever start", ["Services"],
+            "<names> have a circular dependency, so none of them can start", ["Services"],
             "The dependencies form a cycle, so each service waits for another to start.",
             "Remove one of the dependencies to break the cycle."),
 
         new(CatalogueMessage.IgnoredBelowDefinition, Warning, Configuration,
-            "<element> stands below <element> in resources and has no effect there", ["Element", "Definition"],
+            "<element> is nested in <element> in resources and has no effect there", ["Element", "Definition"],
             "Child resources are ignored in the resources section. Nesting applies only inside a service.",
             "Nest the child in the reference to the shared resource, inside a service."),
 
         new(CatalogueMessage.StopFailurePolicyUnknown, Warning, Configuration,
-            "<element>: what a failed stop leads to is unknown; hold is used", ["Element"],
+            "<element>: unknown on_stop_failure value; hold is used", ["Element"],
             "The value of on_stop_failure must be hold or fence.",
             "Use fence to fence the node after a failed stop, or omit the attribute for hold."),
 
         new(CatalogueMessage.DependencyInvalid, Warning, Configuration,
-            "<element>: what it asks of another service cannot be understood", ["Element"],
+            "<element>: invalid dependency", ["Element"],
             "A dependency has an invalid element, name or value, which is ignored. If a whole element is skipped, this is an error.",
             "Give each dependency element a service name, and each of its target elements another service's name and require or colocate."),
 
         new(CatalogueMessage.NonCriticalShared, Warning, Configuration,
-            "<element> is used more than once and cannot be left stopped as non-critical; it counts as independent", ["Element"],
+            "<element> is used more than once and cannot be non-critical; it is treated as an independent subtree", ["Element"],
             "A resource with several references cannot be non-critical. Its failure is handled as that of an independent subtree.",
             "Define a separate resource for each service, or set `__independent_subtree` to 1."),
 
         new(CatalogueMessage.ElementMisplaced, Error, Configuration,
-            "<element> belongs directly below <element>; it was skipped, with all below it", ["Element", "Parent"],
+            "<element> belongs directly below <element>; it was skipped with its children", ["Element", "Parent"],
             "The element has the wrong parent or the wrong letter case, so it was skipped with its content.",
             "Move or rename the element as the message says. Services, dependencies, failoverdomains and resources "
             + "are direct children of rm."),
 
         new(CatalogueMessage.ServiceWithinResource, Warning, Configuration,
-            "<element> stands below <element>, so it is no service of its own", ["Element", "Parent"],
+            "<element> is nested in <element>, so it is not a separate service", ["Element", "Parent"],
             "A service within another is started, stopped and moved with the outer one, and its own domain, policies and dependencies have no effect.",
             "Make the service a direct child of rm, and relate the two services in the dependencies section."),
 

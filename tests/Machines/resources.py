@@ -1,0 +1,130 @@
+"""Stories with DRBD, SCSI reservations and libvirt."""
+
+from cluster import SCSI_DISK, Cluster, service
+from machines import ADDRESSES, Guest, check, parallel, wait
+
+DRBD_RESOURCE = f"""resource mirror {{
+  device /dev/drbd0; disk /dev/vdc; meta-disk internal;
+  net {{ protocol C; ping-timeout 30; }}
+  on alpha {{ address {ADDRESSES["alpha"]}:7789; }}
+  on beta {{ address {ADDRESSES["beta"]}:7789; }}
+}}"""
+TINY_GUEST = """<domain type="qemu"><name>tiny</name><memory unit="MiB">16</memory><os><type arch="x86_64">hvm</type></os><devices>
+  <disk type="file"><source file="/var/tmp/tiny.img"/><target dev="hda"/><driver type="raw" cache="none"/><shareable/></disk>
+  <controller type="usb" model="none"/><memballoon model="none"/>
+</devices></domain>"""
+# rdtsc; mov [0x500], eax; sti; again: hlt; inc dword [0x504]; jmp again. The first word identifies the boot, the second counts ticks.
+BOOT_SECTOR = bytes.fromhex("0f31 66a30005 fb f4 66ff060405 ebf8").ljust(510, b"\0") + b"\x55\xaa"
+
+
+def append_name(guest: Guest, path: str) -> list[str]:
+    return guest.run(f"hostname >>{path}; sync {path}; cat {path}").split()
+
+
+def drbd(cluster: Cluster) -> None:
+    """A file system on DRBD keeps its data through a relocation and a power loss."""
+    alpha, beta = cluster.guests
+
+    def prepare(guest: Guest) -> None:
+        guest.write("/etc/drbd.d/global_common.conf", "global { usage-count no; }")
+        guest.write("/etc/drbd.d/mirror.res", DRBD_RESOURCE)
+        guest.run("modprobe drbd; drbdadm down mirror; drbdadm create-md --force mirror; drbdadm up mirror")
+
+    parallel(cluster.guests, prepare)
+    alpha.run("""drbdadm wait-connect mirror; drbdadm new-current-uuid --clear-bitmap mirror/0
+        drbdadm primary mirror; mkfs.ext4 -qF /dev/drbd0; udevadm settle; drbdadm secondary mirror""")
+    cluster.configure(service("mirror", """
+        <drbd name="mirror" resource="mirror"><fs name="mirror" device="/dev/drbd0" mountpoint="/srv/mirror" fstype="ext4"/></drbd>"""))
+    cluster.command("enable", "mirror", alpha)
+    append_name(alpha, "/srv/mirror/owners")
+    cluster.command("relocate", "mirror", beta)
+    check("alpha is secondary", alpha.run("drbdadm role mirror") == "Secondary/Primary")
+    append_name(beta, "/srv/mirror/owners")
+    beta.cut_power()
+    cluster.await_service("mirror", alpha)
+    check("no write was lost", append_name(alpha, "/srv/mirror/owners") == ["alpha", "beta", "alpha"])
+
+
+def start_replica(cluster: Cluster, guest: Guest) -> None:
+    """Adds a quorum replica on a node with the disk. The container's replica cannot run fence_scsi, and must leave that to this one."""
+    for path in ("/etc/quorate/secrets/database", "/etc/quorate/secrets/quorum", "/etc/quorate/tokens"):
+        guest.write(path, cluster.server.run(f"cat {path}"))
+        guest.run(f"chown quorate {path}; chmod 600 {path}")
+    guest.write(
+        "/etc/systemd/system/quorate-quorum.service.d/test.conf",
+        "[Service]\nEnvironment=SSL_CERT_DIR=/etc/quorate/trust Quorate__Urls=http://127.0.0.1:8091",
+    )
+    guest.run("systemctl daemon-reload; systemctl start quorate-quorum")
+
+
+def scsi(cluster: Cluster) -> None:
+    """fence_scsi cuts a partitioned node off from a kernel iSCSI target; the node unfences itself when it rejoins."""
+    alpha, beta = cluster.guests
+
+    def log_in(guest: Guest) -> None:
+        guest.write("/etc/iscsi/initiatorname.iscsi", f"InitiatorName=iqn.2020-01.test:{guest.name}")
+        guest.run(f"""test ! -e {SCSI_DISK} || exit 0
+            systemctl restart iscsid; iscsiadm -m discovery -t sendtargets -p {ADDRESSES["client"]}
+            iscsiadm -m node -o update -n node.startup -v automatic; systemctl restart open-iscsi; udevadm settle; sync""")
+
+    def count_keys() -> int:
+        return cluster.client.run("cat /sys/kernel/config/target/core/*/disk/pr/res_pr_registered_i_pts").count("Key: ")
+
+    # ext4 does not use the first sector.
+    write = f"sg_turs {SCSI_DISK} || true; dd if=/dev/zero of={SCSI_DISK} count=1 oflag=direct conv=nocreat"
+    cluster.client.run("/host/iscsi-target")
+    parallel(cluster.guests, log_in)
+    start_replica(cluster, alpha)
+    cluster.configure(service("disk", f'<fs name="disk" device="{SCSI_DISK}" mountpoint="/srv/disk" fstype="ext4"/>'), "scsi")
+    wait("both nodes have registered their keys", lambda: count_keys() == 2)
+    cluster.command("enable", "disk", beta)
+    beta.run(f"{write}; rm -f /srv/disk/owners")
+    append_name(beta, "/srv/disk/owners")
+    cluster.server.type(f"ip route add blackhole {ADDRESSES['beta']}")
+    try:
+        cluster.await_service("disk", alpha)
+        check("one key remains", count_keys() == 1)
+        append_name(alpha, "/srv/disk/owners")
+        beta.await_boot()
+        succeeded, output = beta.attempt(write)
+        check("beta's write fails with a reservation conflict", not succeeded and "Invalid exchange" in output, output)
+        cluster.server.type("quorate fence log beta")
+    finally:
+        cluster.server.type(f"ip route delete blackhole {ADDRESSES['beta']}")
+    cluster.await_nodes()
+    wait("beta has registered again", lambda: count_keys() == 2)
+    cluster.command("relocate", "disk", beta)
+    check("beta writes again, and no write was lost", append_name(beta, "/srv/disk/owners") == ["beta", "alpha", "beta"])
+
+
+def libvirt(cluster: Cluster) -> None:
+    """A libvirt guest migrates over SSH without restarting: on request, and when its node reboots."""
+    alpha, beta = cluster.guests
+
+    def prepare(guest: Guest) -> None:
+        guest.write("/etc/guests/tiny.xml", TINY_GUEST)
+        escaped = "".join(f"\\x{byte:02x}" for byte in BOOT_SECTOR)
+        guest.run(f"printf '{escaped}' >/var/tmp/tiny.img; truncate -s 1M /var/tmp/tiny.img")
+        guest.run("systemctl enable --now ssh; virsh domcapabilities --virttype qemu; sync")
+
+    def memory(guest: Guest) -> list[int]:
+        return [int(word, 16) for word in guest.run("virsh qemu-monitor-command tiny --hmp 'xp /2wx 0x500'").split()[1:]]
+
+    def check_migrated(target: Guest) -> None:
+        found, ticks = memory(target)
+        check("the guest has kept its memory", found == boot)
+        wait(f"the guest executes on {target.name}", lambda: memory(target)[1] > ticks)
+
+    parallel(cluster.guests, prepare)
+    cluster.configure('<vm name="tiny" domain="guests" autostart="0" path="/etc/guests"><action name="stop" timeout="20"/></vm>')
+    cluster.command("enable", "vm:tiny", alpha)
+    wait("the guest has booted", lambda: all(memory(alpha)))
+    boot = memory(alpha)[0]
+    cluster.command("migrate", "vm:tiny", beta)
+    check_migrated(beta)
+    check("alpha runs no guest", not alpha.run("virsh list --name"))
+    beta.reboot()
+    cluster.await_service("vm:tiny", alpha)
+    check_migrated(alpha)
+    cluster.command("disable", "vm:tiny")
+    check("alpha runs no guest", not alpha.run("virsh list --name"))

@@ -30,7 +30,8 @@ start_units() {
 
 stop_server() {
   ! has_nfsd_threads || must "cannot stop the nfsd threads" rpc.nfsd 0
-  must "cannot stop nfsdcld" systemctl stop nfsdcld.service
+  # At shutdown, a normal stop would wait for quorate-node, which is ordered after the NFS server.
+  must "cannot stop nfsdcld" systemctl stop --job-mode=ignore-dependencies nfsdcld.service
 }
 
 start_server() {

@@ -105,6 +105,15 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         ServiceName service, AgentInvocation invocation, string[] command, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
+        if (invocation.Class == AgentClass.Systemd && command is [_, "stop", ..] && Directory.Exists("/run/systemd/system"))
+        {
+            long asked = Stopwatch.GetTimestamp();
+            TimeSpan queryLimit = limit / 2;
+            command = await UnitStop.AdaptAsync(
+                command, async query => (await ExecuteAsync(service, invocation, query, queryLimit, killLimit, cancellation)).Output);
+            limit -= TimeSpan.FromTicks(Math.Min(Stopwatch.GetElapsedTime(asked).Ticks, queryLimit.Ticks));
+        }
+
         if (cancellation.IsCancellationRequested)
         {
             return new AgentResult { End = AgentEnd.Cancelled, Reason = "cancelled before it began" };

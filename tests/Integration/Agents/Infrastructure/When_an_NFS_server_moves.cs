@@ -26,6 +26,7 @@ public sealed class When_an_NFS_server_moves : IDisposable
             case $* in
               'start nfsdcld.service') touch /var/lib/nfs/nfsdcld/main.sqlite ;;
               'start nfs-server.service'*) exportfs -au ;;
+              'stop nfsdcld.service') echo 'deadlocks at shutdown'; exit 1 ;;
             esac
             """);
     }

@@ -29,10 +29,10 @@ public sealed class When_two_files_are_compared_by_command : IDisposable
               start script:x: file was "/x", now "/y"
             service:gone is removed: it is no longer configured
               stop service:gone: it is no longer configured
-            vm:guest is changed: path was "/a", now "/b"; it runs on as it was started, and the change takes effect with its next start
+            vm:guest is changed: path was "/a", now "/b"; it keeps running, and the change takes effect at its next start
             service:kept is adjusted: it keeps running; of its resources 1 reconfigure
               reconfigure service:kept: exclusive was "0", now "1"
-            service:locked stops and is placed anew: nfslock was "0", now "1"
+            service:locked stops and is placed again: nfslock was "0", now "1"
               stop service:locked: nfslock was "0", now "1"
               start service:locked: nfslock was "0", now "1"
             service:new is added, not started: autostart is off, so it waits until it is enabled

@@ -43,7 +43,7 @@ public sealed class When_a_message_cannot_be_understood(RealEngines servers) : A
         ("""{"requestId": "r1", "service": ""}""", "application/json", "'service'"),
         ("""{"requestId": "r1", "service": 7}""", "application/json", "'service'"),
         ("""{"requestId": 7, "service": "web"}""", "application/json", "'requestId'"),
-        ("""{"requestId": "r1", "service": "web", "expiresAt": "soon"}""", "application/json", "expected an instant"),
+        ("""{"requestId": "r1", "service": "web", "expiresAt": "soon"}""", "application/json", "expected a timestamp"),
         ("""{"requestId": "r1", "service": "web", "expiresAt": "2030-01-31T12:00:00"}""", "application/json", "has no time zone"),
         ("""{"messageType": ["urn:message:Quorate.Contracts.V1:DisableService"], "message": {"requestId": "r1"}}""", Envelope, "missing: service"),
         ("""{"messageType": ["urn:message:Quorate.Contracts.V1:NoSuchThing"], "message": {"requestId": "r1"}}""", Envelope, "NoSuchThing"),

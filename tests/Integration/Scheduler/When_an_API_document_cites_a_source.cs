@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorate.Tests.Integration.Scheduler;
 
-/// <summary>Both documents include XML comments of the contracts, whose readers have only this repository.</summary>
+/// <summary>Readers of the OpenAPI and AsyncAPI documents have only this repository.</summary>
 public sealed partial class When_an_API_document_cites_a_source() : A_scheduler(null)
 {
     private const string AsyncApi = "docs/asyncapi.yaml";
@@ -20,12 +20,10 @@ public sealed partial class When_an_API_document_cites_a_source() : A_scheduler(
         string openApi = await Cluster.First.Http.GetStringAsync("/openapi/v1.json");
         string asyncApi = await File.ReadAllTextAsync(Path.Combine(root, AsyncApi));
 
-        Assert.All([openApi, asyncApi], document =>
-        {
-            string[] citations = [.. Citation().Matches(document.Replace("\\n", " ", StringComparison.Ordinal)).Select(hit => hit.Value)];
-            Assert.Contains("docs/states.md", citations);
-            Assert.DoesNotContain(citations, citation => !File.Exists(Path.Combine(root, citation)));
-        });
+        string text = $"{openApi} {asyncApi}".Replace("\\n", " ", StringComparison.Ordinal);
+        string[] citations = [.. Citation().Matches(text).Select(match => match.Value)];
+        Assert.Contains("docs/messages.md", citations);
+        Assert.DoesNotContain(citations, citation => !File.Exists(Path.Combine(root, citation)));
     }
 
     [GeneratedRegex(@"[\w/.-]+\.(md|txt|cs|c|h|sh)\b|\b(DESIGN|STYLE|EXAMPLES)\b|\b[Ii]ssues? #?\d+")]

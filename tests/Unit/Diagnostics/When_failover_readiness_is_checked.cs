@@ -70,6 +70,29 @@ public sealed class When_failover_readiness_is_checked
     }
 
     [Theory]
+    [InlineData("quorum-n1", "scheduler-n2", "critical")]
+    [InlineData("quorum-n2", "scheduler-n1", "critical")]
+    [InlineData("quorum-n1 quorum-n2", "scheduler-n1 scheduler-n2", "ok")]
+    [InlineData("quorum-n2", "scheduler-n2", "ok")]
+    public void Losing_the_last_replica_with_a_node_is_critical(string quorum, string schedulers, string severity)
+    {
+        static ComponentView Up(string name) => new() { Name = name, State = ComponentState.Up };
+        ControlPlaneView plane = new()
+        {
+            QuorumReplicas = [.. quorum.Split(' ').Select(Up), new() { Name = "quorum-n3", State = ComponentState.Unreachable }],
+            Schedulers = [.. schedulers.Split(' ').Select(Up)],
+            Database = Up("PostgreSQL"),
+            Brokers = [],
+            Failsafe = "inactive",
+            FailsafeNodes = [],
+        };
+
+        DoctorView view = Doctor.Examine(Configuration, Status with { ControlPlane = plane }, [Healthy], []);
+
+        Assert.Equal(severity, Assert.Single(view.Findings, finding => finding.Check == "node-loss").Severity);
+    }
+
+    [Theory]
     [InlineData("/srv/app does not exist", false)]
     [InlineData("/srv2/app does not exist", true)]
     public void Files_on_the_storage_of_the_service_may_be_missing(string reason, bool isProblem)

@@ -43,11 +43,14 @@ public static class Doctor
         Finding[] fencing = configuration.FindNode(name) is { HasFenceDevice: true } configured
             ? [.. OfDevices(configured, devices)]
             : [OfSelfFencing(node)];
+        IEnumerable<Finding> loss = ReplicaHosts.EffectOfLosing(name, cluster.ControlPlane) is { } effect
+            ? [new Finding(Critical, $"If {name} fails, {effect}.", "Run the control plane on three machines.")]
+            : OfLoss(node, nodes, fencing.Any(found => found.Severity == Critical));
         return
         [
             .. Label("installation", OfInstallation(cluster, node), name),
             .. Label("fencing", fencing, name),
-            .. Label("node-loss", cluster.IsQuorate ? OfLoss(node, nodes, fencing.Any(found => found.Severity == Critical)) : [], name),
+            .. Label("node-loss", cluster.IsQuorate ? loss : [], name),
         ];
     }
 

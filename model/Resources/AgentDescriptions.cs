@@ -35,7 +35,9 @@ public static class AgentDescriptions
             {
                 { IsPrimary: true } => "Identifies the resource.",
                 { NoEffect: { } reason } => $"No effect: {reason}.",
-                { Inherit: { } source } => $"Inherited from {source}.",
+                { Inherit: { } source } => source.Split('%') is [var parent, var attribute]
+                    ? $"Defaults to the {attribute} of the enclosing {parent}."
+                    : $"Defaults to the {source} of the parent resource.",
                 { IsReconfigurable: true } => "Can be changed without a restart.",
                 _ => "",
             },

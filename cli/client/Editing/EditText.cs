@@ -26,7 +26,8 @@ internal static class EditText
 
     private static IEnumerable<string> Changes(ServiceDelta service) =>
         (service.WaitsForEnable ? [] : service.Down.Concat(service.Up))
-            .Select(operation => $"  {operation.Kind.ToString().ToLowerInvariant()} {operation.Node.Label}: {operation.Reason}")
+            .Select(operation => $"  {operation.Kind.ToString().ToLowerInvariant()} {operation.Node.Label}"
+                + (operation.Reason == service.Reason ? "" : $": {operation.Reason}"))
             .Prepend(Heading(service));
 
     /// <summary>The delta's own reason assumes that the service is running.</summary>

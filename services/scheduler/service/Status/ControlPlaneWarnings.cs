@@ -35,7 +35,8 @@ internal static class ControlPlaneWarnings
             yield return new WarningView
             {
                 Kind = "unconfirmed",
-                Text = "No quorum replica confirms this state; nodes and services may be down. Check the quorum replicas and the broker.",
+                Text = "No quorum replica confirms this state; nodes and services may be down. Check the quorum replicas and the broker."
+                    + " After a database restore, run: quorate arbiter status",
             };
         }
     }

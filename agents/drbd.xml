@@ -1,6 +1,7 @@
 <resource-type name="drbd" references-max="1">
   <summary>A DRBD device, made primary on the owner.</summary>
   <run class="ocf" provider="quorate" type="drbd" />
+  <tested>DRBD 8.4</tested>
   <note>A start promotes the resource and a stop demotes it. Bring the resource up on every node at boot (`drbdadm up`).</note>
   <attribute name="name" is="primary unique" />
   <attribute name="resource" is="unique required" />

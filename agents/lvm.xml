@@ -6,7 +6,7 @@
     <map attribute="lv_name" to="lvname" />
     <fixed parameter="vg_access_mode" value="tagging" />
   </run>
-  <tested>lvm2 metadata and tags; activation is simulated</tested>
+  <tested>lvm2 with tags on a shared disk</tested>
   <note>A start replaces all tags of the volume group, or of the logical volume in `lv_name`, by the node's name. `activation/volume_list`
     must be set in `lvm.conf` and must not contain the group. A shared group (lvmlockd) is activated exclusively, without tags.</note>
   <note>Keep all logical volumes of a tagged group in one service: nothing serializes metadata changes from two nodes.</note>

@@ -6,7 +6,7 @@
     <map attribute="options" />
     <map attribute="fsid" />
   </run>
-  <tested>exportfs</tested>
+  <tested>exportfs, Linux NFS server and client</tested>
   <note>`fsid=` in `options` overrides the attribute `fsid`. Without either, the fsid is derived from the path and is the same on every
     node.</note>
   <note>A check fails when the export, the nfsd threads or `rpc.mountd` are gone. A start or recovery starts the NFS server if

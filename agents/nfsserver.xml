@@ -3,6 +3,7 @@
   <run class="ocf" provider="heartbeat" type="nfsserver" replaced-by="nfsserver">
     <join first="path" with="/" rest="nfspath" to="nfs_shared_infodir" />
   </run>
+  <tested>Linux NFS server and client, versions 3 and 4.2</tested>
   <note>The NFSv4 server scope is `krbhost`, or else the resource's name. It is the same on every node, so clients can reclaim their state
     after a failover. For Kerberos, every node's keytab must have the `nfs/` principal of `krbhost`.</note>
   <note>A check fails when the nfsd threads or one of the server's daemons are gone. Without systemd, `statdport` applies only when

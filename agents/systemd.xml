@@ -1,6 +1,7 @@
 <resource-type name="systemd">
   <summary>A systemd unit. Leave it disabled at boot: only the cluster may start it.</summary>
   <run class="systemd" />
+  <tested>systemd</tested>
   <attribute name="name" is="primary unique" />
   <attribute name="unit" is="unique required" />
   <action name="start" timeout="100s" />

@@ -178,8 +178,9 @@ class Guest(Machine):
         fence_qemu.execute((ADDRESSES["host"], self.monitor_port), *commands)
 
     def is_ready(self) -> bool:
-        """True if the executor and quorate-rmtab are ready. Uses only builtins, because each new process slows their start."""
+        """True if the executor and quorate-rmtab, if enabled, are ready. Uses only builtins, because new processes are slow."""
         return self.succeeds(r"""for port in 8083 8082; do
+            [[ $port = 8082 || -e /etc/systemd/system/multi-user.target.wants/quorate-rmtab.service ]] || continue
             exec 3<>/dev/tcp/127.0.0.1/$port; printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n' >&3
             read -r _ code _ <&3; test $code = 200
         done""")

@@ -80,6 +80,8 @@ def scsi(cluster: Cluster) -> None:
     cluster.command("enable", "disk", beta)
     beta.run(f"{write}; rm -f /srv/disk/owners")
     append_name(beta, "/srv/disk/owners")
+    wait("only the replica without the disk reports a broken device", lambda: any(
+        "of node beta, checked from quorum-control:" in warning["text"] for warning in cluster.status()["warnings"]))
     cluster.server.type(f"ip route add blackhole {ADDRESSES['beta']}")
     try:
         cluster.await_service("disk", alpha)

@@ -32,6 +32,7 @@ internal sealed class MembershipTicker(
     private readonly IDatabase _beats = database.Reserve(connectionsMax: 2, timing.Ttl);
     private readonly long _begun = failsafe.Begun;
     private Watch _watch = Watch.Nothing;
+    private FenceDeferral _deferral = new(options.Replica, timing);
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
     private TimeSpan _interval;
     private TimeSpan? _nextDueAt;
@@ -117,7 +118,8 @@ internal sealed class MembershipTicker(
             view.Show(reading.Arbiter, membership, reading.Rows);
         }
 
-        fencing.Offer(FencingDue.Find(_watch, reading, configuration.Current, timing));
+        _deferral = _deferral.Next(FencingDue.Find(_watch, reading, configuration.Current, timing), view.FailingFenceChecks, Monotonic);
+        fencing.Offer(_deferral.Ready);
         await maintenance.AnswerAsync(requests, cancellationToken);
     }
 

@@ -50,6 +50,9 @@ internal sealed class ReplicaView : IDisposable
     /// <summary>The nodes for which a fence agent may be running, as of the last tick.</summary>
     public FenceActivity Fencing { get; set; } = FenceActivity.None;
 
+    /// <summary>The nodes with a fence device that failed this replica's last check.</summary>
+    public ImmutableHashSet<NodeName> FailingFenceChecks { get; set; } = [];
+
     /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>
     public ConcurrentDictionary<NodeName, (Fact Silence, long SeenAt)> Renewals { get; } = new();
 

@@ -14,7 +14,7 @@ namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>
 /// Checks the fence devices of online nodes periodically, and after a node joins or the configuration changes. Every replica checks,
-/// because any of them may have to fence and each has its own agents and network path. The results never affect fencing.
+/// because any of them may have to fence and each has its own agents and network path. A failure only defers this replica.
 /// </summary>
 internal sealed class FenceMonitor(
     IDatabase database, ConfigurationInForce configuration, FenceAgents agents, ReplicaView view, QuorateOptions options,
@@ -145,6 +145,7 @@ internal sealed class FenceMonitor(
 
     private async Task StoreAsync(CancellationToken cancellation)
     {
+        view.FailingFenceChecks = [.. _findings.Where(pair => pair.Value.IsUp == false).Select(pair => pair.Key.Node)];
         try
         {
             await using DbConnection connection = await database.OpenAsync(cancellation);

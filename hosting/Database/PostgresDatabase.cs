@@ -135,14 +135,25 @@ public sealed class PostgresDatabase : IDatabase
         new PostgresDatabase(_primary, PostgresLimits.ForLease(connectionsMax, ttl), _time, isReserved: true);
 
     /// <inheritdoc/>
-    public async Task AwaitReplicationAsync(CancellationToken cancellationToken = default)
+    public async Task AwaitReplicationAsync(DbConnection reader, CancellationToken cancellationToken = default)
     {
         // A row lock writes WAL, so this commit waits until the standby has everything before it. This lock mode blocks no one.
-        await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
-        await connection.ExecuteAsync(new CommandDefinition(
+        await reader.ExecuteAsync(new CommandDefinition(
             "SELECT 1 FROM quorate_migrations WHERE owner = '' AND current_setting('synchronous_standby_names') <> '' FOR KEY SHARE",
             cancellationToken: cancellationToken));
-        CommitConfirmation.Require(connection);
+        CommitConfirmation.Require(reader);
+    }
+
+    /// <inheritdoc/>
+    public async Task AwaitReplicationAsync(DatabaseTransaction reader, CancellationToken cancellationToken = default)
+    {
+        await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
+        if (connection.DataSource != reader.Connection.DataSource)
+        {
+            // A commit on the new primary says nothing about rows that were read from the old one.
+            throw new DatabaseUnavailableException($"PostgreSQL at {reader.Connection.DataSource} is no longer the primary");
+        }
+        await AwaitReplicationAsync(connection, cancellationToken);
     }
 
     /// <inheritdoc/>

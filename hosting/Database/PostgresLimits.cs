@@ -9,8 +9,7 @@ namespace Quorate.Hosting.Database;
 /// <param name="CommandSeconds">Client-side timeout for a statement or commit.</param>
 internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, int CommandSeconds)
 {
-    /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
-    private const int IdleInTransactionMilliseconds = 8000;
+    private const int IdleInTransactionSecondsMax = 8;
 
     /// <summary>Each session is a server process of several megabytes, so those that a burst opened are closed soon.</summary>
     private const int SessionsKept = 3;
@@ -23,6 +22,9 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
 
     /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
     public string ApplicationName { get; init; } = "quorate";
+
+    /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
+    private int IdleInTransactionMilliseconds => Math.Min(CommandSeconds, IdleInTransactionSecondsMax) * 1000;
 
     /// <summary>
     /// Statements rather than startup options, which PgBouncer refuses or ignores. The server times out before the client, so that a

@@ -59,9 +59,15 @@ public interface IDatabase : IAsyncDisposable
     IDatabase Reserve(int connectionsMax, TimeSpan ttl) => Reserve(connectionsMax);
 
     /// <summary>
-    /// Waits until the synchronous standby, if there is one, has everything that was read before this call. The rows of a commit with
+    /// Waits until the synchronous standby, if there is one, has everything that a connection has read. The rows of a commit with
     /// an unknown outcome are visible on the primary, although a failover can still lose them.
     /// </summary>
+    /// <param name="reader">Has no open transaction.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="DbException">The standby did not confirm in time.</exception>
-    Task AwaitReplicationAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    Task AwaitReplicationAsync(DbConnection reader, CancellationToken cancellationToken = default) => Task.CompletedTask;
+
+    /// <summary>The same for an open transaction. This takes a second connection.</summary>
+    /// <exception cref="DbException">The standby did not confirm in time, or the transaction's server is no longer the primary.</exception>
+    Task AwaitReplicationAsync(DatabaseTransaction reader, CancellationToken cancellationToken = default) => Task.CompletedTask;
 }

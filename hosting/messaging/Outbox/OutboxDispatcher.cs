@@ -82,7 +82,7 @@ internal sealed class OutboxDispatcher(
             List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
             if (next is [{ AwaitsStandby: true }, ..])
             {
-                await database.AwaitReplicationAsync(cancellationToken);
+                await database.AwaitReplicationAsync(work, cancellationToken);
             }
             await Task.WhenAll(next.GroupBy(static row => row.OrderingKey).Select(group => SendInOrderAsync(group, begun, cancellationToken)));
             tried.AddRange(next);

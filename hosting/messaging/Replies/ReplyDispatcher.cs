@@ -52,7 +52,6 @@ internal sealed class ReplyDispatcher(
             return null;
         }
         List<ReplyRow> rows = await ReadAsync(cancellationToken);
-        await database.AwaitReplicationAsync(cancellationToken);
         await Task.WhenAll(rows.Select(row => SendAsync(row, cancellationToken)));
         if (rows.Exists(static row => row.IsSent))
         {
@@ -68,11 +67,13 @@ internal sealed class ReplyDispatcher(
     private async Task<List<ReplyRow>> ReadAsync(CancellationToken cancellationToken)
     {
         await using DbConnection connection = await database.OpenAsync(cancellationToken);
-        return [.. await connection.QueryAsync<ReplyRow>(
+        List<ReplyRow> rows = [.. await connection.QueryAsync<ReplyRow>(
             $"""
             SELECT id, message_id, message_type, request_id, address, body, attempts, trace_parent, trace_state FROM {tables.ReplyOutbox}
             ORDER BY attempts, id LIMIT {BatchMax}
             """)];
+        await database.AwaitReplicationAsync(connection, cancellationToken);
+        return rows;
     }
 
     private static bool IsDropped(ReplyRow row) => row.Failure is not null && (row.IsHopeless || row.Attempts + 1 >= AttemptsMax);

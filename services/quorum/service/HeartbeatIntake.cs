@@ -186,11 +186,11 @@ internal sealed class HeartbeatIntake : BackgroundService
             }
         }
 
-        await RepeatAsync(store, usual, open);
+        await RepeatAsync(connection, usual, open);
     }
 
     /// <summary>The second copy of a heartbeat, from the other path: answered from what is stored, without a transaction.</summary>
-    private async Task RepeatAsync(LeaseStore store, List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open)
+    private async Task RepeatAsync(DbConnection connection, List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open)
     {
         List<PendingHeartbeat> copies = [.. usual.Where(open.Contains)];
         if (copies.Count == 0)
@@ -198,10 +198,11 @@ internal sealed class HeartbeatIntake : BackgroundService
             return;
         }
 
+        LeaseStore store = new(connection, null, _database.Dialect);
         (ArbiterState arbiter, Dictionary<NodeName, LeaseRow> rows) =
             await store.ReadStateAndCurrentAsync(copies.Select(copy => copy.Heartbeat.Node).Distinct());
         // These rows may come from a commit that the standby did not confirm. A failover would lose the grant (rule S14).
-        await _database.AwaitReplicationAsync();
+        await _database.AwaitReplicationAsync(connection);
         foreach (PendingHeartbeat copy in copies)
         {
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation

@@ -106,6 +106,34 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_new_primary_does_not_confirm_what_was_read_from_the_old_one()
+    {
+        await using IDatabase database = DatabaseFactory.Create(Options.Database);
+        await database.MigrateAsync("test", []);
+        await using DatabaseTransaction reader = await database.BeginAsync();
+        await database.AwaitReplicationAsync(reader);
+
+        await Second.PromoteAsync();
+        await Eventually.HoldsAsync("the new primary is found", async () => await PortAsync(database) == Second.Port);
+
+        DbException failure = await Assert.ThrowsAnyAsync<DbException>(() => database.AwaitReplicationAsync(reader));
+        Assert.Contains($"{First.Port} is no longer the primary", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_paused_quorum_replica_loses_its_locks_sooner_than_other_processes()
+    {
+        await using IDatabase database = DatabaseFactory.Create(Options.Database);
+        await using IDatabase leases = database.Reserve(1, TimeSpan.FromSeconds(3));
+        await using DbConnection other = await database.OpenAsync();
+        await using DbConnection replica = await leases.OpenAsync();
+
+        const string Show = "SHOW idle_in_transaction_session_timeout";
+
+        Assert.Equal(("2s", "8s"), (await replica.ExecuteScalarAsync<string>(Show), await other.ExecuteScalarAsync<string>(Show)));
+    }
+
+    [Fact]
     public async Task A_copy_of_a_heartbeat_is_not_granted_from_a_commit_without_the_standby()
     {
         await using QuorumReplica replica = await QuorumReplica.StartAsync(database: Options.Database);

@@ -196,7 +196,13 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
     private async Task<CommandAnswered?> ReadAsync(string requestId, CancellationToken ct)
     {
         await using DbConnection connection = await database.OpenAsync(ct);
-        return OperationStore.AnswerIn(await OperationStore.ReadAsync(connection, requestId, ct));
+        CommandAnswered? answer = OperationStore.AnswerIn(await OperationStore.ReadAsync(connection, requestId, ct));
+        if (answer is not null)
+        {
+            // The result may come from a commit that the standby did not confirm (rule S14).
+            await database.AwaitReplicationAsync(connection, ct);
+        }
+        return answer;
     }
 
     /// <summary>The bus message of a stored command, and its key in the outbox.</summary>

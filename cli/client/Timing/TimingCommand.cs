@@ -6,6 +6,7 @@ using Quorate.Cli.Files;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Cli.Timing;
 
@@ -121,6 +122,9 @@ internal static class TimingCommand
         if (hasDevices)
         {
             Line("its first fence agent runs; its services start elsewhere once fencing is confirmed", worst.FencingBegins);
+            Line(
+                "the same if the device has failed the last check of every replica",
+                worst.FencingBegins + FenceDeferral.DelayAfterFailure(timing) + timing.TickInterval);
         }
 
         output.WriteLine("At worst, after a node lost its network connection");

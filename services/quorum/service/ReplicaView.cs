@@ -50,7 +50,7 @@ internal sealed class ReplicaView : IDisposable
     /// <summary>The nodes for which a fence agent may be running, as of the last tick.</summary>
     public FenceActivity Fencing { get; set; } = FenceActivity.None;
 
-    /// <summary>The nodes with a fence device that failed this replica's last check.</summary>
+    /// <summary>The nodes whose first fence method has a device that failed this replica's last check.</summary>
     public ImmutableHashSet<NodeName> FailingFenceChecks { get; set; } = [];
 
     /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>

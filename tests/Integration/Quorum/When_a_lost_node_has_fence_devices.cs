@@ -1,7 +1,11 @@
+using System.Data.Common;
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Database;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Fencing;
 using Quorate.Tests.Integration.Telemetry;
 
 namespace Quorate.Tests.Integration.Quorum;
@@ -337,6 +341,23 @@ public sealed class When_a_lost_node_has_fence_devices : IDisposable
         Assert.Equal(["1 off n3"], _agent.Calls);
     }
 
+    [Fact]
+    public async Task A_replica_that_stops_releases_its_claim()
+    {
+        string setting = $"sqlite:{Path.Combine(_agent.Directory, "quorum.db")}";
+        const string Method = """<method name="1"><device name="pdu" port="1" behave="hang"/></method>""";
+        await using (QuorumReplica replica = await StartAsync(Method, isSelfFencing: false, setting))
+        {
+            await replica.PassUntilAsync(() => _agent.Calls.Count > 0, Others);
+        }
+
+        await using IDatabase database = DatabaseFactory.Create(setting);
+        await using DbConnection connection = await database.OpenAsync();
+        FenceRow row = Assert.Single(await new FenceStore(connection, null).ReadOpenAsync());
+
+        Assert.Equal((FenceState.Running, TimeSpan.Zero), (row.State, row.Patience));
+    }
+
     public void Dispose() => _agent.Dispose();
 
     /// <summary>A quorate cluster whose n3 has these fence methods; it falls silent unless the test lets it beat.</summary>
@@ -344,12 +365,12 @@ public sealed class When_a_lost_node_has_fence_devices : IDisposable
 
     private static bool IsOf(MembershipChanged membership, Activity span) => span.TraceId.ToString() == TraceOf(membership);
 
-    private async Task<QuorumReplica> StartAsync(string methods, bool isSelfFencing = true)
+    private async Task<QuorumReplica> StartAsync(string methods, bool isSelfFencing = true, string? database = null)
     {
         QuorumReplica replica = await QuorumReplica.StartAsync(
             $"<fence>{methods}</fence>",
             """<fence_daemon post_join_delay="0"/><fencedevices><fencedevice name="pdu" agent="fence_test"/><fencedevice name="missing" agent="fence_missing"/></fencedevices>""",
-            _agent.Directory);
+            _agent.Directory, database: database);
         await replica.BeatAsync("n1", "a");
         await replica.BeatAsync("n2", "b");
         await replica.BeatAsync("n3", "c", beat => beat with { Promise = beat.Promise with { IsSelfFencing = isSelfFencing, StopDeadlineMilliseconds = 3_600_000 } });

@@ -53,6 +53,7 @@ public sealed class When_times_are_shown : IDisposable
 
         Assert.Equal(isShown, output.Contains("self-fencing by its guard", StringComparison.Ordinal));
         Assert.Contains("its first fence agent runs", output, StringComparison.Ordinal);
+        Assert.Contains("20000 ms  the same if the device has failed", output, StringComparison.Ordinal);
     }
 
     [Theory]

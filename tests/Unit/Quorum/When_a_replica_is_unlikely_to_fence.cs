@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 
@@ -11,23 +13,44 @@ public sealed class When_a_replica_is_unlikely_to_fence
     private static readonly FencingClaim Claim = new(new("n3.example"), new("c"), null, 1, "lost");
 
     [Theory]
-    [InlineData("quorum-n1", "n2", null, false)]
-    [InlineData("quorum-n1", "n3.example", null, true)]
-    [InlineData("quorum-n3", "n2", null, true)]
-    [InlineData("quorum-n3.example", "n2", null, true)]
-    [InlineData("quorum-n1", "n2", "quorum-n1", true)]
-    [InlineData("quorum-n1", "n2", "quorum-n2", false)]
-    public void It_claims_two_heartbeat_intervals_after_the_others(string replica, string failingNode, string? failedOn, bool isDeferred)
+    [InlineData("quorum-n1", "n2", null, 0)]
+    [InlineData("quorum-n1", "n3.example", null, 2)]
+    [InlineData("quorum-n3", "n2", null, 3)]
+    [InlineData("quorum-n3.example", "n3.example", null, 3)]
+    [InlineData("quorum-n1", "n2", "quorum-n1", 2)]
+    [InlineData("quorum-n1", "n2", "quorum-n2", 0)]
+    public void It_claims_some_heartbeat_intervals_after_the_others(string replica, string failingNode, string? failedOn, int intervals)
     {
         ImmutableHashSet<NodeName> failing = [new NodeName(failingNode)];
         FencingClaim claim = Claim with { Seen = failedOn is null ? null : FailedOn(failedOn) };
+        FenceDeferral deferral = new(replica, Timing);
 
-        FenceDeferral first = new FenceDeferral(replica, Timing).Next([claim], failing, Timing.Ttl);
-        FenceDeferral second = first.Next([claim], failing, Timing.Ttl + Timing.HeartbeatInterval);
-        FenceDeferral third = second.Next([claim], failing, Timing.Ttl + (2 * Timing.HeartbeatInterval));
+        for (int passed = 0; passed <= intervals; passed++)
+        {
+            Assert.Empty(deferral.Ready);
+            deferral = deferral.Next([claim], failing, Timing.Ttl + (passed * Timing.HeartbeatInterval));
+        }
 
-        Assert.Equal((isDeferred, isDeferred), (first.Ready.IsEmpty, second.Ready.IsEmpty));
-        Assert.Equal(claim, Assert.Single(third.Ready));
+        Assert.Equal(claim, Assert.Single(deferral.Ready));
+    }
+
+    [Theory]
+    [InlineData("ipmi", true)]
+    [InlineData("pdu", false)]
+    public void Only_a_device_of_the_first_method_counts(string device, bool isFailing)
+    {
+        ClusterConfiguration configuration = ClusterConfigurationReader.Read(
+            """
+            <cluster name="c" config_version="1">
+              <clusternodes><clusternode name="n1" nodeid="1"><fence>
+                <method name="1"><device name="ipmi"/></method><method name="2"><device name="pdu"/></method>
+              </fence></clusternode></clusternodes>
+              <fencedevices><fencedevice name="ipmi" agent="fence_ipmilan"/><fencedevice name="pdu" agent="fence_apc"/></fencedevices>
+            </cluster>
+            """,
+            ResourceTypeCatalog.BuiltIn).Configuration!;
+
+        Assert.Equal(isFailing, FenceDeferral.FailingNodes(configuration, [(new("n1"), device)]).Contains(new("n1")));
     }
 
     [Fact]

@@ -145,7 +145,8 @@ internal sealed class FenceMonitor(
 
     private async Task StoreAsync(CancellationToken cancellation)
     {
-        view.FailingFenceChecks = [.. _findings.Where(pair => pair.Value.IsUp == false).Select(pair => pair.Key.Node)];
+        view.FailingFenceChecks =
+            FenceDeferral.FailingNodes(configuration.Current, _findings.Where(pair => pair.Value.IsUp == false).Select(pair => pair.Key));
         try
         {
             await using DbConnection connection = await database.OpenAsync(cancellation);

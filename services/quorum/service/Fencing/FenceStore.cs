@@ -132,6 +132,11 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
         $"UPDATE quorum_fence SET round = @round, step = step + 1 WHERE {IsMine}",
         new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, round }, transaction) == 1;
 
+    /// <summary>Lets another replica take over at once. No agent of this claim may be running.</summary>
+    public async Task<bool> ReleaseAsync(FenceRow row) => await connection.ExecuteAsync(
+        $"UPDATE quorum_fence SET patience_milliseconds = 0, step = step + 1 WHERE {IsMine}",
+        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim }, transaction) == 1;
+
     /// <summary>Ends this replica's work on it.</summary>
     /// <param name="row">As claimed.</param>
     /// <param name="state"><see cref="FenceState.Done"/> or <see cref="FenceState.Failed"/>.</param>

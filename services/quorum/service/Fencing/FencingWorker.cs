@@ -35,12 +35,9 @@ internal sealed class FencingWorker(
     /// <summary>What this replica's own work may take on top of an agent's time before another one takes over.</summary>
     private static readonly TimeSpan StepMargin = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long to wait before each further try of a statement; the last one again and again.</summary>
-    private static readonly TimeSpan[] RetryPauses =
-        [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(400), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)];
-
     private readonly Channel<FencingClaim> _claims = Channel.CreateBounded<FencingClaim>(new BoundedChannelOptions(ClaimsMax) { SingleReader = true });
     private readonly ConcurrentDictionary<NodeName, Task> _working = new();
+    private readonly FenceTransactions _transactions = new(units, PatienceFor(settings.Timeout), time, logger);
 
     /// <summary>While its step stands still for no longer than this, a fencing is this replica's.</summary>
     private TimeSpan Patience => PatienceFor(settings.Timeout);
@@ -76,11 +73,12 @@ internal sealed class FencingWorker(
 
     private async Task FenceSafelyAsync(FencingClaim claim, CancellationToken cancellationToken)
     {
+        FenceRow? row = null;
         try
         {
             ImmutableArray<FenceMethod> methods =
                 configuration.Current.FindNode(claim.Node) is { } node ? await agents.MethodsOfAsync(node, cancellationToken) : [];
-            FenceRow? row = await RunAsync((store, _) => store.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
+            row = await RunAsync((store, _) => store.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
             if (row is not null)
             {
                 logger.FencingBegins(row.Node.Value, row.Incarnation.Value, row.Claim, row.Reason);
@@ -91,7 +89,8 @@ internal sealed class FencingWorker(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The claim stands; when this replica's promise is broken another one goes on.
+            // The agent has been killed, so the other replicas need not wait for its timeout.
+            await (row is null ? Task.CompletedTask : _transactions.ReleaseAsync(row));
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
@@ -367,25 +366,6 @@ internal sealed class FencingWorker(
     private Task RaiseAsync(UnitOfWork work, NodeName node, CatalogueMessage message, params string[] arguments) =>
         raiser.RaiseAsync(work, (int)message, MessageText.Format(message, arguments), Component, node: node);
 
-    /// <summary>
-    /// One transaction. One that fails is tried again for as long as the claim is surely this replica's: given up at once, the claim would
-    /// stand, and the node wait for all of <see cref="Patience"/> because of one lost connection. Each body checks the claim, so that a
-    /// second run of it is harmless (rule S6).
-    /// </summary>
-    private async Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellationToken)
-    {
-        long began = time.GetTimestamp();
-        for (int tries = 0; ; tries++)
-        {
-            try
-            {
-                return await units.Create().RunAsync((work, _) => body(new FenceStore(work.Connection, work.Transaction), work), cancellationToken);
-            }
-            catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException && time.GetElapsedTime(began) < Patience)
-            {
-                logger.FencingRetried(failure.Message);
-                await Task.Delay(RetryPauses[Math.Min(tries, RetryPauses.Length - 1)], time, cancellationToken);
-            }
-        }
-    }
+    private Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellationToken) =>
+        _transactions.RunAsync(body, cancellationToken);
 }

@@ -1,0 +1,51 @@
+using System.Data.Common;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
+using Quorate.Quorum.Core.Fencing;
+
+namespace Quorate.Quorum.Service.Fencing;
+
+/// <summary>Runs the transactions of a fencing, and retries them while the claim is certain to be this replica's.</summary>
+/// <remarks>Without retries, one lost connection would leave the claim in place, and the node would wait until it times out.</remarks>
+internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimTimeout, TimeProvider time, ILogger logger)
+{
+    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The last pause is repeated.</summary>
+    private static readonly TimeSpan[] RetryPauses =
+        [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(400), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)];
+
+    /// <summary>Runs one transaction. The body must check the claim, so that running it twice is harmless (rule S6).</summary>
+    public async Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellation)
+    {
+        long began = time.GetTimestamp();
+        for (int tries = 0; ; tries++)
+        {
+            try
+            {
+                return await units.Create().RunAsync((work, _) => body(new(work.Connection, work.Transaction), work), cancellation);
+            }
+            catch (Exception failure) when (IsOutage(failure) && time.GetElapsedTime(began) < claimTimeout)
+            {
+                logger.FencingRetried(failure.Message);
+                await Task.Delay(RetryPauses[Math.Min(tries, RetryPauses.Length - 1)], time, cancellation);
+            }
+        }
+    }
+
+    /// <summary>Gives up a claim while the replica stops. If that fails, the claim times out.</summary>
+    public async Task ReleaseAsync(FenceRow row)
+    {
+        using CancellationTokenSource limit = new(ReleaseTimeout, time);
+        try
+        {
+            await RunAsync((store, _) => store.ReleaseAsync(row), limit.Token);
+        }
+        catch (Exception failure) when (failure is OperationCanceledException || IsOutage(failure))
+        {
+            logger.FencingInterrupted(row.Node.Value, failure.Message);
+        }
+    }
+
+    private static bool IsOutage(Exception failure) => failure is DbException or TimeoutException or DatabaseForgetsException;
+}

@@ -93,6 +93,30 @@ public sealed class When_failover_readiness_is_checked
     }
 
     [Theory]
+    [InlineData("n1 n2 n3", "", "ok")]
+    [InlineData("n1 n2", "n3", "critical")]
+    [InlineData("n1", "", "critical")]
+    [InlineData("n10 n2", "n1", "ok")]
+    public void Losing_the_majority_of_the_brokers_with_a_node_is_critical(string up, string down, string severity)
+    {
+        static IEnumerable<ComponentView> Brokers(string hosts, string state) => hosts.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(host => new ComponentView { Name = $"{host}:5671", State = state });
+        ControlPlaneView plane = new()
+        {
+            QuorumReplicas = [],
+            Schedulers = [],
+            Database = new() { Name = "PostgreSQL", State = ComponentState.Up },
+            Brokers = [.. Brokers(up, ComponentState.Up), .. Brokers(down, ComponentState.Unreachable)],
+            Failsafe = "inactive",
+            FailsafeNodes = [],
+        };
+
+        DoctorView view = Doctor.Examine(Configuration, Status with { ControlPlane = plane }, [Healthy], []);
+
+        Assert.Equal(severity, Assert.Single(view.Findings, finding => finding.Check == "node-loss").Severity);
+    }
+
+    [Theory]
     [InlineData("/srv/app does not exist", false)]
     [InlineData("/srv2/app does not exist", true)]
     public void Files_on_the_storage_of_the_service_may_be_missing(string reason, bool isProblem)

@@ -3,7 +3,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
-/// <summary>Finds the replicas that fail together with a node, by the names that the systemd units give them.</summary>
+/// <summary>Finds the replicas and brokers that fail together with a node, by their names.</summary>
 internal static class ReplicaHosts
 {
     /// <summary>The effect of losing the node's replicas; null if others would remain.</summary>
@@ -11,7 +11,15 @@ internal static class ReplicaHosts
         plane is null ? null
         : HostsAll(node, "quorum", plane.QuorumReplicas) ? "no quorum replica remains, so all leases expire"
         : HostsAll(node, "scheduler", plane.Schedulers) ? "no scheduler remains, so no service fails over"
+        : EndsMajority(node, plane.Brokers) ? "no majority of the brokers remains, so no service fails over"
         : null;
+
+    private static bool EndsMajority(NodeName node, IReadOnlyList<ComponentView> brokers)
+    {
+        ComponentView[] up = [.. brokers.Where(broker => broker.State != ComponentState.Unreachable)];
+        int left = up.Count(broker => !broker.Name.StartsWith($"{node}:", StringComparison.OrdinalIgnoreCase));
+        return left < up.Length && left <= brokers.Count / 2;
+    }
 
     private static bool HostsAll(NodeName node, string kind, IReadOnlyList<ComponentView> replicas) =>
         replicas.Where(replica => replica.State != ComponentState.Unreachable).ToList() is [{ Name: var name }]

@@ -63,11 +63,12 @@ public static partial class SecretText
     [GeneratedRegex(
         """
         (?<before>
-            ((?<!/)passw(or)?d|passphrase|secret|token|(api|access|secret|private)[_-]?key|_pwd|(\b|_)pass)
+            ((?<!/)passw(or)?d|passphrase|secret|token|(api|access|secret|private)[_-]?key|(_|;\x20?)pwd|(\b|_)pass)
                 ["']?\x20*(=>(?=[\x20"'])|[=:])\x20*
             | --(passw(or)?d|secret|token)\x20+
             | authorization:\x20?(basic|bearer)\x20)
         (?<secret>"(\\.|[^"\\\n])*"|"[^"\n]*"|'[^'\n]*'(\\''[^'\n]*')*|\S+)
+        | (?<before>\buser(name)?=[^\s,;%]+%)(?<secret>[^\s,]+)
         | (?<before>://[^\s:/@]*:)(?<secret>[^\s/]+)(?=@)
         """,
         Options | RegexOptions.IgnorePatternWhitespace)]

@@ -67,8 +67,11 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     private async Task FetchConfigurationAsync()
     {
         using RunningCluster running = new(cancellation);
-        if (!NodeList.Contains(await running.ReadConfigurationAsync(), node))
+        string active = await running.ReadConfigurationAsync();
+        if (!NodeList.Contains(active, node))
         {
+            IEnumerable<NodeView> online = (await running.ReadAsync()).Nodes.Where(known => known.State == NodeState.Online);
+            NodeList.RequireRoomForNode(active, online.Select(known => known.Name.Value));
             MachineStore.Save(MachineStore.State() with { AwaitsVote = true });
             await running.EditAsync(text => NodeList.Add(text, node));
         }

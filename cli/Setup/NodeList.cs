@@ -27,6 +27,20 @@ internal static class NodeList
         last.AddAfterSelf((last.PreviousNode as XText)?.Value, added);
     });
 
+    /// <summary>A third node ends two_node, after which one vote is no quorum.</summary>
+    /// <exception cref="SetupException">Adding a node would dissolve quorum.</exception>
+    public static void RequireRoomForNode(string text, IEnumerable<string> online)
+    {
+        ClusterConfiguration cluster = Read(text);
+        if (cluster is { Nodes.Length: 2, Quorum.VotesNeeded: 1 }
+            && cluster.Nodes.Where(node => node.Votes > 0).Select(node => node.Name.Value).Except(online).ToList() is [var offline])
+        {
+            throw new SetupException(
+                $"cannot add a third node while {offline} is offline, because the cluster would lose quorum. "
+                + $"Start {offline}, or run on a server: quorate node remove {offline}");
+        }
+    }
+
     public static string GiveVote(string text, string node) =>
         !Read(text).Nodes.Any(known => known.Name.Value == node && known.Votes == 0) ? text
             : Edit(text, cluster => Nodes(cluster).Where(element => IsNamed(element, node)).Attributes("votes").Remove());

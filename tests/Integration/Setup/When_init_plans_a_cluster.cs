@@ -58,6 +58,19 @@ public sealed class When_init_plans_a_cluster : IDisposable
     }
 
     [Fact]
+    public void A_third_node_is_refused_while_one_of_two_is_offline()
+    {
+        string pair = NodeList.Create("test", ["a", "b"]);
+        NodeList.RequireRoomForNode(pair, ["a", "b"]);
+        NodeList.RequireRoomForNode(NodeList.Remove(pair, "b"), ["a"]);
+        NodeList.RequireRoomForNode(NodeList.Create("test", ["a", "b", "c"]), ["a", "c"]);
+
+        SetupException refusal = Assert.Throws<SetupException>(() => NodeList.RequireRoomForNode(pair, ["a"]));
+
+        Assert.EndsWith("quorate node remove b", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Removal_keeps_comments_and_never_empties_a_failover_domain()
     {
         string text = NodeList.Create("test", ["a", "b", "c"]).Replace("<rm>", """

@@ -12,6 +12,19 @@ internal static class ApiAddress
 
     private const string FallbackVariable = "QUORATE_API_FALLBACK";
 
+    /// <summary>The working directory, or the root if it has been deleted.</summary>
+    public static string WorkingDirectory()
+    {
+        try
+        {
+            return Environment.CurrentDirectory;
+        }
+        catch (IOException)
+        {
+            return "/";
+        }
+    }
+
     /// <summary>Finds the addresses to try, in order.</summary>
     /// <param name="environment">Reads an environment variable; null where it is not set.</param>
     /// <param name="directory">Where the search for <c>.lab/env</c> begins; it goes upwards from here.</param>

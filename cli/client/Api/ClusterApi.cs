@@ -50,7 +50,7 @@ internal sealed partial class ClusterApi : IDisposable
         InstalledCluster.IsSelected() ? InstalledCluster.Connect(ApiToken.Find(Environment.GetEnvironmentVariable)) : FromAddress();
 
     private static ClusterApi FromAddress() => new(
-        ApiAddress.Find(Environment.GetEnvironmentVariable, Environment.CurrentDirectory),
+        ApiAddress.Find(Environment.GetEnvironmentVariable, ApiAddress.WorkingDirectory()),
         new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false },
         ApiToken.Find(Environment.GetEnvironmentVariable));
 

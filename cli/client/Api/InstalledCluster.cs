@@ -21,7 +21,7 @@ internal static class InstalledCluster
             return false;
         }
 
-        DirectoryInfo? place = new(Environment.CurrentDirectory);
+        DirectoryInfo? place = new(ApiAddress.WorkingDirectory());
         while (place is not null && !File.Exists(Path.Combine(place.FullName, ".lab", "env")))
         {
             place = place.Parent;

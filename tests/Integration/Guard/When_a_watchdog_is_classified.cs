@@ -13,6 +13,8 @@ public sealed class When_a_watchdog_is_classified
     [InlineData("Software Watchdog", 0x8180, "", "", true, 0)]
     [InlineData("iTCO_wdt", 0x8080, "", "", false, 0)]
     [InlineData("iamt_wdt", 0x8580, "", "", false, 0)]
+    [InlineData("IPMI", 0, "/sys/module/ipmi_watchdog/parameters/action", "reset\n", true, 5000)]
+    [InlineData("IPMI", 0, "/sys/module/ipmi_watchdog/parameters/action", "none\n", false, 0)]
     [InlineData(null, 0, "", "", false, 0)]
     public void Only_independent_hardware_replaces_a_fence_device(
         string? identity, int flags, string file, string content, bool isSelfFencing, long watchdogMilliseconds)

@@ -10,6 +10,10 @@ internal sealed record WatchdogTrust(bool IsSelfFencing, string? Limitation)
     private const uint AlarmOnly = 0x0400;
     private const string Softdog = "Software Watchdog";
 
+    /// <summary>Linux's ipmi_watchdog implements magic close, but reports no flags.</summary>
+    private const string Ipmi = "IPMI";
+    private const string IpmiAction = "/sys/module/ipmi_watchdog/parameters/action";
+
     /// <summary>Identities of devices that hypervisors provide.</summary>
     private static readonly string[] Emulated = ["i6300ESB", "IB700", "xen_wdt", "diag288", "z Watchdog", "pseries-wdt"];
 
@@ -23,7 +27,10 @@ internal sealed record WatchdogTrust(bool IsSelfFencing, string? Limitation)
     {
         null => new(false, "its driver reports neither identity nor flags"),
         _ when (flags & AlarmOnly) != 0 => new(false, $"'{identity}' raises an alarm and does not reset the machine"),
-        _ when (flags & MagicClose) == 0 => new(false, $"'{identity}' has no magic close, so it can be disarmed when the guard dies"),
+        Ipmi when readFile(IpmiAction).Trim() is not ("reset" or "power_cycle" or "power_off") =>
+            new(false, $"'{identity}' is not set to reset the machine; see {IpmiAction}"),
+        not Ipmi when (flags & MagicClose) == 0 =>
+            new(false, $"'{identity}' has no magic close, so it can be disarmed when the guard dies"),
         Softdog => new(true, $"'{identity}' is a kernel timer, which stops when the machine pauses or the kernel hangs"),
         _ when ContainsAny(identity, Emulated) || IsVirtualMachine(readFile) =>
             new(true, $"'{identity}' is a device of a virtual machine, which stops when the machine pauses"),

@@ -56,12 +56,12 @@ track() {
 
 read_records() { [[ ! -e $records ]] || cat -- "$records"; }
 
-# processes_matching NAME_PATTERN TEXT...: processes with one of the texts among their arguments, which this library did not start.
+# processes_matching NAME_PATTERN TEXT...: processes with one of the texts among their arguments, except those of other instances.
 processes_matching() {
   local pid arguments text
   for pid in $(pgrep -x -- "$1" 2>/dev/null); do
     arguments=" $(tr '\0' ' ' 2>/dev/null <"/proc/$pid/cmdline")"
-    [[ $arguments != */quorate-daemons/* ]] || continue
+    [[ $arguments != */quorate-daemons/* || $arguments == *"$state_dir"/* ]] || continue
     ! is_in_container "$pid" || continue
     for text in "${@:2}"; do
       [[ $arguments != *" $text "* ]] || echo "$pid"
@@ -69,21 +69,19 @@ processes_matching() {
   done
 }
 
-# Prints the daemon's processes if something else started it, such as the ocf:heartbeat agent of an earlier release.
+# Prints the daemon's processes if something else started it, such as an operator or the ocf:heartbeat agent of an earlier release.
 untracked_processes() { :; }
 
-main_processes() {
+recorded_processes() {
   local pid started
-  [[ -s $records ]] || untracked_processes
   while read -r pid started _; do
     if inspect "$pid" && [[ $process_started == "$started" ]]; then echo "$pid"; fi
   done < <(read_records)
 }
 
 # Includes workers that have outlived their parent. The cgroup guards against a reused session id.
-all_processes() {
+session_processes() {
   local pid started session cgroup member
-  main_processes
   while read -r pid started session cgroup _; do
     if inspect "$pid" && [[ $process_started != "$started" ]]; then continue; fi
     for member in $(pgrep -s "$session"); do
@@ -91,6 +89,13 @@ all_processes() {
     done
   done < <(read_records)
 }
+
+# A server that was restarted by hand, as with pg_ctl restart, has replaced all recorded processes.
+adopted_processes() { [[ -n $(recorded_processes) || -n $(session_processes) ]] || untracked_processes; }
+
+main_processes() { recorded_processes; adopted_processes; }
+
+all_processes() { main_processes; session_processes; }
 
 is_stopped() { [[ -z $(all_processes) ]]; }
 
@@ -247,6 +252,7 @@ agent_monitor() {
 
 check_health() {
   local pid started name
+  [[ -z $(adopted_processes) ]] || return 0
   while read -r pid started _ _ name; do
     if ! inspect "$pid" || [[ $process_started != "$started" ]]; then
       fail "$name (pid $pid) has exited and left other processes running; see the server's log"

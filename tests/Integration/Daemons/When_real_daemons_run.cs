@@ -85,6 +85,24 @@ public sealed class When_real_daemons_run
         Assert.Empty(await node.ShellAsync(ListServers));
     }
 
+    [DaemonTheory]
+    [InlineData("postgres-8", """
+        set -- /usr/lib/postgresql/*/bin/pg_ctl; cd /; runuser -u postgres -- $1 -D /srv/one -l /dev/null restart
+        """)]
+    [InlineData("named", "pkill -x named; while pgrep -x -r D,R,S named; do sleep 0.1; done; named -u bind -c /srv/one/named.conf")]
+    public async Task A_server_that_was_restarted_by_hand_is_healthy_and_is_stopped(string type, string restart)
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        node.Configure($"<service name='one'>{await CreateAsync(node, type, "one")}</service>");
+        await node.ExpectAgentAsync(0, $"{type}:one", "start");
+        await node.ShellAsync(restart);
+
+        await node.ExpectAgentAsync(0, $"{type}:one", "monitor");
+        await node.ExpectAgentAsync(0, $"{type}:one", "stop");
+
+        Assert.Empty(await node.ShellAsync(ListServers));
+    }
+
     [DebianAgentsFact]
     public async Task Apache_with_Red_Hat_paths_starts_before_its_address_and_is_reachable_on_it()
     {

@@ -41,6 +41,20 @@ public sealed class When_NFS_exports_are_managed : IDisposable
     }
 
     [SandboxFact("/usr/sbin/exportfs")]
+    public void An_export_to_an_alias_is_found_and_removed_when_the_name_no_longer_resolves()
+    {
+        ResourceNode client = Resource("<nfsclient name='c' target='backup' path='/srv/a'/>");
+        _node.Shell("echo '192.0.2.8 green.example backup' >/run/hosts");
+        _node.Expect(0, client, "start");
+        _node.Shell(": >/run/hosts");
+
+        _node.Expect(0, client, "monitor");
+        _node.Expect(0, client, "stop");
+
+        Assert.Empty(_node.Shell("cat /var/lib/nfs/etab"));
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
     public void An_fsid_in_the_options_overrides_the_attribute()
     {
         _node.Expect(0, Resource("<nfsclient name='c' target='*' path='/srv/a' fsid='77' options='rw,fsid=0'/>"), "start");

@@ -97,6 +97,25 @@ public sealed class When_daemon_agents_run
     }
 
     [DebianAgentsFact]
+    public async Task A_Debian_init_script_whose_unit_is_masked_does_not_count_as_started()
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        await node.ShellAsync("""
+            mount -t tmpfs none /lib/lsb/init-functions.d; : >/lib/lsb/init-functions.d/40-systemd
+            mkdir -p /run/systemd/system; ln -s /dev/null /run/systemd/system/app.service
+            printf '#!/bin/sh\n. /lib/lsb/init-functions\n' >/srv/app.sh; chmod +x /srv/app.sh
+            """);
+        node.Configure("<service name='one'><script name='app' file='/srv/app.sh'/></service>");
+
+        OperationEnded start = await node.OrderAsync(NodeAction.Start, "one");
+        await node.ExpectAsync(NodeAction.Stop, "one", isRunning: false);
+        await node.ShellAsync("rm /run/systemd/system/app.service");
+
+        Assert.Contains("app.service is masked", start.Detail, StringComparison.Ordinal);
+        await node.ExpectAsync(NodeAction.Start, "one", isRunning: true);
+    }
+
+    [DebianAgentsFact]
     public async Task Without_software_or_configuration_a_start_fails_and_the_stop_is_verified()
     {
         string[] daemons = ["apache", "mysql", "postgres-8", "named", "openldap", "samba", "tomcat-6"];

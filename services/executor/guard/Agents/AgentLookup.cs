@@ -45,6 +45,8 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
             problem = Libc.Access(candidate, Libc.AccessExecute) != 0 ? $"{candidate} is not executable: chmod +x it"
                 : MissingInterpreter(candidate) is { } interpreter
                     ? $"{candidate} needs {interpreter}, which is not installed: install it, or correct the #! line"
+                : invocation.Class == AgentClass.Lsb && InitScript.MaskedUnit(candidate) is { } unit
+                    ? $"{candidate} does nothing while {unit} is masked: use systemctl unmask and systemctl disable instead"
                 : "";
             return problem.Length == 0 ? candidate : null;
         }

@@ -3,6 +3,11 @@ namespace Quorate.Executor.Guard.Agents;
 /// <summary>Turns the <c>file</c> of a script resource into a command, as the shell did for rgmanager's <c>script.sh</c>.</summary>
 internal static class InitScript
 {
+    private const string SystemdHook = "/lib/lsb/init-functions.d/40-systemd";
+
+    /// <summary>In order of precedence.</summary>
+    private static readonly string[] UnitDirectories = ["/etc/systemd/system", "/run/systemd/system", "/lib/systemd/system"];
+
     /// <summary>Where the script may be, in search order.</summary>
     public static string[] Candidates(string file) => PathsOf(WordsOf(file)[0]);
 
@@ -12,6 +17,29 @@ internal static class InitScript
     public static string[] Command(string file, string path) => LacksInterpreterLine(path)
         ? [File.Exists("/bin/bash") ? "/bin/bash" : "/bin/sh", path, .. WordsOf(file)[1..]]
         : [path, .. WordsOf(file)[1..]];
+
+    /// <summary>The masked unit that disables a script; null if there is none.</summary>
+    /// <remarks>Debian's init-functions exit with 0 for every action if the unit with the script's name is masked.</remarks>
+    public static string? MaskedUnit(string path)
+    {
+        string name = Path.GetFileName(path);
+        string unit = $"{(name.EndsWith(".sh", StringComparison.Ordinal) ? name[..^".sh".Length] : name)}.service";
+        try
+        {
+            bool isMasked = Directory.Exists("/run/systemd/system") && File.Exists(SystemdHook)
+                && UnitDirectories.Select(directory => new FileInfo($"{directory}/{unit}")).FirstOrDefault(file => file.Exists)
+                    is { LinkTarget: "/dev/null" };
+            return isMasked && File.ReadLines(path).Any(LoadsInitFunctions) ? unit : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // The script may still be executable.
+            return null;
+        }
+    }
+
+    private static bool LoadsInitFunctions(string line) => line.Contains("/lib/init/init-d-script", StringComparison.Ordinal)
+        || (line.Contains("/lib/lsb/init-functions", StringComparison.Ordinal) && !line.TrimStart().StartsWith('#'));
 
     /// <summary>Spaces belong to the file name, unless only the first word names a file: then the rest are arguments.</summary>
     private static string[] WordsOf(string file) =>

@@ -88,12 +88,7 @@ internal static class MountCheck
 
     private static string? DeviceOf(string source)
     {
-        string path = source.Split(['=', ' '], 2) switch
-        {
-            ["LABEL" or "-L", var label] => $"/dev/disk/by-label/{label}",
-            ["UUID" or "-U", var uuid] => $"/dev/disk/by-uuid/{uuid}",
-            _ => source,
-        };
+        string path = DeviceTag.PathOf(source);
         return path.StartsWith("/dev/", StringComparison.Ordinal) && File.Exists(path)
             ? File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path
             : null;

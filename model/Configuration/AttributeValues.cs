@@ -58,6 +58,8 @@ internal static class AttributeValues
             "is not an absolute path; the start fails unless each node finds it in /etc/init.d or PATH. Write the full path",
         ("fs" or "clusterfs", "device") when value[0] is not ('/' or '-') && !IsDeviceTag(value) && value is not ("tmpfs" or "none") =>
             "is not an absolute path, LABEL=name or UUID=id, so the device cannot be found",
+        ("fs" or "clusterfs", "fstype") when value is "gfs" or "gfs2" =>
+            "needs a lock manager, which cman provided and Quorate does not; the mount fails unless dlm_controld runs on each node",
         ("vm", "path") => value.Split(':', StringSplitOptions.RemoveEmptyEntries).Select(PathFault).FirstOrDefault(text => text != null),
         ("vm", "migrate") when value is not ("live" or "pause") => "is neither live nor pause",
         ("vm", "migration_mapping") when value.Split(',', StringSplitOptions.RemoveEmptyEntries).Any(pair => !pair.Contains(':')) =>

@@ -5,15 +5,20 @@ namespace Quorate.Model.Fencing;
 /// <summary>Finds fence settings of the standard agents that cannot work, without running an agent.</summary>
 internal static class FenceDefects
 {
+    /// <summary>The options that select a switch, a port or a key, each with its synonyms.</summary>
+    private static readonly string[][] Selectors = [["ip", "ipaddr"], ["plug", "port"], ["key"]];
+
     public static IEnumerable<string> Of(ClusterNode node)
     {
         foreach (FenceDevice device in node.FenceMethods.SelectMany(method => method.Devices))
         {
             bool usesKeys = FenceClassifier.IsReservationAgent(device.Agent);
-            if (FenceClassifier.IsFabricAgent(device.Agent) && !node.UnfenceDevices.Any(other => other.Agent == device.Agent))
+            if (FenceClassifier.IsFabricAgent(device.Agent) && !node.UnfenceDevices.Any(other => HasSameTarget(device, other)))
             {
                 string effect = usesKeys ? "its key is never registered and fencing fails" : "it stays off when a fenced node rejoins";
-                yield return $"device \"{device.Name}\" is not in <unfence>, so {effect}; add it there with action=\"on\"";
+                yield return node.UnfenceDevices.Any(other => other.Name == device.Name)
+                    ? $"device \"{device.Name}\" has another port or key in <unfence>, so {effect}; use the same in both places"
+                    : $"device \"{device.Name}\" is not in <unfence>, so {effect}; add it there with action=\"on\"";
             }
 
             if (usesKeys && !device.Options.ContainsKey("devices"))
@@ -30,4 +35,10 @@ internal static class FenceDefects
             }
         }
     }
+
+    private static bool HasSameTarget(FenceDevice first, FenceDevice second) =>
+        first.Agent == second.Agent && Selectors.All(names => ValueOf(first, names) == ValueOf(second, names));
+
+    private static string? ValueOf(FenceDevice device, string[] names) =>
+        names.Select(name => device.Options.GetValueOrDefault(name)).FirstOrDefault(value => value is not null);
 }

@@ -115,7 +115,9 @@ public sealed class When_a_fence_device_is_classified
     [InlineData("fence_x", "<unfence><device name='d' action='off'/></unfence>", "Q1080", "ignores the action")]
     [InlineData("fence_scsi", "", "Q1081", "never registered")]
     [InlineData("fence_scsi", Unfence, "Q1081", "lists no disks")]
+    [InlineData("fence_scsi", "<unfence><device name='d' key='1' action='on'/></unfence>", "Q1081", "another port or key")]
     [InlineData("fence_brocade", "", "Q1081", "stays off")]
+    [InlineData("fence_brocade", "<unfence><device name='d' port='2' action='on'/></unfence>", "Q1081", "another port or key")]
     [InlineData("fence_heuristics_ping", "", "Q1081", "only heuristics")]
     public void Settings_that_cannot_work_are_warnings(string agent, string unfence, string code, string text)
     {

@@ -39,6 +39,7 @@ public sealed class When_input_would_be_ignored
     [InlineData("<resources><ip address='::1'/></resources><service name='s'><ip ref='::1' monitor_link='0'/></service>", "beside ref")]
     [InlineData("<resource-defaults><scrpt/></resource-defaults>", "\"script\"")]
     [InlineData("<resource-defaults><script file='/x'/></resource-defaults>", "cannot have a default")]
+    [InlineData("<events><event name='e' class='node' file='/x'/></events>", "docs/alerts.md")]
     [InlineData("<failoverdomians/>", "\"failoverdomains\"")]
     [InlineData("<vm name='v' path='/a:b'/>", "not an absolute path")]
     public void Children_of_rm_are_checked(string rm, string text) => AssertWarning(Assert.Single(Conf.ReadRm(rm).Diagnostics), text);
@@ -46,6 +47,7 @@ public sealed class When_input_would_be_ignored
     [Theory]
     [InlineData("<fs name='f' device='/dev/x' mountpoint='/f' force_umount='1'/>", "\"force_unmount\"")]
     [InlineData("<fs name='f' device='sdb1' mountpoint='/f'/>", "LABEL=")]
+    [InlineData("<clusterfs name='f' device='/dev/x' mountpoint='/f' fstype='gfs2'/>", "dlm_controld")]
     [InlineData("<ip address='10.1'/>", "not an IPv4")]
     [InlineData("<ip address='10.0.0.1/33'/>", "prefix length")]
     [InlineData("<ip address='::1' monitor_link='enabled'/>", "not a boolean")]

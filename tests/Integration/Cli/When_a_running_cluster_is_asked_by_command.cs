@@ -118,5 +118,27 @@ public sealed class When_a_running_cluster_is_asked_by_command() : A_scheduler(n
         Assert.DoesNotContain(history.Output.Split('\n')[0], older.Output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_watched_status_shows_a_change_and_ends_on_a_signal()
+    {
+        await StartAsync("""<service name="web" domain="order"/>""");
+        await Cluster.FormAsync();
+        await Cluster.UntilAsync("web", ServiceState.Started, "n1");
+        const string Script = """
+            page=$(mktemp); trap 'rm "$page"' EXIT
+            "$0" status --watch >"$page" &
+            until grep -q 'web .*started' "$page"; do sleep 0.1; done
+            "$0" disable web >/dev/null
+            until grep -q 'web .*disabled' "$page"; do sleep 0.1; done
+            kill $!; wait $!
+            """;
+
+        CommandEnd end = await CommandProcess.RunProgramAsync(
+            "/bin/sh", new() { ["QUORATE_API"] = $"{Cluster.First.Http.BaseAddress}" },
+            "-c", Script, Path.Combine(AppContext.BaseDirectory, "quorate"));
+
+        Assert.Equal((0, ""), (end.Code, end.Error));
+    }
+
     private Task<CommandEnd> RunAsync(params string[] words) => CommandProcess.RunAsync(Cluster.First.Http.BaseAddress, words);
 }

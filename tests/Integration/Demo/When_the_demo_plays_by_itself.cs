@@ -14,6 +14,7 @@ public sealed class When_the_demo_plays_by_itself
 
         Assert.True(code == 0, $"exit {code}\n{output}\n{errors}");
         Assert.Contains("OK: every step was observed", output, StringComparison.Ordinal);
+        Assert.Contains("Dashboard: http://127.0.0.1:", output, StringComparison.Ordinal);
         Assert.Empty(errors);
         string directory = Path.GetDirectoryName(output.Split("Log: ")[1].Split('\n')[0]) ?? "";
         Assert.StartsWith(Path.Combine(Path.GetTempPath(), "quorate-demo-"), directory, StringComparison.Ordinal);

@@ -6,7 +6,7 @@
     <map attribute="migration_uri" to="migrateuri" unless="auto" />
     <map attribute="snapshot" unless="" />
   </run>
-  <tested>virsh with libvirt's test driver</tested>
+  <tested>libvirt with QEMU, including live migration</tested>
   <note>The guest is created from `xmlfile`, or from the first `NAME.xml` or `NAME` in the colon-separated `path`. Otherwise the guest
     defined in libvirt is started. Checks and stops do not need the file.</note>
   <note>A stop saves the guest in the directory `snapshot`, or else shuts it down. Shortly before the stop timeout the guest is destroyed;

@@ -158,7 +158,7 @@ start_service() { # quorum1|quorum2|scheduler1|scheduler2
 await_service() { # NAME
   local port=PORT_${1^^}
   wait_until "$SERVICE_START_SECONDS_MAX" "$1" http_get "${!port}" /health/live ||
-    die_with_log "$DIR/log/$1.log" "$1 does not answer on http://127.0.0.1:${!port}/health/live"
+    die_with_log "$DIR/log/$1.log" "$1 does not respond on http://127.0.0.1:${!port}/health/live"
 }
 
 # The first process of a node's namespace, once it exists.

@@ -52,11 +52,11 @@ internal static class ManagementImport
         }
         catch (HttpRequestException unreachable)
         {
-            throw new NoAnswerException($"no answer from {plain} ({ConnectionFailure.TextOf(unreachable)}); is the plugin rabbitmq_management enabled there?", unreachable);
+            throw new NoAnswerException($"no response from {plain} ({ConnectionFailure.TextOf(unreachable)}); is the plugin rabbitmq_management enabled there?", unreachable);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new NoAnswerException($"no answer from {plain} within {AnswerTimeout.TotalSeconds} s");
+            throw new NoAnswerException($"no response from {plain} within {AnswerTimeout.TotalSeconds} s");
         }
     }
 

@@ -38,7 +38,7 @@ internal static class CommandLine
         "Quorate keeps each service running on exactly one node of a cluster.\n\n"
         + "The scheduler's address comes from QUORATE_API (http://HOST:PORT), from .lab/env in this directory or a parent, or from this "
         + "machine's installation.\n"
-        + "Exit status: 0 done, 1 refused or failed, 2 usage, 3 no answer.";
+        + "Exit status: 0 done, 1 refused or failed, 2 usage, 3 no response.";
 
     /// <summary>What an interrupted command may take to end: the demo stops a whole cluster.</summary>
     private static readonly TimeSpan InterruptTimeMax = TimeSpan.FromSeconds(30);

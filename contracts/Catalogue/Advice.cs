@@ -6,7 +6,7 @@ internal static class Advice
     /// <summary>A row could not be locked or written: the arbiter is away, full or overloaded.</summary>
     public const string Database =
         "Check that PostgreSQL is running, has free disk space and is reachable from the schedulers: "
-        + "`quorate health http://SCHEDULER:8080` reports what is unavailable.";
+        + "`quorate status` shows its state.";
 
     /// <summary>A row says something impossible. Nothing that an operator can order helps, and a row changed by hand can start a service twice.</summary>
     public const string Row =

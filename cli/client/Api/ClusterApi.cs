@@ -365,7 +365,7 @@ internal sealed partial class ClusterApi : IDisposable
             }
         }
 
-        throw new NoAnswerException($"no answer from {string.Join(", ", tried)}; check the schedulers and {ApiAddress.Variable}");
+        throw new NoAnswerException($"no response from {string.Join(", ", tried)}; check the schedulers and {ApiAddress.Variable}");
     }
 
     internal static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
@@ -381,7 +381,7 @@ internal sealed partial class ClusterApi : IDisposable
     }
 
     internal static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
-        new($"{response.RequestMessage?.RequestUri} answered {(int)response.StatusCode} {response.ReasonPhrase}: {Excerpt(Said(body))}");
+        new($"{response.RequestMessage?.RequestUri} returned HTTP {(int)response.StatusCode} {response.ReasonPhrase}: {Excerpt(Said(body))}");
 
     /// <summary>The sentence of problem details; anything else as it came.</summary>
     internal static string Said(string body)

@@ -46,7 +46,7 @@ internal static class ConfigCommand
         Option<bool> json = new("--json") { Description = "Print the differences as JSON." };
         Command diff = new("diff",
             "Show what a new configuration would stop, start or reconfigure, and why. Exit: 0 no changes, "
-            + "1 changes, 3 unreadable or no answer.")
+            + "1 changes, 3 unreadable or no response.")
         {
             files, json,
         };

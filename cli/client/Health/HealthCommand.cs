@@ -23,12 +23,13 @@ internal static class HealthCommand
     {
         Argument<string> address = new("ADDRESS")
         {
-            Description = $"The daemon's HTTP address (Quorate:Urls). Default: {AddressDefault}",
+            Description = $"The daemon's HTTP address (Quorate:Urls). Default: {AddressDefault}. "
+                + "After quorate init, the scheduler uses port 8090 and the quorum replica 8091.",
             HelpName = "http://HOST:PORT",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Command health = new("health",
-            "Check whether a daemon (quorum, scheduler, executor, rmtab) is ready. Exit: 0 ready, 1 not ready, 3 no answer.") { address };
+            "Check whether a daemon (quorum, scheduler, executor, rmtab) is ready. Exit: 0 ready, 1 not ready, 3 no response.") { address };
         health.Validators.Add(typed =>
         {
             if (typed.GetValue(address) is { } given && !IsAddress(given))
@@ -58,7 +59,7 @@ internal static class HealthCommand
         }
         catch (HttpRequestException unreachable)
         {
-            throw new NoAnswerException($"no answer from {address} ({ConnectionFailure.TextOf(unreachable)})", unreachable);
+            throw new NoAnswerException($"no response from {address} ({ConnectionFailure.TextOf(unreachable)})", unreachable);
         }
         catch (JsonException foreign)
         {
@@ -66,7 +67,7 @@ internal static class HealthCommand
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new NoAnswerException($"no answer from {address} within {AnswerTimeout.TotalSeconds} s");
+            throw new NoAnswerException($"no response from {address} within {AnswerTimeout.TotalSeconds} s");
         }
     }
 

@@ -17,7 +17,7 @@ internal static class LiveSimulation
         string[][] lists = [down, question.Enable, question.Disable, question.Relocate];
         if (Array.Exists(lists, list => Array.Exists(list, name => name.Length == 0)))
         {
-            await Console.Error.WriteLineAsync("quorate: an empty name was given: --down wants NODE,... and --enable, --disable and --relocate a SERVICE each");
+            await Console.Error.WriteLineAsync("quorate: an empty name was given: --down takes NODE,... and --enable, --disable and --relocate a SERVICE each");
             return ExitCode.Usage;
         }
 

@@ -19,7 +19,7 @@ internal static class SimulateOptions
         {
             if (typed.Length == 0)
             {
-                problem = "--down wants NODE,... and got an empty name";
+                problem = "--down takes NODE,... and got an empty name";
                 return false;
             }
 
@@ -52,7 +52,7 @@ internal static class SimulateOptions
                 pending = pending.Length == 0 ? piece : $"{pending},{piece}";
                 if (pending.Trim().Length == 0)
                 {
-                    problem = "--running wants SERVICE=NODE,... and got an empty item";
+                    problem = "--running takes SERVICE=NODE,... and got an empty item";
                     return false;
                 }
 
@@ -114,7 +114,7 @@ internal static class SimulateOptions
         int at = text.LastIndexOf('=');
         if (at <= 0 || at == text.Length - 1)
         {
-            return $"--running wants SERVICE=NODE, not '{text}'";
+            return $"--running takes SERVICE=NODE, not '{text}'";
         }
 
         string service = text[..at].Trim();

@@ -40,7 +40,7 @@ internal static class StatusCommand
 
         Terminal.Write(page);
         return lacksDatabase
-            ? throw new NoAnswerException("the database does not answer; the output is the last known state")
+            ? throw new NoAnswerException("the database is unavailable; the output is the last known state")
             : ExitCode.Done;
 
         async Task<string[]?> ReadAsync()

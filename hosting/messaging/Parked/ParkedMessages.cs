@@ -225,7 +225,7 @@ public sealed class ParkedMessages
         }
         catch (Exception failure) when (RabbitMqHost.IsOutage(failure) || (failure is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new BusUnavailableException($"the broker does not answer: {failure.Message}", failure);
+            throw new BusUnavailableException($"the broker is unavailable: {failure.Message}", failure);
         }
     }
 }

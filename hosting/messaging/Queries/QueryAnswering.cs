@@ -45,7 +45,7 @@ internal sealed class QueryAnswering(BusConnection bus, ILogger<QueryAnswering> 
         }
         catch (Exception failure) when (failure is DbException or TimeoutException || DatabaseOutage.Is(failure))
         {
-            return NoAnswer(ResultCode.Again, $"the database does not answer: {failure.Message}; retry later");
+            return NoAnswer(ResultCode.Again, $"the database is unavailable: {failure.Message}; retry later");
         }
         catch (Exception failure) when (failure is not BodyRefusedException && !cancellationToken.IsCancellationRequested)
         {

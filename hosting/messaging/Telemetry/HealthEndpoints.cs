@@ -49,7 +49,7 @@ public static class HealthEndpoints
         }
         if (services.GetService<IDatabase>() is { } database && await DatabaseFailureAsync(database, cancellationToken) is { } failure)
         {
-            reasons.Add($"the database does not answer: {failure}");
+            reasons.Add($"the database is unavailable: {failure}");
         }
         return reasons;
     }

@@ -35,7 +35,7 @@ public sealed class When_every_program_has_its_own_user(BrokerWithUsers broker)
         Assert.DoesNotContain(heard, body => body.Contains("observers-id", StringComparison.Ordinal));
         // Nobody was refused anything in the whole life of the cluster so far, and heartbeats passed over HTTP.
         Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("ACCESS_REFUSED", StringComparison.Ordinal));
-        Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("answered 401", StringComparison.Ordinal) || line.Contains("answered 403", StringComparison.Ordinal));
+        Assert.DoesNotContain(cluster.Log.Lines, line => line.Contains("returned HTTP 401", StringComparison.Ordinal) || line.Contains("returned HTTP 403", StringComparison.Ordinal));
         AssertNoSecretIn(cluster);
     }
 

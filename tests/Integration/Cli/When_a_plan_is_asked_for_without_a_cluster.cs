@@ -101,7 +101,7 @@ public sealed class When_a_plan_is_asked_for_without_a_cluster : IDisposable
     [InlineData("there is no node 'n9'", "--down", "n9")]
     [InlineData("there is no node 'n9'", "--running", "web=n9")]
     [InlineData("there is no service 'none'", "--running", "none=n1")]
-    [InlineData("--running wants SERVICE=NODE", "--running", "web")]
+    [InlineData("--running takes SERVICE=NODE", "--running", "web")]
     [InlineData("places service:web on both n1 and n2", "--running", "web=n1,web=n2")]
     [InlineData("got an empty name", "--down", "")]
     [InlineData("got an empty name", "--down", "n1,,n2")]

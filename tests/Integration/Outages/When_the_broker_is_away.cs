@@ -78,7 +78,7 @@ public sealed class When_the_broker_is_away(RealEngines servers) : IAsyncLifetim
 
         QueuesView view = await parked.CountAsync(["lamp.v1"], CancellationToken.None);
 
-        Assert.Contains("does not answer", view.Unavailable, StringComparison.Ordinal);
+        Assert.Contains("is unavailable", view.Unavailable, StringComparison.Ordinal);
     }
 
     /// <summary>A queue that is full is back-pressure, not a fault of what was to be put into it.</summary>

@@ -87,7 +87,7 @@ public sealed class When_a_service_exports_a_directory : IAsyncLifetime, IAsyncD
         Assert.Equal($"#65: NFS failover of {Exported} will malfunction", await _node.RaisedAsync(65));
         Assert.Equal(
             $"#1380: The NFS client list of {Exported} was not saved before the export stopped: "
-            + "the rmtab service did not answer within 3 s", await _node.RaisedAsync(1380));
+            + "the rmtab service did not respond within 3 s", await _node.RaisedAsync(1380));
     }
 
     private string Export => $"<ocf agent='heartbeat:exportfs' name='web' directory='{Exported}'/>";

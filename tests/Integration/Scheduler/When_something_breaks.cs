@@ -259,7 +259,7 @@ public abstract class When_something_breaks(RealEngines? servers) : A_scheduler(
 
         CommandAnswered answer = Cluster.Answers.Single(answer => answer.RequestId == "lost");
         Assert.Equal((ResultCode.Fail, null), (answer.Result, answer.Service));
-        Assert.Contains("has not answered within 10 minutes", answer.Reasons[0], StringComparison.Ordinal);
+        Assert.Contains("has not responded within 10 minutes", answer.Reasons[0], StringComparison.Ordinal);
         Assert.Equal("answered", await Cluster.ScalarAsync<string>("SELECT state FROM scheduler_operation WHERE request_id = 'lost'"));
 
         IEnumerable<(string, string?)> Sent() => command == "fence"

@@ -128,7 +128,7 @@ public sealed class When_the_cluster_is_asked
 
         NoAnswerException silence = await Assert.ThrowsAsync<NoAnswerException>(() => api.GetClusterAsync(CancellationToken.None));
 
-        Assert.StartsWith("no answer from https://one (The certificate has expired); ", silence.Message, StringComparison.Ordinal);
+        Assert.StartsWith("no response from https://one (The certificate has expired); ", silence.Message, StringComparison.Ordinal);
     }
 
     [Theory]

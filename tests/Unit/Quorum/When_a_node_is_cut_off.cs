@@ -151,7 +151,7 @@ public sealed class When_a_node_is_cut_off
         FenceStep step = FenceProcedure.Next(TwoMethods, results, [], hasEnded: false);
 
         Assert.Equal(
-            "method ipmi, device bmc, off: failed (cannot log in); method ipmi, device bmc, status: no answer in time; "
+            "method ipmi, device bmc, off: failed (cannot log in); method ipmi, device bmc, status: timed out; "
             + "method power, device pdu, off: the agent cannot be run (no fence_pdu); method power, device pdu, status: the agent cannot be run (no fence_pdu)",
             Assert.IsType<FenceStep.GiveUp>(step).Reason);
     }

@@ -170,7 +170,7 @@ internal sealed class ExportHandshake(NodeName node, Incarnation incarnation, IE
         catch (TimeoutException)
         {
             _unanswered.TryAdd(request.Service, request.MountPoint);
-            return (null, $"the rmtab service did not answer within {longest.TotalSeconds:0} s");
+            return (null, $"the rmtab service did not respond within {longest.TotalSeconds:0} s");
         }
         finally
         {

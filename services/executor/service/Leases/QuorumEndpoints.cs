@@ -68,7 +68,7 @@ internal sealed class QuorumEndpoints : IDisposable
 
             if (!response.IsSuccessStatusCode)
             {
-                return $"{address} answered {(int)response.StatusCode}";
+                return $"{address} returned HTTP {(int)response.StatusCode}";
             }
 
             HeartbeatAnswer? answer = await response.Content.ReadFromJsonAsync<HeartbeatAnswer>(Json, cancellation);
@@ -90,7 +90,7 @@ internal sealed class QuorumEndpoints : IDisposable
     private string RefusedBy(Uri address, HttpStatusCode status)
     {
         string said =
-            $"{address} answered {(int)status}: Quorate:TokenFile must name a file with a token of role node that this replica accepts";
+            $"{address} returned HTTP {(int)status}: Quorate:TokenFile must name a file with a token of role node that this replica accepts";
         try
         {
             _token = ReadToken(_tokenFile);

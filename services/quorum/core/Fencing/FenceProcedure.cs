@@ -61,7 +61,7 @@ public static class FenceProcedure
             FenceOutcome.Done => "done",
             FenceOutcome.IsOff => "it is off",
             FenceOutcome.IsOn => "it is still on",
-            FenceOutcome.TimedOut => "no answer in time",
+            FenceOutcome.TimedOut => "timed out",
             FenceOutcome.Unstartable => "the agent cannot be run",
             _ => "failed",
         };

@@ -78,7 +78,7 @@ internal sealed class CommandSweep(
         row.Incarnation is not null || row.Command is not (OrderName.Fence or OrderName.AcknowledgeFence);
 
     private static string FailureOf(OperationRow row) => row.IsForQuorum
-        ? $"the quorum service has not answered within {GiveUpAfter.TotalMinutes} minutes, so the outcome is unknown; check "
+        ? $"the quorum service has not responded within {GiveUpAfter.TotalMinutes} minutes, so the outcome is unknown; check "
             + "`quorate status` and `quorate fence log`, and whether a quorum replica runs"
         : $"not executed: the command did not get through to a scheduler within {GiveUpAfter.TotalMinutes} minutes; "
             + "see #46 and #50 in the log";

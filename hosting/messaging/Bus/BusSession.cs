@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MassTransit;
 using MassTransit.RabbitMqTransport;
 using Microsoft.Extensions.Logging;
@@ -14,6 +15,7 @@ internal sealed class BusSession : IAsyncDisposable
     private static readonly TimeSpan AbortWait = TimeSpan.FromMilliseconds(500);
 
     private readonly TaskCompletionSource<string> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentDictionary<string, HostReceiveEndpointHandle> _consuming = new(StringComparer.Ordinal);
     private readonly string _prefix;
     private readonly BusStart _start;
     private IConnection? _connection;
@@ -56,9 +58,9 @@ internal sealed class BusSession : IAsyncDisposable
     /// <summary>Starts consuming a queue. The observer is notified only until this session fails.</summary>
     public HostReceiveEndpointHandle Consume(
         string queue, IReceiveEndpointObserver observer, Action<IReceiveEndpointConfigurator> configure) =>
-        Control.ConnectReceiveEndpoint(queue, configurator =>
+        _consuming[queue] = Control.ConnectReceiveEndpoint(queue, configurator =>
         {
-            configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer));
+            configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer, () => _consuming.TryRemove(queue, out _)));
             (configurator as IRabbitMqReceiveEndpointConfigurator)?.ConfigureChannel(pipe => pipe.UseExecute(WatchConnection));
             configure(configurator);
         });
@@ -112,6 +114,15 @@ internal sealed class BusSession : IAsyncDisposable
             await Control.StopAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
         Fail("the bus was stopped");
+        await StopRemainingEndpointsAsync();
+    }
+
+    /// <summary>Stopping a bus skips the endpoints that have just lost their connection. They would retry and log forever.</summary>
+    private async Task StopRemainingEndpointsAsync()
+    {
+        using CancellationTokenSource timeout = new(AbortWait);
+        await Task.WhenAll(_consuming.Values.Select(endpoint => endpoint.StopAsync(timeout.Token))).WaitAsync(timeout.Token)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private void NameExchanges(IBusFactoryConfigurator configurator)
@@ -147,11 +158,15 @@ internal sealed class BusSession : IAsyncDisposable
         }
     }
 
-    private sealed class ObserverUntil(Task end, IReceiveEndpointObserver inner) : IReceiveEndpointObserver
+    private sealed class ObserverUntil(Task end, IReceiveEndpointObserver inner, Action onStopping) : IReceiveEndpointObserver
     {
         public Task Ready(ReceiveEndpointReady ready) => end.IsCompleted ? end : inner.Ready(ready);
 
-        public Task Stopping(ReceiveEndpointStopping stopping) => end.IsCompleted ? end : inner.Stopping(stopping);
+        public Task Stopping(ReceiveEndpointStopping stopping)
+        {
+            onStopping();
+            return end.IsCompleted ? end : inner.Stopping(stopping);
+        }
 
         public Task Completed(ReceiveEndpointCompleted completed) => end.IsCompleted ? end : inner.Completed(completed);
 

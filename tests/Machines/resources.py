@@ -97,6 +97,8 @@ def scsi(cluster: Cluster) -> None:
     wait("beta has registered again", lambda: count_keys() == 2)
     cluster.command("relocate", "disk", beta)
     check("beta writes again, and no write was lost", append_name(beta, "/srv/disk/owners") == ["beta", "alpha", "beta"])
+    # An emulated guest cannot spare the CPU for a replica in later stories.
+    alpha.run("systemctl stop quorate-quorum")
 
 
 def libvirt(cluster: Cluster) -> None:

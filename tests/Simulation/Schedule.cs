@@ -61,6 +61,7 @@ internal static class Schedule
                 @operator.Acknowledge();
                 @operator.SwitchOn();
                 @operator.AcceptArbiter();
+                failsafe?.ForgetLeasesOfGoneReplicas(after: healing + (SettledWithin / 2));
                 Expire(world, cluster, healing + SettledWithin);
             }
         }

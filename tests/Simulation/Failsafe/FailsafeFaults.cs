@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Nodes;
@@ -91,6 +92,31 @@ internal sealed class FailsafeFaults(SimulatedCluster cluster, Faults faults, Op
             case 10: faults.KillExecutor(); break;
             case 11: faults.GoBack(); break;
             default: @operator.Command(); break;
+        }
+    }
+
+    /// <summary>The manual step of docs/failsafe.md, for a restored database that waits for replicas that no longer exist.</summary>
+    public void ForgetLeasesOfGoneReplicas(long after)
+    {
+        if (_world.Now < after || cluster.Arbiter.IsTrusted)
+        {
+            return;
+        }
+
+        HashSet<string> existing = [.. cluster.Installations.Values.Select(installation => installation.Id)];
+        NodeName[] named = [.. cluster.Installations.Values.SelectMany(installation => installation.Leases)
+            .Where(lease => ReplicaSet.Of(lease.Replicas.Ids.Except(existing)).IsMajorityOf(lease.Replicas)).Select(lease => lease.Node)];
+        if (named.Length == 0)
+        {
+            return;
+        }
+
+        cluster.Machines.Where(machine => machine.IsOn && named.Contains(machine.Name)).ToList()
+            .ForEach(machine => machine.SwitchOff("by the operator"));
+        foreach (Host host in cluster.QuorumHosts)
+        {
+            Restart(host, 50);
+            cluster.Installations[host].Leases = [];
         }
     }
 

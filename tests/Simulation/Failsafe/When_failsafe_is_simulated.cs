@@ -26,4 +26,16 @@ public sealed class When_failsafe_is_simulated
         Assert.True(campaign.Failed.Count == 0, transcripts.ToString());
         Assert.Empty(campaign.Missing);
     }
+
+    /// <summary>The only replica of a lease is replaced, its node loses its disk, and the database is restored.</summary>
+    [Fact]
+    public void The_documented_steps_end_a_wait_for_a_replica_that_no_longer_exists()
+    {
+        List<string> transcript = [];
+
+        Outcome outcome = Schedule.Play(1_008_193, Mutation.None, hasSlowEvaluators: false, transcript);
+
+        Assert.Empty(outcome.Violations);
+        Assert.Contains(transcript, line => line.Contains("power off (by the operator)", StringComparison.Ordinal));
+    }
 }

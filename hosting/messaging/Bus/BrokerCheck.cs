@@ -47,7 +47,9 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException || RabbitMqHost.IsOutage(failure))
         {
-            return broker with { State = ComponentState.Unreachable, Detail = failure.GetBaseException().Message };
+            Exception cause = failure.GetBaseException();
+            string detail = cause is TimeoutException or OperationCanceledException ? "the connection timed out" : cause.Message;
+            return broker with { State = ComponentState.Unreachable, Detail = detail };
         }
     }
 

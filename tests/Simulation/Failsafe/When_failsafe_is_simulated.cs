@@ -31,11 +31,11 @@ public sealed class When_failsafe_is_simulated
     [Fact]
     public void The_documented_steps_end_a_wait_for_a_replica_that_no_longer_exists()
     {
-        List<string> transcript = [];
+        Campaign campaign = new(Mutation.None, hasSlowEvaluators: false, "power off (by the operator)");
 
-        Outcome outcome = Schedule.Play(1_008_193, Mutation.None, hasSlowEvaluators: false, transcript);
+        campaign.Run(1_008_193, 1, stopsAtFirst: false);
 
-        Assert.Empty(outcome.Violations);
-        Assert.Contains(transcript, line => line.Contains("power off (by the operator)", StringComparison.Ordinal));
+        Assert.Empty(campaign.Failed);
+        Assert.Empty(campaign.Missing);
     }
 }

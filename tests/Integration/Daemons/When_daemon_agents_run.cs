@@ -103,7 +103,10 @@ public sealed class When_daemon_agents_run
         await node.ShellAsync("""
             mount -t tmpfs none /lib/lsb/init-functions.d; : >/lib/lsb/init-functions.d/40-systemd
             mkdir -p /run/systemd/system; ln -s /dev/null /run/systemd/system/app.service
-            printf '#!/bin/sh\n. /lib/lsb/init-functions\n' >/srv/app.sh; chmod +x /srv/app.sh
+            echo '#!/bin/sh
+            . /lib/lsb/init-functions
+            case $1 in start) touch /run/app ;; stop) rm -f /run/app ;; status) test -e /run/app ;; esac' >/srv/app.sh
+            chmod +x /srv/app.sh
             """);
         node.Configure("<service name='one'><script name='app' file='/srv/app.sh'/></service>");
 

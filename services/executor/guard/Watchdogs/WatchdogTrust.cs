@@ -28,7 +28,7 @@ internal sealed record WatchdogTrust(bool IsSelfFencing, string? Limitation)
         null => new(false, "its driver reports neither identity nor flags"),
         _ when (flags & AlarmOnly) != 0 => new(false, $"'{identity}' raises an alarm and does not reset the machine"),
         Ipmi when readFile(IpmiAction).Trim() is not ("reset" or "power_cycle" or "power_off") =>
-            new(false, $"'{identity}' is not set to reset the machine; see {IpmiAction}"),
+            new(false, $"'{identity}' does not reset the machine; load the module ipmi_watchdog with action=reset"),
         not Ipmi when (flags & MagicClose) == 0 =>
             new(false, $"'{identity}' has no magic close, so it can be disarmed when the guard dies"),
         Softdog => new(true, $"'{identity}' is a kernel timer, which stops when the machine pauses or the kernel hangs"),

@@ -19,8 +19,9 @@ public sealed class When_a_broker_connection_is_replaced(RealEngines servers) : 
         BusSession session = new(
             new QuorateOptions { Bus = wire.Through(broker) }, new AmqpTcpEndpoint("127.0.0.1", wire.Port), NullLoggerFactory.Instance);
         Recorder endpoint = new();
-        await session.StartAsync();
-        await session.Consume($"t{Guid.NewGuid():N}", new Recorder(), queue => queue.ConnectReceiveEndpointObserver(endpoint)).Ready;
+        await session.StartAsync().WaitAsync(Timeout);
+        await session.Consume($"t{Guid.NewGuid():N}", new Recorder(), queue => queue.ConnectReceiveEndpointObserver(endpoint))
+            .Ready.WaitAsync(Timeout);
 
         wire.Cut();
         await Task.WhenAll(session.Failure, endpoint.Disconnected.Task).WaitAsync(Timeout);

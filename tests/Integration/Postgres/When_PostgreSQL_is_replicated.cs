@@ -127,10 +127,13 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await using IDatabase leases = database.Reserve(1, TimeSpan.FromSeconds(3));
         await using DbConnection other = await database.OpenAsync();
         await using DbConnection replica = await leases.OpenAsync();
-
         const string Show = "SHOW idle_in_transaction_session_timeout";
-
         Assert.Equal(("2s", "8s"), (await replica.ExecuteScalarAsync<string>(Show), await other.ExecuteScalarAsync<string>(Show)));
+        await replica.ExecuteAsync("BEGIN; SELECT pg_advisory_xact_lock(1)");
+
+        await Eventually.HoldsAsync("the lock is free", () => other.ExecuteScalarAsync<bool>("SELECT pg_try_advisory_xact_lock(1)"));
+
+        await Assert.ThrowsAnyAsync<DbException>(() => replica.ExecuteAsync("COMMIT"));
     }
 
     [Fact]

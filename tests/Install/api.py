@@ -1,0 +1,70 @@
+"""Requests from the host to the schedulers and the engines."""
+
+import http.client
+import json
+import socket
+import ssl
+from typing import Any
+
+from layout import STATE
+from machine import Machine
+from testbed import Testbed
+
+SCHEDULER_PORT, ETCD_PORT, PATRONI_PORT, AMQP_PORT = 8080, 2389, 8018, 5681
+REQUEST_SECONDS_MAX = 3
+
+
+class Unavailable(Exception):
+    """There was no usable response."""
+
+
+class Api:
+    def __init__(self, testbed: Testbed) -> None:
+        self._machines = testbed.machines
+        source = self._machines["alpha"]
+        self._token = source.run("cat /etc/quorate/token.operator").strip()
+        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        self._context.check_hostname = False
+        self._context.load_verify_locations(cadata=source.run("cat /etc/quorate/trust/ca.pem"))
+        certificate = STATE / "client.pem"
+        certificate.touch(0o600)
+        certificate.write_text(source.run("cat /etc/quorate/etcd/server.pem"))
+        self._context.load_cert_chain(certificate)
+
+    def request(self, machine: Machine, port: int, path: str, body: object = None, seconds: float = REQUEST_SECONDS_MAX) -> tuple[int, Any]:
+        """A GET, or with a body a POST."""
+        if not machine.is_running:
+            raise Unavailable(f"{machine.name} is off")
+        headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"} if port == SCHEDULER_PORT else {}
+        connection = http.client.HTTPSConnection(machine.address, port, timeout=seconds, context=self._context)
+        try:
+            connection.request("GET" if body is None else "POST", path, None if body is None else json.dumps(body), headers)
+            response = connection.getresponse()
+            return response.status, json.loads(response.read() or "{}")
+        except (OSError, http.client.HTTPException, ValueError) as error:
+            raise Unavailable(f"{machine.name}:{port}{path}: {error}") from error
+        finally:
+            connection.close()
+
+    def get(self, path: str) -> Any:
+        """Asks the schedulers in turn."""
+        for machine in self._machines.values():
+            try:
+                status, content = self.request(machine, SCHEDULER_PORT, path)
+            except Unavailable:
+                continue
+            if status == 200:
+                return content
+        raise Unavailable(f"no scheduler serves {path}")
+
+    def greet_broker(self, machine: Machine) -> None:
+        try:
+            with (
+                socket.create_connection((machine.address, AMQP_PORT), REQUEST_SECONDS_MAX) as plain,
+                self._context.wrap_socket(plain) as connection,
+            ):
+                connection.sendall(b"AMQP\x00\x00\x09\x01")
+                if not connection.recv(1):
+                    raise Unavailable(f"the broker on {machine.name} closes connections")
+        except OSError as error:
+            raise Unavailable(f"the broker on {machine.name}: {error}") from error

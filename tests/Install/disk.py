@@ -1,0 +1,71 @@
+"""A machine's /var/lib: an ext4 file system on a loop device."""
+
+import errno
+import fcntl
+import os
+import shutil
+import struct
+
+from layout import STATE
+from shell import run
+
+SIZE_BYTES = 4 << 30
+EXT4_IOC_SHUTDOWN = 0x8004587D
+EXT4_GOING_FLAGS_NOLOGFLUSH = 2
+
+
+class Disk:
+    def __init__(self, name: str) -> None:
+        self.directory = STATE / name
+        self._file = STATE / f"{name}.img"
+        self._filler = self.directory / "filler"
+
+    def create(self, image: str) -> None:
+        self.directory.mkdir()
+        with self._file.open("wb") as file:
+            file.truncate(SIZE_BYTES)
+        run("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_journal_init=1", self._file)
+        self.mount()
+        run("docker", "run", "--rm", "--network=none", f"--volume={self.directory}:/disk", image, "cp", "-a", "/var/lib/.", "/disk")
+        self.sync()
+
+    def mount(self) -> None:
+        if not self.directory.is_mount():
+            run("mount", "-o", "loop,noinit_itable", self._file, self.directory)
+
+    def unmount(self) -> None:
+        if self.directory.is_mount():
+            run("umount", self.directory)
+
+    def sync(self) -> None:
+        run("sync", "--file-system", self.directory)
+
+    def lose_power(self) -> None:
+        """Discards all writes that were not synchronized. The file system is unusable until it is mounted again."""
+        descriptor = os.open(self.directory, os.O_RDONLY)
+        try:
+            fcntl.ioctl(descriptor, EXT4_IOC_SHUTDOWN, struct.pack("I", EXT4_GOING_FLAGS_NOLOGFLUSH))
+        finally:
+            os.close(descriptor)
+
+    def fill(self, free_bytes: int) -> None:
+        with self._filler.open("ab") as file:
+            step = 256 << 20
+            while step >= 4096:
+                if shutil.disk_usage(self.directory).free - step < free_bytes or not _extend(file.fileno(), step):
+                    step //= 2
+            os.fsync(file.fileno())
+
+    def free(self) -> None:
+        self._filler.unlink(missing_ok=True)
+        self.sync()
+
+
+def _extend(descriptor: int, size: int) -> bool:
+    try:
+        os.posix_fallocate(descriptor, os.fstat(descriptor).st_size, size)
+    except OSError as error:
+        if error.errno != errno.ENOSPC:
+            raise
+        return False
+    return True

@@ -1,0 +1,40 @@
+"""Checks in the background that `quorate doctor` does not report a healthy cluster while redundancy is lost."""
+
+import itertools
+import threading
+import time
+from collections.abc import Callable
+
+from redundancy import Redundancy
+from testbed import Testbed
+
+SAMPLE_SECONDS = 4
+GRACE_SECONDS = 45
+REPEAT_SECONDS = 15
+DOCTOR_SECONDS_MAX = 45
+
+
+class DoctorWatch:
+    def __init__(self, testbed: Testbed, redundancy: Redundancy, report: Callable[[str], None]) -> None:
+        self.is_enabled = True
+        self.checks = 0
+        self._machines = itertools.cycle(testbed.machines.values())
+        self._redundancy = redundancy
+        self._report = report
+        self._due = time.monotonic() + GRACE_SECONDS
+        threading.Thread(target=self._watch, daemon=True).start()
+
+    def note_redundancy(self) -> None:
+        # The loss can begin at any time up to the next sample.
+        self._due = time.monotonic() + SAMPLE_SECONDS + GRACE_SECONDS
+
+    def _watch(self) -> None:
+        while True:
+            time.sleep(SAMPLE_SECONDS)
+            if not self.is_enabled or self._redundancy.engines() is None:
+                self.note_redundancy()
+            elif time.monotonic() > self._due and (machine := next(self._machines)).is_running:
+                self._due = time.monotonic() + REPEAT_SECONDS
+                self.checks += 1
+                if machine.attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX).returncode == 0 and (defect := self._redundancy.engines()):
+                    self._report(f"silent loss of redundancy: doctor on {machine.name} exits with 0, but {defect}")

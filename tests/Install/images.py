@@ -1,0 +1,40 @@
+"""Builds the machines' image and the package."""
+
+from pathlib import Path
+
+from shell import OUTPUT, ROOT, Failure, attempt, run, say
+
+BUILD_SECONDS_MAX = 1800
+
+
+def machine_image(release: str) -> str:
+    base, image = f"debian:{release}-slim", f"quorate-test-machine:{release}"
+    if attempt("docker", "image", "inspect", base).returncode != 0 and attempt("docker", "pull", base).returncode != 0:
+        _bootstrap(release, base)
+    say(f"building {image}")
+    argument = [] if release == "bookworm" else ["--build-arg", f"RELEASE={release}"]
+    run("docker", "build", "--quiet", *argument, "--tag", image, ROOT / "tests/Install", seconds=BUILD_SECONDS_MAX)
+    return image
+
+
+def _bootstrap(release: str, base: str) -> None:
+    sites = run("apt-get", "indextargets", "--format", "$(SITE)", "Created-By: Packages", "Label: Debian").split()
+    if not sites:
+        raise Failure(f"cannot pull {base}, and apt has no Debian source to build it from; run apt-get update")
+    say(f"cannot pull {base}; building it with mmdebstrap")
+    script = 'mmdebstrap --variant=minbase --include=ca-certificates,tzdata "$1" - "deb $2 $1 main" | docker import - "$3"'
+    run("bash", "-o", "pipefail", "-c", script, "bash", release, sites[0], base, seconds=BUILD_SECONDS_MAX)
+
+
+def package(directory: Path | None) -> Path:
+    """The .deb in a directory, or one built from this checkout."""
+    if directory is None:
+        directory = OUTPUT / "packages"
+        for old in directory.glob("*.deb"):
+            old.unlink()
+        say("building the package")
+        run(ROOT / "scripts/package", directory, "--format", "deb", seconds=BUILD_SECONDS_MAX)
+    found = list(directory.glob("quorate_*.deb"))
+    if len(found) != 1:
+        raise Failure(f"{directory} must contain exactly one quorate_*.deb")
+    return found[0]

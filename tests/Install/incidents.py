@@ -1,0 +1,88 @@
+"""Fixed incidents, each of which a cluster of release 0.2.0 did not survive."""
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+
+import faults
+import network
+from faults import Fault
+from layout import MOVED_SERVICE, NAMES, SHARED_MOUNT, STEADY_SERVICES
+from scene import Scene, others
+
+DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
+RETURN_SECONDS = 20
+
+
+def returning_primary(scene: Scene) -> None:
+    """The primary is cut off, and returns just after its successor has acknowledged commands."""
+    judge, victim = scene.judge, scene.victim("primary")
+    network.drop(victim.name)
+    judge.expect(
+        "promotion", lambda: None if judge.redundancy.primary(others(victim)) else "no standby is promoted", judge.bounds.takeover_seconds,
+        poll=0.25)
+    count = len(judge.client.acknowledged)
+    judge.expect(
+        "acknowledgement", lambda: None if len(judge.client.acknowledged) > count else "no command is acknowledged",
+        judge.bounds.takeover_seconds, poll=0.1)
+    network.heal()
+    judge.hold(RETURN_SECONDS)
+
+
+def stale_standby(scene: Scene) -> None:
+    """A standby misses more WAL than the primary keeps. It must replicate again, and the next failover must work."""
+    faults.long_absence(scene, "other")
+    scene.judge.expect_recovery()
+    faults.power_loss(replace(scene, roles=scene.judge.redundancy.roles()), "primary")
+
+
+def two_return(scene: Scene) -> None:
+    """All machines lose power. The services must run when two have returned."""
+    faults.blackout(scene, returning=2)
+
+
+def low_disk(scene: Scene) -> None:
+    """A machine without services has 30 MB free. Commands and recovery must continue, and the operator must be told."""
+    judge, victim = scene.judge, scene.victim("other")
+    healthy = scene.roles["primary"]
+    judge.client.relocation_targets = others(victim)
+    for service in (*STEADY_SERVICES, MOVED_SERVICE):
+        if judge.witness.node_of(service) == victim.name:
+            healthy.run(f"quorate relocate {service} --node {healthy.name}")
+    judge.hold(1)
+    judge.touch()
+    alerts = scene.testbed.webhook.alerts
+    alerts.clear()
+    victim.disk.fill(faults.LOW_DISK_BYTES)
+    judge.hold(DISK_CHECK_SECONDS)
+    judge.expect_service([victim.name])
+    _crash_service(scene, next(iter(STEADY_SERVICES)))
+
+    def unreported(lines: Iterable[str]) -> str | None:
+        is_reported = any(victim.name in line and re.search(r"\bdisk\b", line, re.IGNORECASE) for line in lines)
+        return None if is_reported else f"nothing names the disk of {victim.name}"
+
+    bound = judge.bounds.takeover_seconds
+    judge.expect("status names it", lambda: unreported(healthy.attempt("quorate status").stdout.splitlines()), bound, poll=3)
+    judge.expect("doctor names it", lambda: unreported(healthy.attempt("quorate doctor").stdout.splitlines()), bound, poll=3)
+    judge.expect("an alert names it", lambda: unreported(f"{alert['node']} {alert['text']}" for alert in list(alerts)), bound)
+    victim.free_disk()
+    judge.client.relocation_targets = NAMES
+
+
+def _crash_service(scene: Scene, service: str) -> None:
+    judge = scene.judge
+    with judge.excusing(service):
+        owner = scene.testbed.machines[judge.witness.node_of(service) or NAMES[0]]
+        owner.run(f'read -r node pid <{SHARED_MOUNT}/witness/{service}.owner; [[ $node == "$HOSTNAME" ]]; kill -KILL "$pid"')
+        judge.hold(3)
+        judge.expect_service()
+
+
+INCIDENTS: dict[str, Fault] = {
+    "returning-primary": returning_primary,
+    "stale-standby": stale_standby,
+    "two-return": two_return,
+    "low-disk": low_disk,
+    **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
+}

@@ -1,0 +1,137 @@
+"""Judges the cluster from outside. Every wait also checks the rules that always hold."""
+
+import contextlib
+import time
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import dataclass
+
+from api import Api, Unavailable
+from client import Client
+from doctor import DOCTOR_SECONDS_MAX, DoctorWatch
+from layout import NAMES, STEADY_SERVICES
+from redundancy import Redundancy
+from shell import Failure, say
+from testbed import Testbed
+from witness import Witness
+
+LOST_DATA_MESSAGE = 1130
+PROGRESS_SECONDS = 30
+COSTLY_POLL_SECONDS = 5
+
+
+@dataclass(frozen=True)
+class Bounds:
+    takeover_seconds: float
+    repair_seconds: float
+
+
+class Judge:
+    def __init__(self, testbed: Testbed, bounds: Bounds) -> None:
+        self.testbed = testbed
+        self.bounds = bounds
+        self.violations: list[str] = []
+        self.times: list[str] = []
+        self.api = Api(testbed)
+        self.redundancy = Redundancy(testbed, self.api)
+        self.witness = Witness()
+        self.witness.read(NAMES, ())  # what kept machines did earlier
+        self.client = Client(testbed, self.api)
+        self.doctor = DoctorWatch(testbed, self.redundancy, self.report)
+        self._touched: Collection[str] = NAMES
+        self._excused: Collection[str] = ()
+
+    def report(self, violation: str) -> None:
+        if violation not in self.violations:
+            self.violations.append(violation)
+            say(f"VIOLATION: {violation}")
+
+    def touch(self, *names: str) -> None:
+        """From now on, services may stop on these machines only."""
+        self._read_witness()
+        self._touched = names
+
+    @contextlib.contextmanager
+    def excusing(self, *services: str) -> Iterator[None]:
+        self._read_witness()
+        self._excused = services
+        yield
+        self._read_witness()
+        self._excused = ()
+
+    def hold(self, seconds: float) -> None:
+        deadline = time.monotonic() + seconds
+        while (left := deadline - time.monotonic()) > 0:
+            time.sleep(min(left, 1))
+            self._read_witness()
+
+    def expect(self, goal: str, defect: Callable[[], str | None], seconds: float, since: float | None = None, poll: float = 1) -> None:
+        """Waits until there is no defect, and records how long that took."""
+        began = shown = time.monotonic() if since is None else since
+        self._read_witness()
+        while (found := defect()) is not None:
+            now = time.monotonic()
+            if now - began > seconds:
+                raise Failure(f"{goal}: not within {seconds:.0f} s: {found}")
+            if now - shown > PROGRESS_SECONDS:
+                shown = now
+                say(f"  {goal}: waiting for {now - began:.0f} s: {found}")
+            self.hold(poll)
+        self.times.append(f"{goal} {time.monotonic() - began:.0f} s")
+
+    def expect_service(self, lost: Collection[str] = (), seconds: float | None = None) -> None:
+        """The services must run outside the `lost` machines, and a new command must succeed."""
+        began, bound = time.monotonic(), seconds or self.bounds.takeover_seconds
+        self.expect("services", lambda: self._missing_service(lost), bound, began, poll=0.5)
+        self.expect("commands", lambda: None if self.client.last_success_sent_at > began else "no command succeeds", bound, began, poll=0.5)
+
+    def expect_redundancy(self) -> None:
+        self.expect("redundancy", self._missing_redundancy, self.bounds.repair_seconds, poll=2)
+        self.doctor.note_redundancy()
+
+    def expect_recovery(self) -> None:
+        """What must follow the end of every fault, with no operator."""
+        began = time.monotonic()
+        self.expect_redundancy()
+        self.expect("doctor", self._doctor_findings, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
+        self.expect("results", self._unanswered_commands, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
+
+    def audit_after_failure(self) -> None:
+        self._read_witness()
+        self._unanswered_commands()
+
+    def search_journals(self, since: float) -> None:
+        """A database that lost data may also have lost the message about it."""
+        for machine in self.testbed.machines.values():
+            search = f"journalctl --merge --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
+            if found := machine.attempt(search).stdout:
+                self.report(f"lost commits: {machine.name} logged {found.splitlines()[0]}")
+
+    def _read_witness(self) -> None:
+        for violation in self.witness.read(self._touched, self._excused):
+            self.report(violation)
+
+    def _missing_service(self, lost: Collection[str]) -> str | None:
+        missing = [service for service in STEADY_SERVICES if self.witness.node_of(service) in (None, *lost)]
+        return f"not running on a healthy machine: {', '.join(missing)}" if missing else None
+
+    def _missing_redundancy(self) -> str | None:
+        if defect := self._missing_service(()) or self.redundancy.engines() or self.redundancy.nodes_and_services():
+            return defect
+        if defect := self.redundancy.brokers():
+            self.hold(COSTLY_POLL_SECONDS)
+        return defect
+
+    def _doctor_findings(self) -> str | None:
+        result = self.testbed.machines[NAMES[0]].attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX)
+        return f"doctor exits with {result.returncode}\n{result.stdout}{result.stderr}" if result.returncode else None
+
+    def _unanswered_commands(self) -> str | None:
+        try:
+            for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}"):
+                self.report(f"lost commits: #{LOST_DATA_MESSAGE} {message['text']}")
+            lost, unanswered = self.client.audit()
+        except Unavailable as error:
+            return str(error)
+        if lost:
+            self.report(f"lost commands: {len(lost)} acknowledged commands are unknown or have another result, such as {lost[0]}")
+        return f"{len(unanswered)} accepted commands have no result, such as {unanswered[0]}" if unanswered else None

@@ -1,0 +1,145 @@
+"""A container with systemd that loses power, boots and reboots as a machine does."""
+
+import contextlib
+import os
+import signal
+import subprocess
+import threading
+import time
+from pathlib import Path
+
+from disk import Disk
+from layout import ADDRESSES, DOMAIN, GATEWAY, PROJECT, SHARED, SHARED_MOUNT
+from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say
+
+BOOT_SECONDS_MAX = 120
+# With SYS_BOOT, reboot(2) ends the container's PID namespace.
+CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
+
+# Docker mounts new copies of hosts and resolv.conf at each start. The files beneath them persist.
+BOOT = f"""
+umount /etc/hosts /etc/resolv.conf
+if [ ! -e /etc/first-boot-done ]; then
+  printf '127.0.0.1\\tlocalhost\\n127.0.1.1\\t%s.{DOMAIN} %s\\n' "$HOSTNAME" "$HOSTNAME" >/etc/hosts
+  printf 'search {DOMAIN}\\nnameserver {GATEWAY}\\n' >/etc/resolv.conf
+  chmod 644 /etc/hosts /etc/resolv.conf
+  mkdir -p /var/log/journal
+  touch /etc/first-boot-done
+fi
+cat /proc/sys/kernel/random/uuid >/run/boot_id
+mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+umount --recursive /sys/fs/cgroup
+mount -t cgroup2 none /sys/fs/cgroup
+exec /sbin/init
+"""
+
+
+class Machine:
+    """Runs while its fence device has it switched on and no fault keeps it down."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.address = ADDRESSES[name]
+        self.container = f"{PROJECT}-{name}"
+        self.disk = Disk(name)
+        self.is_switched_on = True
+        self.boots = 0
+        self._is_down = False
+        self._is_shutting_down = False
+        self._pid = 0
+        self._lock = threading.RLock()
+
+    @property
+    def is_running(self) -> bool:
+        return self._pid != 0
+
+    def create(self, image: str) -> None:
+        self.disk.create(image)
+        run(
+            "docker", "create", "--name", self.container, "--hostname", self.name, "--network", PROJECT, "--ip", self.address,
+            *(f"--cap-add={name}" for name in CAPABILITIES), "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined",
+            "--cgroupns=private", "--tmpfs=/run:exec", "--tmpfs=/run/lock", f"--volume={self.disk.directory}:/var/lib",
+            f"--volume={SHARED}:{SHARED_MOUNT}", image, "bash", "-ec", BOOT,
+        )
+
+    def attach(self) -> None:
+        """Takes over an existing container, and boots it if it is off."""
+        self._pid = self._find_pid()
+        if not self.is_running:
+            self.disk.unmount()
+            self._boot()
+
+    def attempt(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> subprocess.CompletedProcess[str]:
+        return attempt("docker", "exec", "-i", self.container, "bash", "-eo", "pipefail", "-c", script, stdin=stdin, seconds=seconds)
+
+    def run(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> str:
+        return output_of(self.attempt(script, stdin, seconds))
+
+    def await_boot(self) -> None:
+        deadline = time.monotonic() + BOOT_SECONDS_MAX
+        while self.attempt("systemctl is-active basic.target").returncode != 0:
+            if time.monotonic() > deadline:
+                raise Failure(f"{self.name} did not boot within {BOOT_SECONDS_MAX} s")
+            time.sleep(0.5)
+
+    def lose_power(self) -> None:
+        with self._lock:
+            self._is_down = True
+            self.switch_off()
+
+    def restore_power(self) -> None:
+        with self._lock:
+            self._is_down = False
+            self.switch_on()
+
+    def switch_off(self) -> None:
+        with self._lock:
+            self.is_switched_on = False
+            if self.is_running:
+                # With the link down, the peers get no reset from the dying processes.
+                attempt("nsenter", "--target", str(self._pid), "--net", "ip", "link", "set", "eth0", "down")
+                self.disk.lose_power()
+                with contextlib.suppress(ProcessLookupError):
+                    os.kill(self._pid, signal.SIGKILL)
+                self._await_exit()
+
+    def switch_on(self) -> None:
+        with self._lock:
+            self.is_switched_on = True
+            if not self.is_running and not self._is_down:
+                self._boot()
+
+    def begin_reboot(self) -> None:
+        """Starts an orderly shutdown. `boots` increases when the machine starts again."""
+        self._is_shutting_down = True
+        self.attempt("systemctl reboot")
+
+    def restart_if_exited(self) -> None:
+        with self._lock:
+            if not self.is_running or Path(f"/proc/{self._pid}").exists():
+                return
+            if not self._is_shutting_down:
+                say(f"  {self.name} rebooted itself")
+                self.disk.lose_power()
+            self._await_exit()
+            self._boot()
+
+    def free_disk(self) -> None:
+        with self._lock:
+            self.disk.mount()
+            self.disk.free()
+
+    def _await_exit(self) -> None:
+        self._pid = 0
+        self._is_shutting_down = False
+        run("docker", "wait", self.container)
+        self.disk.unmount()
+
+    def _boot(self) -> None:
+        self.disk.mount()
+        run("docker", "start", self.container)
+        self._pid = self._find_pid()
+        self.boots += 1
+
+    def _find_pid(self) -> int:
+        return int(run("docker", "inspect", "--format", "{{.State.Pid}}", self.container))

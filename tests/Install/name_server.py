@@ -1,0 +1,43 @@
+"""The only source of the machines' addresses."""
+
+import contextlib
+import socket
+import struct
+import threading
+from typing import Literal
+
+from layout import ADDRESSES, DOMAIN, GATEWAY
+
+Mode = Literal["up", "silent", "servfail"]
+HEADER_BYTES = 12
+TYPE_A = 1
+NOERROR, SERVFAIL, NXDOMAIN = 0, 2, 3
+
+
+class NameServer:
+    def __init__(self) -> None:
+        self.mode: Mode = "up"
+        self._socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        self._socket.bind((GATEWAY, 53))
+        threading.Thread(target=self._serve, daemon=True).start()
+
+    def _serve(self) -> None:
+        while True:
+            query, sender = self._socket.recvfrom(4096)
+            if self.mode != "silent":
+                with contextlib.suppress(OSError, IndexError, struct.error):
+                    self._socket.sendto(_response(query, self.mode == "servfail"), sender)
+
+
+def _response(query: bytes, is_failing: bool) -> bytes:
+    labels, offset = [], HEADER_BYTES
+    while length := query[offset]:
+        labels.append(query[offset + 1 : offset + 1 + length].decode("latin-1").lower())
+        offset += 1 + length
+    (kind,) = struct.unpack_from("!H", query, offset + 1)
+    address = ADDRESSES.get(".".join(labels).removesuffix(f".{DOMAIN}"))
+    code = SERVFAIL if is_failing else NOERROR if address else NXDOMAIN
+    answer = b""
+    if address and code == NOERROR and kind == TYPE_A:
+        answer = struct.pack("!HHHIH", 0xC000 | HEADER_BYTES, TYPE_A, 1, 0, 4) + socket.inet_aton(address)
+    return query[:2] + struct.pack("!5H", 0x8580 | code, 1, bool(answer), 0, 0) + query[HEADER_BYTES : offset + 5] + answer

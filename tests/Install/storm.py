@@ -1,0 +1,88 @@
+"""Plays incidents one after another, each from a fully redundant cluster."""
+
+import time
+from collections import Counter
+from collections.abc import Iterator
+from random import Random
+
+from api import Unavailable
+from faults import FAMILIES, Fault
+from incidents import INCIDENTS
+from installation import set_fence_devices
+from judge import Judge
+from layout import NAMES, STEADY_SERVICES
+from machine import Machine
+from scene import Scene
+from shell import say
+
+
+class Storm:
+    def __init__(self, judge: Judge, seed: int, forced_role: str | None) -> None:
+        self._judge = judge
+        self._seed = seed
+        self._forced_role = forced_role
+        self._counts: Counter[str] = Counter()
+        self._machine = judge.testbed.machines[NAMES[0]]
+
+    def blow(self, minutes: float, has_fence_devices: bool | None) -> None:
+        """By default, the seed decides which half of the time has fence devices."""
+        began = time.monotonic()
+        for name in _shuffled_kinds(Random(self._seed)):
+            progress = (time.monotonic() - began) / (minutes * 60)
+            if progress >= 1 or self._judge.violations:
+                return
+            is_fenced_half = (progress < 0.5) == (self._seed % 2 == 0)
+            self.play(name, INCIDENTS[name], is_fenced_half if has_fence_devices is None else has_fence_devices)
+
+    def play(self, name: str, fault: Fault, has_fence_devices: bool) -> None:
+        judge = self._judge
+        set_fence_devices(self._machine, has_fence_devices)
+        self._spread_services()
+        roles = self._await_roles()
+        self._counts[name] += 1
+        number, interruptions, began = self._counts.total(), judge.witness.interruptions, time.monotonic()
+        say(f"incident {number}: {name}, {'with' if has_fence_devices else 'without'} fence devices")
+        judge.touch()
+        judge.times.clear()
+        fault(Scene(judge.testbed, judge, Random(f"{self._seed}/{number}"), roles, self._forced_role))
+        during = ", ".join(judge.times) or "-"
+        judge.times.clear()
+        judge.expect_recovery()
+        say(f"incident {number}: {name} took {time.monotonic() - began:.0f} s; during the fault: {during}; "
+            f"after it: {', '.join(judge.times)}; services interrupted: {judge.witness.interruptions - interruptions}")
+
+    def summarize(self) -> None:
+        judge = self._judge
+        say(f"seed {self._seed}; {self._counts.total()} incidents: {', '.join(f'{n} {name}' for name, n in sorted(self._counts.items()))}")
+        say(f"{judge.client.sent} commands sent, {len(judge.client.acknowledged)} acknowledged; {judge.testbed.fence_device.fences} "
+            f"machines switched off by the fence device; doctor ran {judge.doctor.checks} times while redundancy was lost")
+        say(f"{len(judge.violations)} violations" + "".join(f"\n  {violation}" for violation in judge.violations))
+
+    def _spread_services(self) -> None:
+        self._judge.hold(0.5)
+        for service, home in STEADY_SERVICES.items():
+            if self._judge.witness.node_of(service) != home:
+                with self._judge.excusing(service):
+                    self._machine.run(f"quorate relocate {service} --node {home}")
+
+    def _await_roles(self) -> dict[str, Machine]:
+        roles: dict[str, Machine] = {}
+
+        def find() -> str | None:
+            try:
+                roles.update(self._judge.redundancy.roles())
+            except Unavailable as error:
+                return str(error)
+            return None
+
+        self._judge.expect("replication", find, self._judge.bounds.takeover_seconds)
+        return roles
+
+
+def _shuffled_kinds(random: Random) -> Iterator[str]:
+    """Each round has one kind of every family. A kind returns only after the rest of its family."""
+    decks = [random.sample(list(family), len(family)) for family in FAMILIES]
+    while True:
+        for deck in random.sample(decks, len(decks)):
+            deck.append(deck.pop(0))
+            yield deck[-1]

@@ -1,0 +1,109 @@
+"""The three machines and what surrounds them: network, name server, fence device and webhook."""
+
+import contextlib
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import network
+from endpoints import FenceDevice, Webhook
+from layout import GATEWAY, NAMES, PROJECT, SHARED, STATE, SUBNET
+from machine import Machine
+from name_server import NameServer
+from shell import OUTPUT, ROOT, Failure, attempt, run, say
+
+KEEPER_PID = STATE / "keeper.pid"
+KEEPER_ACTION = "serve-kept-machines"
+KEEPER_END_SECONDS_MAX = 10
+
+
+class Testbed:
+    def __init__(self) -> None:
+        """Attaches to existing machines, and boots those that are off."""
+        if not STATE.exists():
+            raise Failure("there are no kept machines; run with --keep first")
+        self.machines = {name: Machine(name) for name in NAMES}
+        self.name_server = NameServer()
+        self.fence_device = FenceDevice(self.machines)
+        self.webhook = Webhook()
+        self._is_closed = threading.Event()
+        self.on_each(Machine.attach)
+        self._supervisor = threading.Thread(target=self._supervise, daemon=True)
+        self._supervisor.start()
+
+    def on_each(self, action: Callable[[Machine], object]) -> None:
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(action, self.machines.values()))
+
+    def reset_faults(self) -> None:
+        network.heal()
+        self.on_each(Machine.free_disk)
+        self.on_each(Machine.await_boot)
+        self.on_each(lambda machine: machine.attempt("systemctl kill --signal=CONT quorate-{etcd,postgresql,rabbitmq}"))
+
+    def save_journals(self) -> None:
+        """Also works for a machine that is off."""
+        OUTPUT.mkdir(parents=True, exist_ok=True)
+        for machine in self.machines.values():
+            if not machine.is_running:
+                machine.restore_power()
+                machine.await_boot()
+            (OUTPUT / f"{machine.name}.journal").write_text(machine.attempt("journalctl --merge --output=short-iso-precise").stdout)
+        attempt("cp", SHARED / "witness/witness", OUTPUT)
+        say(f"the journals are in {OUTPUT}")
+
+    def close(self) -> None:
+        self._is_closed.set()
+        self._supervisor.join()
+
+    def _supervise(self) -> None:
+        while not self._is_closed.wait(0.25):
+            for machine in self.machines.values():
+                try:
+                    machine.restart_if_exited()
+                except (Failure, OSError) as error:
+                    say(f"cannot restart {machine.name}: {error}")
+
+
+def create(image: str) -> None:
+    remove()
+    (SHARED / "witness").mkdir(parents=True)
+    run("docker", "network", "create", "--internal", "--subnet", f"{SUBNET}.0/24", "--gateway", GATEWAY, PROJECT)
+    for name in NAMES:
+        Machine(name).create(image)
+
+
+def remove() -> None:
+    end_keeper()
+    network.heal()
+    for machine in map(Machine, NAMES):
+        attempt("docker", "rm", "--force", machine.container)
+        machine.disk.unmount()
+    attempt("docker", "network", "rm", PROJECT)
+    if STATE.exists():
+        shutil.rmtree(STATE)
+
+
+def start_keeper() -> None:
+    """Kept machines still need their name server, fence device and webhook. A background process serves them."""
+    with (STATE / "keeper.log").open("a") as log:
+        command = [sys.executable, str(ROOT / "tests/Install/main.py"), KEEPER_ACTION]
+        keeper = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+    KEEPER_PID.write_text(str(keeper.pid))
+
+
+def end_keeper() -> None:
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        pid = int(KEEPER_PID.read_text())
+        KEEPER_PID.unlink()
+        deadline = time.monotonic() + KEEPER_END_SECONDS_MAX
+        while KEEPER_ACTION in Path(f"/proc/{pid}/cmdline").read_text() and time.monotonic() < deadline:
+            os.kill(pid, signal.SIGTERM)
+            time.sleep(0.2)

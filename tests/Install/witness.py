@@ -1,0 +1,69 @@
+"""Reads the files of the Witness agent, which show where each service ran."""
+
+import time
+from collections.abc import Collection, Iterator
+from typing import NamedTuple
+
+from layout import SHARED, STEADY_SERVICES, WITNESS_SERVICES
+
+SILENCE_NANOSECONDS_MAX = 2_000_000_000
+
+
+class Record(NamedTuple):
+    at: int
+    node: str
+    event: str
+    service: str
+
+
+class Witness:
+    def __init__(self) -> None:
+        self.interruptions = 0
+        self._offsets: dict[str, int] = {}
+        self._owners: dict[str, str] = {}
+        self._starts: dict[str, list[Record]] = {service: [] for service in WITNESS_SERVICES}
+        self._last_alive: dict[str, Record] = {}
+
+    def node_of(self, service: str) -> str | None:
+        """Where the service ran at the last `read`."""
+        record = self._last_alive.get(service)
+        if record is None or time.clock_gettime_ns(time.CLOCK_BOOTTIME) - record.at > SILENCE_NANOSECONDS_MAX:
+            return None
+        return record.node if self._owners.get(service) == record.node else None
+
+    def read(self, touched: Collection[str], excused: Collection[str]) -> list[str]:
+        """Returns the violations in the new records. Services may stop on the `touched` machines, and the `excused` ones anywhere."""
+        # Read first, so that the start of each of these records is known below.
+        alive = [record for service in WITNESS_SERVICES for record in self._new_records(f"alive.{service}")]
+        violations = []
+        for record in self._new_records("witness"):
+            if record.event == "refused":
+                violations.append(f"two owners: {record.node} tried to start {record.service} while it ran elsewhere")
+                continue
+            owner = self._owners.pop(record.service, None)
+            if owner and record.service in STEADY_SERVICES and record.service not in excused:
+                self.interruptions += 1
+                if owner not in touched:
+                    violations.append(f"needless stop: {record.service} stopped on {owner}, which the fault did not touch")
+            if record.event == "start":
+                self._owners[record.service] = record.node
+                self._starts[record.service].append(record)
+        for record in alive:
+            self._last_alive[record.service] = record
+            start = next((start for start in reversed(self._starts[record.service]) if start.at <= record.at), None)
+            if start and start.node != record.node and start.at < record.at:
+                violations.append(f"two owners: {record.service} ran on {record.node} after it started on {start.node}")
+        return violations
+
+    def _new_records(self, name: str) -> Iterator[Record]:
+        path = SHARED / "witness" / name
+        if not path.exists():
+            return
+        with path.open("rb") as file:
+            file.seek(self._offsets.get(name, 0))
+            for line in file:
+                if not line.endswith(b"\n"):
+                    return
+                self._offsets[name] = self._offsets.get(name, 0) + len(line)
+                at, node, event, service = line.decode().split()
+                yield Record(int(at), node, event, service)

@@ -45,7 +45,7 @@ class Client:
 
     def _send_all(self) -> None:
         prefix = uuid.uuid4().hex[:8]
-        schedulers, toggles = itertools.cycle(self._machines), itertools.cycle(("freeze", "unfreeze"))
+        schedulers, toggles = itertools.cycle(self._machines), itertools.cycle(("disable", "enable"))
         machine = next(schedulers)
         while not self._is_stopped.wait(PAUSE_SECONDS):
             self.sent += 1

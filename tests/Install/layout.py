@@ -19,5 +19,5 @@ SHARED_MOUNT = "/srv/shared"
 
 STEADY_SERVICES = {"web": "alpha", "mail": "beta", "files": "gamma"}
 MOVED_SERVICE = "moved"  # the client relocates it
-TOGGLED_SERVICE = "toggled"  # has no resources; the client freezes and unfreezes it
+TOGGLED_SERVICE = "toggled"  # has no resources; the client disables and enables it
 WITNESS_SERVICES = (*STEADY_SERVICES, MOVED_SERVICE)

@@ -1124,6 +1124,20 @@ components:
             failsafe: failsafe in words
             failsafeNodes:
             - n2
+            servers:
+            - name: name in words
+              state: state in words
+              engines:
+              - 'n1: it runs there already'
+              problems:
+              - server: server in words
+                kind: kind in words
+                severity: severity in words
+                text: <cluster name="alpha" config_version="42">...</cluster>
+                remedy: remedy in words
+            databaseHosts:
+            - 'n1: it runs there already'
+            streamingStandbys: 3
     DoctorView:
       name: DoctorView
       summary: Whether a failover would work now.
@@ -2496,6 +2510,71 @@ components:
             failsafeNodes:
               type: array
               description: The nodes whose leases a majority of quorum replicas is extending.
+            servers:
+              type:
+              - array
+              - "null"
+              items:
+                type: object
+                properties:
+                  name:
+                    type: string
+                  state:
+                    type: string
+                    description: up, degraded or unknown.
+                  engines:
+                    type: array
+                    items:
+                      type: string
+                    description: Those of etcd, database and broker that Quorate runs on the servers.
+                  problems:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        server:
+                          type:
+                          - string
+                          - "null"
+                          description: The machine concerned; null if it is unknown, or for the whole cluster.
+                        kind:
+                          type: string
+                          description: The component or resource, such as etcd, database, broker or disk.
+                        severity:
+                          type: string
+                          description: down, warning or note.
+                        text:
+                          type: string
+                          description: Names the machine and the cause, without a final period.
+                        remedy:
+                          type:
+                          - string
+                          - "null"
+                          description: The next step; may be null.
+                      required:
+                      - kind
+                      - severity
+                      - text
+                      description: A problem of the control plane. Server, kind and severity identify it; the text can change while it lasts.
+                required:
+                - name
+                - state
+                - engines
+                - problems
+                description: A machine that runs the control plane of a cluster that quorate init created.
+              description: The servers of a cluster that quorate init created; omitted in other layouts.
+            databaseHosts:
+              type:
+              - array
+              - "null"
+              items:
+                type: string
+              description: The hosts of the database's connection string; omitted unless there are several.
+            streamingStandbys:
+              type:
+              - integer
+              - "null"
+              description: The standbys that stream from the primary; omitted without the database.
           required:
           - quorumReplicas
           - schedulers

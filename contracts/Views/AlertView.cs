@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>The JSON document that an alert webhook or script receives.</summary>
@@ -25,4 +27,8 @@ public sealed record AlertView
     public NodeName? Node { get; init; }
 
     public required string Text { get; init; }
+
+    /// <summary>The <see cref="ProblemView.Kind"/> of a problem that began or ended; omitted in other alerts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
 }

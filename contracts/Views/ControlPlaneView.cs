@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>The control plane as the responding scheduler sees it.</summary>
@@ -20,4 +22,16 @@ public sealed record ControlPlaneView
 
     /// <summary>The nodes whose leases a majority of quorum replicas is extending.</summary>
     public required IReadOnlyList<NodeName> FailsafeNodes { get; init; }
+
+    /// <summary>The servers of a cluster that <c>quorate init</c> created; omitted in other layouts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ServerView>? Servers { get; init; }
+
+    /// <summary>The hosts of the database's connection string; omitted unless there are several.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? DatabaseHosts { get; init; }
+
+    /// <summary>The standbys that stream from the primary; omitted without the database.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? StreamingStandbys { get; init; }
 }

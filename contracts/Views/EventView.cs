@@ -11,8 +11,8 @@ public sealed record EventView
     public required DateTimeOffset At { get; init; }
 
     /// <summary>
-    /// <c>transition</c>, <c>membership</c>, <c>message</c>, <c>operation</c> or <c>fencing</c>; <c>gap</c> if the requested events are
-    /// unknown or have expired.
+    /// <c>transition</c>, <c>membership</c>, <c>message</c>, <c>operation</c>, <c>fencing</c> or <c>problem</c>; <c>gap</c> if the
+    /// requested events are unknown or have expired.
     /// </summary>
     public required string Kind { get; init; }
 

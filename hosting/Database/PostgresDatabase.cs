@@ -42,6 +42,9 @@ public sealed class PostgresDatabase : IDatabase
     /// <inheritdoc/>
     public IDistributedLockProvider Locks { get; }
 
+    /// <summary>The hosts of the connection string.</summary>
+    public IReadOnlyList<string> Hosts => _primary.Hosts;
+
     /// <inheritdoc/>
     public long Sessions => _pool.Sessions;
 

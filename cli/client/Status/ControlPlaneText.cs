@@ -8,6 +8,7 @@ internal static class ControlPlaneText
     public static IEnumerable<string> Lines(ControlPlaneView plane) =>
     [
         "Control plane",
+        .. plane.Servers is { } servers ? [$"  Servers:         {List([.. servers.Select(Summary)])}"] : (string[])[],
         $"  Quorum replicas: {List(plane.QuorumReplicas)}",
         $"  Schedulers:      {List(plane.Schedulers)}",
         $"  Database:        {List([plane.Database])}",
@@ -15,6 +16,13 @@ internal static class ControlPlaneText
         $"  Failsafe:        {plane.Failsafe}"
             + (plane.FailsafeNodes.Count > 0 ? $" (extending the leases of {string.Join(", ", plane.FailsafeNodes)})" : ""),
     ];
+
+    private static ComponentView Summary(ServerView server) => new()
+    {
+        Name = server.Name,
+        State = server.State,
+        Detail = server.Problems.Count == 0 ? null : string.Join(", ", server.Problems.Select(problem => problem.Kind).Distinct()),
+    };
 
     private static string List(IReadOnlyList<ComponentView> components) => components.Count == 0
         ? "none reporting"

@@ -90,6 +90,9 @@ public sealed class QuorateOptions
     /// <summary>Quorum: seconds between checks of the fence devices; 0 disables the checks.</summary>
     public int FenceMonitorIntervalSeconds { get; set; } = 60;
 
+    /// <summary>Scheduler: the file in which quorate-repair reports on this machine; empty where that service is not installed.</summary>
+    public string ServerReportFile { get; set; } = "";
+
     /// <summary>Where OpenTelemetry data goes (OTLP); empty sends none.</summary>
     public string OtlpEndpoint { get; set; } = "";
 

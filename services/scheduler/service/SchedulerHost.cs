@@ -18,6 +18,7 @@ using Quorate.Scheduler.Service.Deliveries;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
+using Quorate.Scheduler.Service.Redundancy;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
@@ -80,6 +81,7 @@ public static class SchedulerHost
         services.AddAlerts(builder.Configuration);
         services.AddHostedService<MembershipRequest>();
         AddStatus(services);
+        services.AddRedundancy();
     }
 
     /// <summary>Maps the HTTP API, its description, the metrics and the health endpoints.</summary>

@@ -108,7 +108,8 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
         SchedulerCluster cluster = await SchedulerCluster.StartAsync(
             servers, SchedulerCluster.Rm("<service name='web' domain='order'/>"), replicas, With(settings));
         await Eventually.HoldsAsync("the targets are registered", async () =>
-            await cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_alert") == settings.DistinctBy(setting => setting[0]).Count());
+            await cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_alert")
+                == settings.DistinctBy(setting => setting[0]).Sum(setting => AlertFeed.Of(setting[..1]).Length));
         return cluster;
     }
 

@@ -116,10 +116,11 @@ internal sealed class SchedulerCluster : IAsyncDisposable
         </rm>
         """;
 
-    public async Task<SchedulerReplica> AddReplicaAsync(Action<IServiceCollection>? change = null)
+    public async Task<SchedulerReplica> AddReplicaAsync(
+        Action<IServiceCollection>? change = null, IReadOnlyDictionary<string, string?>? settings = null)
     {
         SchedulerReplica replica = await SchedulerReplica.StartAsync(
-            _engines.Options, Time, _engines.SharedBus, _engines.SharedDatabase, Quorum, change);
+            _engines.Options, Time, _engines.SharedBus, _engines.SharedDatabase, Quorum, change, settings);
         _replicas.Add(replica);
         return replica;
     }

@@ -35,7 +35,8 @@ internal sealed class SchedulerReplica : IAsyncDisposable
     public LogBook Logs { get; }
 
     public static async Task<SchedulerReplica> StartAsync(
-        QuorateOptions engines, TimeProvider time, BusConnection? bus, IDatabase? database, QuorumDouble quorum, Action<IServiceCollection>? change = null)
+        QuorateOptions engines, TimeProvider time, BusConnection? bus, IDatabase? database, QuorumDouble quorum, Action<IServiceCollection>? change = null,
+        IReadOnlyDictionary<string, string?>? settings = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         LogBook logs = new();
@@ -49,6 +50,7 @@ internal sealed class SchedulerReplica : IAsyncDisposable
             ["Quorate:Urls"] = "http://127.0.0.1:0",
             ["Quorate:TtlMilliseconds"] = "1000",
         });
+        builder.Configuration.AddInMemoryCollection(settings);
         builder.Services.AddSingleton(time);
         change?.Invoke(builder.Services);
         SchedulerHost.Configure(builder, bus, database);

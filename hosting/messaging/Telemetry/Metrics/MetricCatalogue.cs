@@ -74,11 +74,15 @@ public static class MetricCatalogue
     public static readonly MetricDefinition StatusFreshness = new(
         "quorate.status_freshness", MetricKind.Gauge, "", "1 for the current freshness of the cluster state, 0 for the others", ["state"]);
 
+    /// <summary>One series for each current problem of the control plane.</summary>
+    public static readonly MetricDefinition ServerProblem = new(
+        "quorate.server_problem", MetricKind.Gauge, "", "1 while the control plane has this problem", ["server", "kind", "severity"]);
+
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
         AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin,
-        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, Services,
+        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem, Services,
         StatusAge, StatusFreshness, Transitions,
     ];
 }

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Core.Alerts;
 
@@ -46,6 +47,18 @@ public sealed class AlertRules(string cluster, EventView source)
         MessageCatalogue.Find(message.Number) is [{ Severity: <= MessageSeverity.Critical }, ..]
             ? [Alert(message.Service is null ? "cluster" : "service", "message", Critical)]
             : [];
+
+    /// <summary>The beginning or the end of a problem of the control plane.</summary>
+    public IEnumerable<AlertView> Of(ProblemEvent change)
+    {
+        AlertView alert = change switch
+        {
+            { HasEnded: true } => Alert("cluster", "restored", Info),
+            { Problem.Kind: Redundancy.Problems.Node } => Alert("node", "lost", Critical),
+            _ => Alert("cluster", "degraded", change.Problem.Severity == Redundancy.Problems.Down ? Critical : Warning),
+        };
+        return [alert with { Problem = change.Problem.Kind }];
+    }
 
     /// <summary>One alert for each node that changed, and one if quorum was lost or formed.</summary>
     public IEnumerable<AlertView> Of(MembershipChanged? before, MembershipChanged after)

@@ -43,8 +43,8 @@ public static class Doctor
         Finding[] fencing = configuration.FindNode(name) is { HasFenceDevice: true } configured
             ? [.. OfDevices(configured, devices)]
             : [OfSelfFencing(node)];
-        IEnumerable<Finding> loss = ReplicaHosts.EffectOfLosing(name, cluster.ControlPlane) is { } effect
-            ? [new Finding(Critical, $"If {name} fails, {effect}.", "Run the control plane on three machines.")]
+        IEnumerable<Finding> loss = ControlPlaneLoss.Of(name, cluster) is var (effect, remedy)
+            ? [new Finding(Critical, $"If {name} fails, {effect}.", remedy)]
             : OfLoss(node, nodes, fencing.Any(found => found.Severity == Critical));
         return
         [
@@ -86,9 +86,16 @@ public static class Doctor
         foreach (WarningView warning in (cluster.Warnings ?? []).Where(warning =>
             warning.Kind != "fence-device" || !devices.Any(device => device.Device == warning.Subject && device.IsUp == false)))
         {
-            yield return new(
-                warning.Kind switch { "database" or "unconfirmed" => Critical, "single-point-of-failure" => Note, _ => Warning },
-                warning.Text);
+            string severity = warning.Kind switch
+            {
+                "database" or "unconfirmed" or "node-lost" => Critical,
+                "single-point-of-failure" or "server-note" => Note,
+                _ => Warning,
+            };
+            NodeView? about = warning.Kind is "redundancy" or "server-note" or "node-lost"
+                ? cluster.Nodes.FirstOrDefault(node => node.Name.Value == warning.Subject)
+                : null;
+            yield return new(severity, warning.Text, Node: about?.Name);
         }
     }
 

@@ -22,6 +22,6 @@ internal static class ReplicaHosts
     }
 
     private static bool HostsAll(NodeName node, string kind, IReadOnlyList<ComponentView> replicas) =>
-        replicas.Where(replica => replica.State != ComponentState.Unreachable).ToList() is [{ Name: var name }]
+        replicas.Where(replica => replica.State is ComponentState.Up or ComponentState.Degraded).ToList() is [{ Name: var name }]
         && (name == $"{kind}-{node}" || name == $"{kind}-{node.Value.Split('.')[0]}");
 }

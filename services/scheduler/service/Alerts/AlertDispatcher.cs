@@ -5,7 +5,7 @@ using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
-/// <summary>Delivers the alerts of one target, in order and at least once.</summary>
+/// <summary>Delivers the alerts of one feed to one target, in order and at least once.</summary>
 /// <remarks>
 /// <para>The event table is the queue, so recovery does no extra work for alerts. No lock or connection is held during a delivery.</para>
 /// <para>
@@ -14,8 +14,8 @@ namespace Quorate.Scheduler.Service.Alerts;
 /// </para>
 /// </remarks>
 internal sealed class AlertDispatcher(
-    AlertTarget target, EventAlerts alerts, IDatabase database, EventBell bell, TimeProvider time, ILogger<AlertDispatcher> logger)
-    : BackgroundService
+    AlertTarget target, AlertFeed feed, EventAlerts alerts, IDatabase database, EventBell bell, TimeProvider time,
+    ILogger<AlertDispatcher> logger) : BackgroundService
 {
     private const int ClaimMarginSeconds = 5;
     private const int RetryDelaySecondsMax = 60;
@@ -58,7 +58,7 @@ internal sealed class AlertDispatcher(
     private async Task<TimeSpan> StepAsync(CancellationToken ct)
     {
         Task newEvent = bell.Next;
-        AlertCursor cursor = await AlertCursor.ReadAsync(database, target.Name, ct);
+        AlertCursor cursor = await AlertCursor.ReadAsync(database, feed.Cursor, ct);
         if (_seen.Version != cursor.Version)
         {
             _seen = (cursor.Version, time.GetTimestamp());
@@ -92,7 +92,7 @@ internal sealed class AlertDispatcher(
         foreach (EventView source in events)
         {
             TimeSpan age = time.GetUtcNow() - source.At;
-            var pending = (await alerts.OfAsync(source, ct)).Index().Skip((int)cursor.NextAlert);
+            var pending = (feed.Contains(source) ? await alerts.OfAsync(source, ct) : []).Index().Skip((int)cursor.NextAlert);
             foreach ((int index, AlertView alert) in pending.Where(entry => target.Accepts(entry.Item)))
             {
                 AlertCursor claim = cursor with { NextAlert = index, WaitSeconds = target.TimeoutSeconds + ClaimMarginSeconds };
@@ -103,7 +103,7 @@ internal sealed class AlertDispatcher(
 
                 AlertFailure? failure = age.TotalSeconds > AlertTarget.AgeSecondsMax
                     ? new("the alert is more than a day old", IsPermanent: true)
-                    : await SendAsync(alert, ct);
+                    : await AlertDelivery.SendAsync(target, alert, time, ct);
                 if (failure is { IsPermanent: false } && age.TotalSeconds < target.RetrySeconds)
                 {
                     await Postpone(claimed, alert, failure.Reason).TrySaveAsync(database, ct);
@@ -117,22 +117,6 @@ internal sealed class AlertDispatcher(
         }
 
         return await (cursor with { WaitSeconds = 0, Failures = 0 }).TrySaveAsync(database, ct) is not null;
-    }
-
-    private async Task<AlertFailure?> SendAsync(AlertView alert, CancellationToken ct)
-    {
-        using CancellationTokenSource timeout = new(TimeSpan.FromSeconds(target.TimeoutSeconds), time);
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(ct, timeout.Token);
-        try
-        {
-            return target.Script.Length > 0
-                ? await AlertScript.RunAsync(target.Script, alert, limit.Token)
-                : await AlertWebhook.PostAsync(target, alert, limit.Token);
-        }
-        catch (OperationCanceledException) when (!ct.IsCancellationRequested)
-        {
-            return new($"timed out after {target.TimeoutSeconds} s");
-        }
     }
 
     private AlertCursor Postpone(AlertCursor cursor, AlertView alert, string reason)

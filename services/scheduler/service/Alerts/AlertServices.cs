@@ -10,7 +10,13 @@ internal static class AlertServices
         services.AddSingleton<EventAlerts>();
         foreach (AlertTarget target in settings.GetSection("Quorate:Alerts").GetChildren().Select(AlertTarget.Read))
         {
-            services.AddSingleton<IHostedService>(provider => ActivatorUtilities.CreateInstance<AlertDispatcher>(provider, target));
+            foreach (AlertFeed feed in AlertFeed.Of(target.Name))
+            {
+                services.AddSingleton<IHostedService>(
+                    provider => ActivatorUtilities.CreateInstance<AlertDispatcher>(provider, target, feed));
+            }
+
+            services.AddSingleton<IHostedService>(provider => ActivatorUtilities.CreateInstance<DatabaseOutageAlerts>(provider, target));
             services.AddSingleton<IWarningSource>(provider => new AlertWarnings(target.Name, provider.GetRequiredService<TimeProvider>()));
         }
     }

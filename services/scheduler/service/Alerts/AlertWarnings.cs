@@ -12,15 +12,27 @@ internal sealed class AlertWarnings(string target, TimeProvider time) : IWarning
 
     public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct)
     {
+        foreach (AlertFeed feed in AlertFeed.Of(target))
+        {
+            if (await TextAsync(work, feed, ct) is { } text)
+            {
+                return [new WarningView { Kind = "alert-delivery", Subject = target, Text = text }];
+            }
+        }
+
+        return [];
+    }
+
+    private async Task<string?> TextAsync(UnitOfWork work, AlertFeed feed, CancellationToken ct)
+    {
         AlertCursor? cursor = await work.Connection.QuerySingleOrDefaultAsync<AlertCursor>(
-            new CommandDefinition(AlertCursor.Query, new { target }, work.Transaction, cancellationToken: ct));
-        string? text = cursor switch
+            new CommandDefinition(AlertCursor.Query, new { target = feed.Cursor }, work.Transaction, cancellationToken: ct));
+        return cursor switch
         {
             { Failures: > 0 } => $"Alert target {target} is failing: {cursor.Error}. Alerts are queued; check the receiver.",
             { DroppedAt: { } at } when time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(at) < DropShownFor =>
                 $"Alerts for target {target} were dropped in the last hour: {cursor.Error}. See `quorate events`.",
             _ => null,
         };
-        return text is null ? [] : [new WarningView { Kind = "alert-delivery", Subject = target, Text = text }];
     }
 }

@@ -67,6 +67,19 @@ internal static class ControlPlaneWarnings
         }
     }
 
+    /// <summary>The replicas that no longer report, where only one of their kind is left.</summary>
+    public static IEnumerable<WarningView> LastReplicas(ControlPlaneView plane) =>
+        from replicas in new[] { plane.QuorumReplicas, plane.Schedulers }
+        where CountUp(replicas) == 1
+        from replica in replicas
+        where replica.State == ComponentState.Unknown
+        select new WarningView
+        {
+            Kind = "redundancy",
+            Subject = replica.Name,
+            Text = $"Replica {replica.Name} does not report, and only one of its kind is left. Start it again.",
+        };
+
     private static int CountUp(IEnumerable<ComponentView> components) => components.Count(part => part.State == ComponentState.Up);
 
     private static WarningView SinglePoint(string subject, string component, string advice) =>

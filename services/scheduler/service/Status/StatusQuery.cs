@@ -5,13 +5,15 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
+using Quorate.Scheduler.Core.Redundancy;
+using Quorate.Scheduler.Service.Redundancy;
 
 namespace Quorate.Scheduler.Service.Status;
 
 /// <summary>The cluster with its control plane. Without the database it returns the last known state, if there is one.</summary>
 internal sealed class StatusQuery(
     IDatabase database, LastKnownState lastKnown, ConfirmationStore confirmations, QuorumReports reports, BrokerCheck brokers,
-    IEnumerable<IDegradation> health, QuorateOptions options, TimeProvider time)
+    RedundancyMonitor monitor, ControlPlaneChecks checks, IEnumerable<IDegradation> health, QuorateOptions options, TimeProvider time)
 {
     /// <summary>Below the command line's 10 s timeout, so that a hung database still leaves time for a response.</summary>
     private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(5);
@@ -25,6 +27,10 @@ internal sealed class StatusQuery(
         // A replica whose reports do not arrive may still extend leases over HTTP.
         bool isFailsafeKnown = stored.Cluster.Freshness == Freshness.Fresh
             || (replicas.Count > 0 && replicas.All(replica => replica.State != ComponentState.Unknown));
+        IReadOnlyList<string> hosts = checks.DatabaseHosts;
+        ReportHistory redundancy = monitor.With(Observations.OfBrokers(await brokerCheck)
+            .Concat(stored.Standbys is { } standbys ? Observations.OfStandbys(hosts, standbys) : []));
+        bool areReplicasKnown = reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh;
         ControlPlaneView plane = new()
         {
             QuorumReplicas = replicas,
@@ -34,21 +40,26 @@ internal sealed class StatusQuery(
             Brokers = await brokerCheck,
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
+            Servers = redundancy.Servers() is [_, ..] servers ? servers : null,
+            DatabaseHosts = hosts.Count > 1 ? hosts : null,
+            StreamingStandbys = stored.Standbys?.Count(standby => standby.IsStreaming),
         };
         List<WarningView> warnings =
         [
             .. ControlPlaneWarnings.Outages(stored.Cluster, plane),
+            .. redundancy.All().Select(Problems.AsWarning),
+            .. areReplicasKnown && plane.Servers is null ? ControlPlaneWarnings.LastReplicas(plane) : [],
             .. stored.Cluster.Warnings ?? [],
             .. health.SelectMany(part => part.Degradations).Select(reason =>
                 new WarningView { Kind = "health", Subject = options.Replica, Text = $"Scheduler {options.Replica}: {reason}" }),
-            .. ControlPlaneWarnings.SinglePoints(plane, stored.Standbys, reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh),
+            .. ControlPlaneWarnings.SinglePoints(plane, stored.Standbys?.Count, areReplicasKnown),
         ];
         return stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
     }
 
     private ComponentView DatabaseView(Stored stored)
     {
-        string standbys = stored.Standbys == 1 ? "1 standby" : $"{stored.Standbys} standbys";
+        string standbys = stored.Standbys?.Count == 1 ? "1 standby" : $"{stored.Standbys?.Count} standbys";
         (string state, string detail) = stored.Failure is { } failure ? (ComponentState.Unreachable, failure)
             : reports.AllLackDatabase ? (ComponentState.Degraded, $"no quorum replica can commit; {standbys}")
             : (ComponentState.Up, standbys);
@@ -73,9 +84,11 @@ internal sealed class StatusQuery(
     {
         ClusterView cluster = await lastKnown.ReadAsync(ct);
         await using DbConnection connection = await database.OpenAsync(ct);
-        int standbys = database.Dialect.IsPostgreSql ? await Standbys.CountAsync(connection, ct) : 0;
+        IReadOnlyList<(string, bool)> standbys = database.Dialect.IsPostgreSql ? await DatabaseFacts.StandbysAsync(connection, ct) : [];
         return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null);
     }
 
-    private sealed record Stored(ClusterView Cluster, IReadOnlyList<ComponentView> Schedulers, int? Standbys, string? Failure);
+    private sealed record Stored(
+        ClusterView Cluster, IReadOnlyList<ComponentView> Schedulers, IReadOnlyList<(string Name, bool IsStreaming)>? Standbys,
+        string? Failure);
 }

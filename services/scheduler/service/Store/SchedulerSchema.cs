@@ -165,5 +165,7 @@ internal static class SchedulerSchema
             target TEXT PRIMARY KEY, version BIGINT NOT NULL DEFAULT 0, last_event TEXT NOT NULL, next_alert BIGINT NOT NULL DEFAULT 0,
             wait_seconds BIGINT NOT NULL DEFAULT 0, failures BIGINT NOT NULL DEFAULT 0, error TEXT, dropped_at BIGINT)
         """,
+        "CREATE TABLE scheduler_report (scheduler TEXT PRIMARY KEY, renewal BIGINT NOT NULL, document TEXT NOT NULL)",
+        "CREATE TABLE scheduler_problem (id TEXT PRIMARY KEY, document TEXT NOT NULL)",
     ];
 }

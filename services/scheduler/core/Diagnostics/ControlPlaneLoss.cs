@@ -1,0 +1,68 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Redundancy;
+
+namespace Quorate.Scheduler.Core.Diagnostics;
+
+/// <summary>Decides whether the control plane could still recover services after the loss of a node.</summary>
+internal static class ControlPlaneLoss
+{
+    private const string ThreeMachines = "Run the control plane on three machines.";
+
+    /// <summary>Why recovery would stop, and the remedy; null if it would continue.</summary>
+    public static (string Effect, string Remedy)? Of(NodeName node, ClusterView cluster) => cluster.ControlPlane is not { } plane ? null
+        : OfServers(node, plane.Servers ?? [])
+            ?? (ReplicaHosts.EffectOfLosing(node, plane) is { } effect ? (effect, ThreeMachines) : OfStandbys(node, plane))
+            ?? OfOutage(cluster, plane);
+
+    private static (string, string)? OfServers(NodeName node, IReadOnlyList<ServerView> servers)
+    {
+        if (servers.FirstOrDefault(server => IsHost(server.Name, node)) is not { } lost)
+        {
+            return null;
+        }
+
+        ServerView[] others = [.. servers.Where(server => server.Name != lost.Name)];
+        int majority = (servers.Count / 2) + 1;
+        (string Component, int Needed, string Text)[] needs =
+        [
+            (Problems.Etcd, majority, "no etcd majority"),
+            (Problems.Database, 2, "no database primary with a standby"),
+            (Problems.Broker, majority, "no broker majority"),
+            (Problems.Quorum, majority, "no majority of the quorum replicas"),
+        ];
+        var unmet = needs.Where(need => (need.Component == Problems.Quorum || lost.Engines.Contains(need.Component))
+            && others.Count(server => !server.Problems.Any(problem => Problems.Disables(problem, need.Component))) < need.Needed).ToList();
+        if (unmet.Count == 0)
+        {
+            return null;
+        }
+
+        ProblemView[] causes = [.. others.SelectMany(server => server.Problems)
+            .Where(problem => unmet.Exists(need => Problems.Disables(problem, need.Component)))];
+        string effect = $"recovery stops, with {Problems.Enumerate([.. unmet.Select(need => need.Text)])}";
+        return causes is []
+            ? ($"{effect}: the cluster has only {(servers.Count == 1 ? "one server" : $"{servers.Count} servers")}", ThreeMachines)
+            : ($"{effect}: {string.Join("; ", causes.Select(cause => cause.Text))}",
+                $"Keep {node} running until {Problems.Enumerate([.. causes.Select(cause => $"{cause.Server}").Distinct()])} is repaired.");
+    }
+
+    /// <summary>Unless a report names the missing standby, each host of the database may be one of the last two.</summary>
+    private static (string, string)? OfStandbys(NodeName node, ControlPlaneView plane) =>
+        plane is { DatabaseHosts: { } hosts, StreamingStandbys: < 2 and var streaming } && streaming < hosts.Count - 1
+        && hosts.Any(host => IsHost(host.Split(':')[0], node))
+        && !(plane.Servers ?? []).Any(server => server.Problems.Any(problem => Problems.Disables(problem, Problems.Database)))
+            ? ("the database may be left without a primary and a standby, so no service fails over", "Restore the missing standby.")
+            : null;
+
+    private static (string, string)? OfOutage(ClusterView cluster, ControlPlaneView plane) =>
+        plane.Database.State != ComponentState.Up ? ("no service fails over while the database cannot commit", "Restore the database.")
+        : (cluster.Warnings ?? []).Any(warning => warning.Kind == "bus") && plane.Brokers.All(broker => broker.State != ComponentState.Up)
+            ? ("no service fails over while the broker is unavailable", "Restore the broker.")
+            : null;
+
+    private static bool IsHost(string host, NodeName node) =>
+        host.Equals(node.Value, StringComparison.OrdinalIgnoreCase)
+        || host.Equals(node.Value.Split('.')[0], StringComparison.OrdinalIgnoreCase)
+        || host.StartsWith($"{node}.", StringComparison.OrdinalIgnoreCase);
+}

@@ -25,7 +25,7 @@ def power_loss(scene: Scene, role: str | None = None) -> None:
 
 
 def cut(scene: Scene) -> None:
-    network.drop(scene.victim().name)
+    network.drop(scene.victim().name, dns=scene.random.choice((True, False)))
     scene.hold(5, 45)
     network.heal()
 

@@ -11,13 +11,21 @@ from layout import MOVED_SERVICE, NAMES, SHARED_MOUNT, STEADY_SERVICES
 from scene import Scene, others
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
-RETURN_SECONDS = 20
+RETURN_SECONDS = 10
+RETURN_ROUNDS = 3  # the outcome depends on timing, and on which etcd member the primary uses
 
 
 def returning_primary(scene: Scene) -> None:
     """The primary is cut off, and returns just after its successor has acknowledged commands."""
+    for number in range(RETURN_ROUNDS):
+        if number > 0:
+            scene.judge.expect_recovery()
+        _cut_primary_until_replaced(replace(scene, roles=scene.judge.redundancy.roles()))
+
+
+def _cut_primary_until_replaced(scene: Scene) -> None:
     judge, victim = scene.judge, scene.victim("primary")
-    network.drop(victim.name)
+    network.drop(victim.name, dns=False)  # waiting for DNS would keep Patroni busy until the cut heals
     judge.expect(
         "promotion", lambda: None if judge.redundancy.primary(others(victim)) else "no standby is promoted", judge.bounds.takeover_seconds,
         poll=0.25)

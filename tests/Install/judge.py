@@ -128,7 +128,7 @@ class Judge:
     def _unanswered_commands(self) -> str | None:
         try:
             for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}"):
-                self.report(f"lost commits: #{LOST_DATA_MESSAGE} {message['text']}")
+                self.report(f"lost commits: {message['text']}")
             lost, unanswered = self.client.audit()
         except Unavailable as error:
             return str(error)

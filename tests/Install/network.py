@@ -8,12 +8,14 @@ from shell import Failure, run
 TABLE = "ip quorate_installed_test"
 
 
-def drop(name: str, *, sent: bool = True, received: bool = True) -> None:
-    """Drops what a machine sends or receives, including its traffic with the name server, the fence device and the client."""
+def drop(name: str, *, sent: bool = True, received: bool = True, dns: bool = True) -> None:
+    """Drops what a machine sends or receives, including its traffic with the fence device, the client and, if `dns`, the name server."""
     bridge_filter = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     if not bridge_filter.exists() or bridge_filter.read_text().strip() != "1":
         raise Failure("cuts need the module br_netfilter and net.bridge.bridge-nf-call-iptables=1")
     rules = "".join(f"ip {field} {ADDRESSES[name]} drop; " for field, wanted in (("saddr", sent), ("daddr", received)) if wanted)
+    if not dns:
+        rules = f"udp dport 53 accept; udp sport 53 accept; {rules}"
     chains = "".join(f"chain on_{hook} {{ type filter hook {hook} priority -10; {rules}}}\n" for hook in ("input", "forward", "output"))
     run("nft", "--file", "-", stdin=f"table {TABLE} {{\n{chains}}}\n")
 

@@ -13,6 +13,7 @@ AutoReqProv: no
 Requires: glibc >= %{glibc_version}, libgcc, libstdc++, openssl-libs, krb5-libs, ca-certificates
 Requires: bash, iproute, kmod, perl-interpreter, procps-ng, psmisc, util-linux, resource-agents
 Requires: coreutils, findutils, grep, shadow-utils
+Requires: (policycoreutils if selinux-policy)
 Recommends: rabbitmq-server >= 3.10, postgresql-server >= 15, patroni, patroni-etcd, etcd >= 3.4, fence-agents-all
 Conflicts: rgmanager
 

@@ -39,7 +39,8 @@ public static class QuorateServices
         }
         else
         {
-            services.AddSingleton(provider => DatabaseFactory.Create(options.Database, provider.GetRequiredService<TimeProvider>()));
+            services.AddSingleton(provider => DatabaseFactory.Create(
+                options.Database, provider.GetRequiredService<TimeProvider>(), provider.GetService<ILogger<PostgresDatabase>>()));
         }
         services.AddSingleton<IDistributedLockProvider>(static provider => provider.GetRequiredService<IDatabase>().Locks);
         services.AddSingleton<OutboxSignal>();

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Database;
 
@@ -15,6 +16,7 @@ internal sealed class DatabaseStartup(
     {
         long begun = time.GetTimestamp();
         bool isTold = false;
+        OutageLog outage = new(logger, "Startup", time);
         while (true)
         {
             try
@@ -23,6 +25,7 @@ internal sealed class DatabaseStartup(
                 {
                     await database.MigrateAsync(set.Owner, set.Statements, cancellationToken);
                 }
+                outage.Succeeded();
                 return;
             }
             // PgBouncer reports an unavailable server as a protocol violation, 08P01.
@@ -35,7 +38,8 @@ internal sealed class DatabaseStartup(
                     logger.ConfigurationUnreachable();
                     isTold = true;
                 }
-                logger.DatabaseNotReady(failure.Message, (LongestWait - time.GetElapsedTime(begun)).TotalSeconds);
+                outage.Failed(failure.Message)
+                    .DatabaseNotReady(failure.Message, (LongestWait - time.GetElapsedTime(begun)).TotalSeconds);
                 await Task.Delay(RetryInterval, time, cancellationToken);
             }
         }

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using Dapper;
+using Microsoft.Extensions.Logging;
 using Npgsql;
 using Quorate.Hosting.Locks;
 
@@ -21,8 +22,8 @@ public sealed class PostgresDatabase : IDatabase
     private readonly PostgresPool _unpooled;
     private readonly PostgresPool _lockSessions;
 
-    internal PostgresDatabase(string setting, TimeProvider time)
-        : this(new PrimaryLocator(setting), PostgresLimits.Default, time, isReserved: false)
+    internal PostgresDatabase(string setting, TimeProvider time, ILogger? logger)
+        : this(new PrimaryLocator(setting, time, logger), PostgresLimits.Default, time, isReserved: false)
     {
     }
 

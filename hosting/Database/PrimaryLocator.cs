@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Logging;
 using Npgsql;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Database;
 
@@ -14,9 +16,11 @@ internal sealed class PrimaryLocator : IAsyncDisposable
     private readonly Lock _lock = new();
     private readonly PostgresHost[] _servers;
     private readonly Dictionary<long, long> _newestTimelines = [];
+    private readonly OutageLog? _outage;
 
-    public PrimaryLocator(string setting)
+    public PrimaryLocator(string setting, TimeProvider time, ILogger? logger)
     {
+        _outage = logger is null ? null : new OutageLog(logger, "The database", time);
         Setting = setting;
         string hosts = new NpgsqlConnectionStringBuilder(setting).Host ?? "";
         Hosts = [.. hosts.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Distinct()];
@@ -54,6 +58,7 @@ internal sealed class PrimaryLocator : IAsyncDisposable
             // A host that was never probed may be on a newer timeline.
             if ((isOver || pending.All(static server => server.Last is not null)) && Choose(pending) is { } primary)
             {
+                _outage?.Succeeded();
                 return primary.Name;
             }
             if (isOver)
@@ -104,6 +109,8 @@ internal sealed class PrimaryLocator : IAsyncDisposable
             { } role when !pending.Contains(server) => $"former primary on timeline {role.Timeline}",
             _ => "no response",
         });
-        return new DatabaseUnavailableException($"no PostgreSQL primary is available ({string.Join("; ", states)})");
+        string reason = $"no PostgreSQL primary is available ({string.Join("; ", states)})";
+        _outage?.Failed(reason).NoPrimary(reason);
+        return new DatabaseUnavailableException(reason) { IsReported = _outage is not null };
     }
 }

@@ -171,4 +171,14 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1564, Level = LogLevel.Error, Message = "Startup notification failed: {Reason}")]
     public static partial void NotNotified(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1570, Level = LogLevel.Warning,
+        Message = "The database is unavailable: {Reason}. Commands and failovers wait until a primary responds")]
+    public static partial void NoPrimary(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1571, Level = LogLevel.Information, Message = "{Activity} works again after {Seconds:0.0} s")]
+    public static partial void OutageEnded(this ILogger logger, string activity, double seconds);
+
+    [LoggerMessage(EventId = 1572, Level = LogLevel.Warning, Message = "A broker operation failed ({Operation}): {Reason}")]
+    public static partial void BrokerOperationFailed(this ILogger logger, string operation, string reason);
 }

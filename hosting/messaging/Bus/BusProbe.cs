@@ -1,6 +1,7 @@
 using MassTransit;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Bus;
 
@@ -21,20 +22,19 @@ public sealed class BusProbe : BackgroundService
     private readonly BusConnection _bus;
     private readonly IServiceProvider _services;
     private readonly TimeProvider _time;
-    private readonly ILogger<BusProbe> _logger;
+    private readonly OutageLog _outage;
     private readonly string _queue = $"probe.{Guid.NewGuid():N}";
     private readonly SemaphoreSlim _answered = new(0);
     private readonly TaskCompletionSource<WatchedEndpoint> _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _sequence;
     private long _answeredAt;
-    private bool _isAlive;
 
     internal BusProbe(BusConnection bus, IServiceProvider services, TimeProvider time, ILogger<BusProbe> logger)
     {
         _bus = bus;
         _services = services;
         _time = time;
-        _logger = logger;
+        _outage = new OutageLog(logger, "The broker check", time);
     }
 
     /// <summary>How long ago a message came back; null before the first.</summary>
@@ -99,14 +99,14 @@ public sealed class BusProbe : BackgroundService
         // A temporary queue's exchange is declared as such by the sender too, or the broker refuses the second declaration.
         bool isSent = await _bus.TryDeliverAsync(ping, typeof(BusPing), $"{_queue}?temporary=true", cancellationToken);
         bool isBack = isSent && await _answered.WaitAsync(AnswerWait, cancellationToken);
-        if (isBack != _isAlive)
+        if (isBack)
         {
-            _isAlive = isBack;
-            if (!isBack)
-            {
-                _logger.NoRoundTrip(SinceRoundTrip?.TotalSeconds ?? 0, isSent ? "the test message was not received"
-                    : "the broker did not accept the test message");
-            }
+            _outage.Succeeded();
+        }
+        else if (SinceRoundTrip is { } silence)
+        {
+            string reason = isSent ? "the test message was not received" : "the broker did not accept the test message";
+            _outage.Failed(reason).NoRoundTrip(silence.TotalSeconds, reason);
         }
     }
 }

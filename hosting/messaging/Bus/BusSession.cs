@@ -3,6 +3,7 @@ using MassTransit;
 using MassTransit.RabbitMqTransport;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
 
@@ -27,7 +28,7 @@ internal sealed class BusSession : IAsyncDisposable
     public BusSession(QuorateOptions options, AmqpTcpEndpoint? broker, ILoggerFactory loggers)
     {
         (_prefix, Broker) = (options.BusPrefix, broker);
-        LogContext.ConfigureCurrentLogContext(loggers);
+        LogContext.ConfigureCurrentLogContext(new TransportLoggerFactory(loggers, Failure));
         Control = broker is null
             ? MassTransit.Bus.Factory.CreateUsingInMemory(NameExchanges)
             : MassTransit.Bus.Factory.CreateUsingRabbitMq(configurator =>

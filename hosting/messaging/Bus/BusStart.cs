@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Bus;
 
@@ -47,17 +48,19 @@ internal sealed class BusStart(Func<CancellationToken, Task> start, TimeProvider
 
     private async Task StartAsync(CancellationToken cancellationToken)
     {
+        OutageLog outage = new(logger, "Starting the broker connection", time);
         while (true)
         {
             try
             {
                 await start(cancellationToken);
+                outage.Succeeded();
                 return;
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
                 // Whatever it is, an end would be for good.
-                logger.BusNotStarted($"{failure.GetType().Name}: {failure.Message}", Pause.TotalSeconds);
+                outage.Failed(failure).BusNotStarted($"{failure.GetType().Name}: {failure.Message}", Pause.TotalSeconds);
                 await Task.Delay(Pause, time, cancellationToken);
             }
         }

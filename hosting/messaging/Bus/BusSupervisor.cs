@@ -1,6 +1,7 @@
 using MassTransit;
 using MassTransit.Observables;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using RabbitMQ.Client;
 
@@ -32,11 +33,12 @@ internal sealed class BusSupervisor : IAsyncDisposable
     private readonly Lazy<Task> _running;
     private volatile BusSession? _session;
     private volatile bool _isBinding;
-    private string? _lastFailure;
+    private OutageLog _outage;
 
     public BusSupervisor(QuorateOptions options, ILoggerFactory loggers)
     {
         (_options, _loggers, _logger) = (options, loggers, loggers.CreateLogger<BusConnection>());
+        _outage = NewOutage();
         Brokers = new BrokerNodes(options);
         _watch = new EndpointWatch(_ => Task.FromResult(Session is not null), TimeProvider.System, _logger);
         _running = new(() => Task.Run(() => RunAsync(_stop.Token)));
@@ -109,10 +111,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
                 // Every failure is retried: nothing else would reconnect this process.
                 string reason = failure.GetBaseException().Message;
                 Detach(reason);
-                if (reason != _lastFailure)
-                {
-                    _logger.BrokerConnectFailed(_lastFailure = reason);
-                }
+                _outage.Failed(reason).BrokerConnectFailed(reason);
             }
         }
         while (await attempts.WaitForNextTickAsync(cancellationToken));
@@ -127,7 +126,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
         }
         await using BusSession session = NewSession(broker);
         await VerifyAsync(session, cancellationToken);
-        _lastFailure = null;
+        _outage = NewOutage(); // The next line reports the end of the previous one.
         _logger.BrokerConnected(broker.HostName, broker.Port);
         await Attach(session).WaitAsync(BindWait, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _isBinding = false;
@@ -156,6 +155,8 @@ internal sealed class BusSupervisor : IAsyncDisposable
             throw new BusUnavailableException(await session.Failure);
         }
     }
+
+    private OutageLog NewOutage() => new(_logger, "The broker connection", TimeProvider.System);
 
     private BusSession NewSession(AmqpTcpEndpoint? broker)
     {

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Outbox;
 
@@ -34,6 +35,7 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
     {
         long cleaned = time.GetTimestamp();
         int busyPauses = 0;
+        OutageLog outage = new(logger, $"Reading {turn.Table}", time);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
@@ -44,6 +46,7 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
                     cleaned = time.GetTimestamp();
                     await clean(stoppingToken);
                 }
+                outage.Succeeded();
                 busyPauses = sent is null ? busyPauses + 1 : 0;
                 if (sent is null || sent < batchMax)
                 {
@@ -58,7 +61,7 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
             }
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
             {
-                logger.DispatchFailed(turn.Table, failure.Message);
+                outage.Failed(failure).DispatchFailed(turn.Table, failure.Message);
                 await Task.Delay(SweepInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

@@ -9,6 +9,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 
@@ -32,6 +33,7 @@ internal sealed class OutboxDispatcher(
     private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(4);
 
     private readonly DispatchTurn _turn = new(database, bus, tables.Outbox, "is_parked = 0");
+    private readonly OutageLog _outage = new(logger, $"Sending from {tables.Outbox}", time);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new DispatchLoop(_turn, signal.Messages, BatchMax, time, logger).RunAsync(DispatchAsync, CleanAsync, stoppingToken);
@@ -52,6 +54,10 @@ internal sealed class OutboxDispatcher(
             return null;
         }
         List<OutboxRow> rows = await SendFirstAsync(work, cancellationToken);
+        if (rows.Count > 0 && rows.TrueForAll(static row => row.IsSent))
+        {
+            _outage.Succeeded();
+        }
         await SettleAsync(work, rows);
         await work.CommitAsync(CancellationToken.None);
         await RaiseParkedAsync(rows, cancellationToken);
@@ -124,7 +130,7 @@ internal sealed class OutboxDispatcher(
             }
             catch (BusUnavailableException failure)
             {
-                logger.BusUnavailable(tables.Value, failure.Message);
+                _outage.Failed(failure).BusUnavailable(tables.Value, failure.Message);
                 if (row.Exchange is not null)
                 {
                     return;
@@ -182,7 +188,7 @@ internal sealed class OutboxDispatcher(
     /// <summary>A queue that is not there is no reason to send again: whoever reads it says so when it is back, and is asked again then.</summary>
     private async Task TellUndeliveredAsync(List<OutboxRow> rows, CancellationToken cancellationToken)
     {
-        foreach (OutboxRow row in rows.Where(static row => row.IsReturned))
+        foreach (OutboxRow row in rows.Where(static row => row.IsReturned).DistinctBy(static row => row.Exchange))
         {
             logger.QueueNotThere(row.MessageId, MessageTypes.ShortName(row.MessageType), row.Exchange!); // what is published is never given back
         }

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
 
@@ -32,9 +33,9 @@ public sealed class ParkedWatch(
 
     private readonly Dictionary<string, long> _told = [];
     private readonly UncountableQueues _uncountable = new(time);
+    private readonly OutageLog _outage = new(logger, "Counting parked messages", time);
     private volatile IReadOnlyList<string> _degradations = [];
     private volatile IReadOnlyList<QueueView> _counts = [];
-    private bool _isFailing;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Degradations => _degradations;
@@ -88,17 +89,12 @@ public sealed class ParkedWatch(
             {
                 await TellAsync(queue, cancellationToken);
             }
-            _isFailing = false;
+            _outage.Succeeded();
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
             _counts = [];
-            // Once: that the database is away is said by others, and at every tick.
-            if (!_isFailing)
-            {
-                logger.ParkedNotCounted(failure.Message);
-            }
-            _isFailing = true;
+            _outage.Failed(failure).ParkedNotCounted(failure.Message);
         }
     }
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Catalogue;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
@@ -32,6 +33,7 @@ internal sealed class ReplyDispatcher(
     private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(3);
 
     private readonly DispatchTurn _turn = new(database, bus, tables.ReplyOutbox, "1 = 1");
+    private readonly OutageLog _outage = new(logger, $"Sending from {tables.ReplyOutbox}", time);
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         new DispatchLoop(_turn, signal.Replies, BatchMax, time, logger)
@@ -57,6 +59,10 @@ internal sealed class ReplyDispatcher(
         {
             // The broker is there, so it is their queues that do not answer.
             rows.ForEach(static row => row.Failure ??= row.IsUnconfirmed ? "the reply queue did not confirm the response in time" : null);
+        }
+        if (rows.Count > 0 && rows.TrueForAll(static row => row.IsSent))
+        {
+            _outage.Succeeded();
         }
         await SettleAsync(rows);
         await RaiseAsync([.. rows.Where(IsDropped)], cancellationToken);
@@ -97,7 +103,7 @@ internal sealed class ReplyDispatcher(
         catch (BusUnavailableException failure)
         {
             row.IsUnconfirmed = true;
-            logger.BusUnavailable(tables.Value, failure.Message);
+            _outage.Failed(failure).BusUnavailable(tables.Value, failure.Message);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {

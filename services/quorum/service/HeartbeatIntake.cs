@@ -4,6 +4,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Core;
 
@@ -30,6 +31,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     private readonly TimeProvider _time;
     private readonly ILogger<HeartbeatIntake> _logger;
     private readonly RefusalsTold _refusals;
+    private readonly OutageLog _outage;
     private Hearing _hearing = Hearing.Nothing;
     private long? _busWorksSince;
 
@@ -45,6 +47,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         _time = time;
         _refusals = new RefusalsTold(time);
         _logger = logger;
+        _outage = new OutageLog(logger, "Storing node heartbeats", time);
     }
 
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
@@ -115,11 +118,13 @@ internal sealed class HeartbeatIntake : BackgroundService
             {
                 pending.Answer(await DecideAsync(pending.Heartbeat, deafness[pending], cancellationToken));
             }
+
+            _outage.Succeeded();
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
             _view.RenewalsFailed();
-            _logger.HeartbeatsNotStored(batch.Count, failure.Message);
+            _outage.Failed(failure).HeartbeatsNotStored(batch.Count, failure.Message);
             batch.ForEach(pending => pending.Answer(null));
             _hearing = Hearing.AfterGap;
         }

@@ -111,7 +111,7 @@ internal static partial class Log
     [LoggerMessage(EventId = 1134, Level = LogLevel.Warning, Message = "Cannot delete expired records: {Reason}. Retrying")]
     public static partial void CleaningFailed(this ILogger logger, string reason);
 
-    [LoggerMessage(EventId = 1109, Level = LogLevel.Information, Message = "Membership published for {RequestedBy}")]
+    [LoggerMessage(EventId = 1109, Level = LogLevel.Debug, Message = "Membership published for {RequestedBy}")]
     public static partial void MembershipRequested(this ILogger logger, string requestedBy);
 
     [LoggerMessage(EventId = 1110, Level = LogLevel.Error,

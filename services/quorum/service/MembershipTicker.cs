@@ -4,6 +4,7 @@ using System.Diagnostics;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
@@ -36,6 +37,7 @@ internal sealed class MembershipTicker(
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
     private TimeSpan _interval;
     private TimeSpan? _nextDueAt;
+    private readonly OutageLog _outage = new(logger, "Failure detection", time);
     private bool _isFailing;
     private bool _hasLegacyReplica;
 
@@ -76,16 +78,14 @@ internal sealed class MembershipTicker(
             await TickAsync(cancellationToken);
             look.TrySetResult();
             _isFailing = false;
+            _outage.Succeeded();
             view.BeatFailure = null;
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
             // The gap this leaves in the own beat begins every observation anew (S2).
-            if (!_isFailing)
-            {
-                logger.TickFailed(failure.Message);
-            }
-
+            // Logged even when the database reports its outage, because paused failure detection matters by itself.
+            _outage.Failed(failure.GetType().Name).TickFailed(failure.Message);
             _isFailing = true;
             view.BeatFailure = failure.Message;
         }

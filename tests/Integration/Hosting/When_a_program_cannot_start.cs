@@ -105,6 +105,7 @@ public sealed class When_a_program_cannot_start : IAsyncLifetime, IDisposable
 
         Assert.Equal(0, await running);
         Assert.Equal(["#5: Couldn't connect to ccsd!"], _logs.Logged(5));
+        Assert.Single(_logs.From(LogLevel.Information), line => line.StartsWith("1505 ", StringComparison.Ordinal));
         Assert.Empty(_logs.Logged(8));
     }
 
@@ -126,7 +127,7 @@ public sealed class When_a_program_cannot_start : IAsyncLifetime, IDisposable
     private WebApplication Build(string component, string urls, string? database = null)
     {
         WebApplicationBuilder builder = ProgramBuilder.Web([]);
-        builder.Logging.ClearProviders().AddProvider(_logs);
+        builder.Logging.ClearProviders().AddProvider(_logs).SetMinimumLevel(LogLevel.Debug);
         builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
         {
             ["Quorate:ConfigurationFile"] = Path.Combine(_directory, "cluster.conf"),

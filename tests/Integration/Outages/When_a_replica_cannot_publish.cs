@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Parked;
@@ -38,6 +39,25 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         wire.DropsConfirms = false;
         await Eventually.HoldsAsync("the waiting message is handled", async () => await lamps.CountAsync("hall") == 1);
         await Eventually.HoldsAsync("its result is published", async () => await lamps.OutboxRowsAsync() == 0);
+    }
+
+    [Fact]
+    public async Task It_logs_each_cause_once_without_a_stack_trace_and_then_the_reconnection()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        using RecordingLogger log = new();
+        await using LampHost lamps = await StartAsync(wire.Through(broker), logs: log);
+
+        wire.Cut();
+        await Eventually.HoldsAsync("a new connection fails", () => log.Lines.Any(static line => line.Id == 1562));
+        wire.Heal();
+        await Eventually.HoldsAsync("it has reconnected", () => log.Lines.Count(static line => line.Id == 1560) == 2);
+
+        RecordingLogger.Line[] warnings = [.. log.Lines.Where(static line => line.Level >= LogLevel.Warning)];
+        Assert.Single(warnings, static line => line.Id == ConnectionLost);
+        Assert.Equal(warnings.Distinct(), warnings);
+        Assert.All(warnings, static line => Assert.True(line is { Id: >= 1500, Failure: null }, $"{line}"));
     }
 
     [Fact]
@@ -113,7 +133,7 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         Assert.False(health.Failed(time.GetTimestamp()));
     }
 
-    private async Task<LampHost> StartAsync(string bus, string nodes = "", LogBook? logs = null) => await LampHost.StartAsync(
+    private async Task<LampHost> StartAsync(string bus, string nodes = "", ILoggerProvider? logs = null) => await LampHost.StartAsync(
         new QuorateOptions { Bus = bus, BusNodes = nodes, BusPrefix = _prefix, Database = await servers.NewPostgresDatabaseAsync() },
         logs: logs);
 }

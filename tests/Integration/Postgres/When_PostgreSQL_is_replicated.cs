@@ -1,9 +1,12 @@
 using System.Data.Common;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
+using Quorate.Hosting;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Tests.Integration.Engines;
@@ -55,6 +58,31 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await First.PromoteAsync();
         await lamps.SwitchAsync("hall");
         await Eventually.HoldsAsync("the running process follows a second failover", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task A_period_without_a_primary_is_logged_once_for_all_activities_and_so_is_its_end()
+    {
+        using LogBook logs = new();
+        await First.StopAsync();
+        await using IDatabase database = DatabaseFactory.Create(Options.Database, TimeProvider.System, logs);
+        await using IDatabase leases = database.Reserve(2);
+        OutageLog activity = new(logs, "An activity", TimeProvider.System);
+
+        foreach (IDatabase pool in new[] { database, leases, database })
+        {
+            DbException failure = await Assert.ThrowsAnyAsync<DbException>(() => pool.OpenAsync());
+            activity.Failed(failure).DispatchFailed("lamps", failure.Message);
+        }
+        await Second.PromoteAsync();
+        await Eventually.HoldsAsync("the new primary is found", async () => await Record.ExceptionAsync(() => PortAsync(database)) is null);
+        activity.Succeeded();
+
+        IReadOnlyList<string> lines = logs.From(LogLevel.Information);
+        Assert.Equal(lines.Distinct(), lines);
+        Assert.NotEmpty(logs.Logged(1570));
+        Assert.All(lines.SkipLast(1), line => Assert.StartsWith("1570 ", line, StringComparison.Ordinal));
+        Assert.StartsWith("1571 The database works again", lines[^1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry.Tracing;
 
 namespace Quorate.Executor.Service.Bus;
@@ -62,11 +63,12 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     public async Task<IAsyncDisposable> ConnectAsync(NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation)
     {
         string queue = QueueNames.Executor(node, incarnation);
+        OutageLog outage = new(logger, $"Connecting to queue {queue}", TimeProvider.System);
         while (true)
         {
             try
             {
-                return await endpoints.ConnectAsync(
+                IAsyncDisposable connection = await endpoints.ConnectAsync(
                     queue,
                     endpoint => endpoint
                         .OfOneLife(QueueExpiry, inbox.Connected)
@@ -77,11 +79,13 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
                         .OnSent<InspectNode>((query, _, stop) => inbox.TakeAsync(query, stop))
                         .On<RmtabSynced>((synced, _, stop) => inbox.TakeAsync(synced, stop)),
                     cancellation);
+                outage.Succeeded();
+                return connection;
             }
             catch (Exception failure) when (!cancellation.IsCancellationRequested)
             {
                 // Whatever the transport throws, there is one thing to do: say so, and try again until the broker is there.
-                logger.QueueNotConnected(queue, failure.Message);
+                outage.Failed(failure).QueueNotConnected(queue, failure.Message);
             }
 
             await Task.Delay(RetryPause, cancellation);

@@ -7,6 +7,7 @@ using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 
 namespace Quorate.Executor.Service.Leases;
@@ -21,6 +22,9 @@ internal sealed class HeartbeatLoop(
 {
     /// <summary>HTTP heartbeats under way at a time; while so many hang, the bus carries them alone.</summary>
     private const int InFlightMax = 8;
+
+    /// <summary>Successive heartbeats that every replica must respond to, so that a slow replica counts as one outage.</summary>
+    private const int OutageEndSuccesses = 5;
 
     /// <summary>How long the last heartbeat may take.</summary>
     private static readonly TimeSpan GoodbyePatience = TimeSpan.FromSeconds(2);
@@ -37,6 +41,7 @@ internal sealed class HeartbeatLoop(
     private readonly CancellationTokenSource _farewell = new();
     private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WakeSignal _hurry = new();
+    private readonly OutageLog _httpOutage = new(parts.Logger, "Sending heartbeats over HTTP", TimeProvider.System);
     private readonly FailsafeTracker _failsafe =
         new(lease, new FailsafeFile(parts.Settings.StateDirectory, greeting.Incarnation, parts.Logger), parts.Logger);
     private volatile bool _isHandingOver;
@@ -46,6 +51,7 @@ internal sealed class HeartbeatLoop(
     private long? _heardBefore;
     private int _inVain;
     private int _inFlight;
+    private long _httpSuccesses;
     private long _lastInventory = long.MinValue;
     private long _lastTold = long.MinValue;
     private long _begunAt;
@@ -207,10 +213,15 @@ internal sealed class HeartbeatLoop(
 
             IReadOnlyList<string> problems =
                 await parts.Quorum.SendAsync(heartbeat, patience, answer => Take(answer, overBus: false), cancellation);
-            if (problems.Count > 0 && MayTell())
+            if (problems.Count > 0)
             {
+                Volatile.Write(ref _httpSuccesses, 0);
                 string told = string.Join("; ", problems);
-                parts.Logger.HeartbeatUnanswered(told);
+                _httpOutage.Failed(told).HeartbeatUnanswered(told);
+            }
+            else if (Interlocked.Increment(ref _httpSuccesses) >= OutageEndSuccesses)
+            {
+                _httpOutage.Succeeded();
             }
         }
         catch (OperationCanceledException)

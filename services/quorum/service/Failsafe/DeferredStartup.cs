@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
@@ -16,6 +17,7 @@ internal sealed class DeferredStartup(
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
+    private readonly OutageLog _outage = new(logger, "Startup", time);
     private readonly bool _isDeferred = failsafe.HasLeasesToExtend;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -108,11 +110,12 @@ internal sealed class DeferredStartup(
         try
         {
             await service.StartAsync(cancellationToken);
+            _outage.Succeeded();
             return true;
         }
         catch (Exception failure) when (_isDeferred && failure is DbException or TimeoutException or DatabaseForgetsException)
         {
-            logger.StartupAwaitsDatabase(failure.Message);
+            _outage.Failed(failure.GetType().Name).StartupAwaitsDatabase(failure.Message);
             return false;
         }
     }

@@ -4,6 +4,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Fencing;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
@@ -163,7 +164,7 @@ internal sealed class FenceMonitor(
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
-            logger.FenceWarningsNotStored(failure.Message);
+            OutageLog.UnlessReported(logger, failure).FenceWarningsNotStored(failure.Message);
         }
     }
 

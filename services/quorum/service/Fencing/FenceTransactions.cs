@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Core.Fencing;
 
@@ -19,15 +20,18 @@ internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimT
     public async Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellation)
     {
         long began = time.GetTimestamp();
+        OutageLog outage = new(logger, "The database statement for fencing", time);
         for (int tries = 0; ; tries++)
         {
             try
             {
-                return await units.Create().RunAsync((work, _) => body(new(work.Connection, work.Transaction), work), cancellation);
+                T result = await units.Create().RunAsync((work, _) => body(new(work.Connection, work.Transaction), work), cancellation);
+                outage.Succeeded();
+                return result;
             }
             catch (Exception failure) when (IsOutage(failure) && time.GetElapsedTime(began) < claimTimeout)
             {
-                logger.FencingRetried(failure.Message);
+                outage.Failed(failure).FencingRetried(failure.Message);
                 await Task.Delay(RetryPauses[Math.Min(tries, RetryPauses.Length - 1)], time, cancellation);
             }
         }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Scheduler.Service.Api;
 
@@ -15,7 +16,7 @@ internal sealed class Outages(ILogger<Outages> logger) : IEndpointFilter
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
-            logger.RequestWithoutDatabase(context.HttpContext.Request.Path, failure.Message);
+            OutageLog.UnlessReported(logger, failure).RequestWithoutDatabase(context.HttpContext.Request.Path, failure.Message);
             return TypedResults.Json(
                 new ProblemDetails
                 {

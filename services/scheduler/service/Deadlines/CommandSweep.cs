@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Evaluation;
@@ -26,12 +27,14 @@ internal sealed class CommandSweep(
 
     public async Task RunAsync(CancellationToken ct)
     {
+        OutageLog outage = new(logger, "Checking pending commands", time);
         while (!ct.IsCancellationRequested)
         {
             try
             {
                 await Task.Delay(Interval, time, ct);
                 await store.RunAsync(SweepAsync, ct);
+                outage.Succeeded();
             }
             catch (OperationCanceledException) when (ct.IsCancellationRequested)
             {
@@ -39,7 +42,7 @@ internal sealed class CommandSweep(
             }
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
             {
-                logger.TickFailed(failure.Message);
+                outage.Failed(failure).TickFailed(failure.Message);
             }
         }
     }

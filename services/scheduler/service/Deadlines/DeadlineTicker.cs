@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
@@ -30,13 +31,16 @@ internal sealed class DeadlineTicker(
 
     public async Task RunAsync(CancellationToken ct)
     {
+        OutageLog outage = new(logger, "Checking operation deadlines", time);
         while (!ct.IsCancellationRequested)
         {
             try
             {
                 await Task.Delay(timing.Tick, time, ct);
                 Task deadlineSet = progress.DeadlineSet.Next;
-                if (!await store.RunAsync(TickAsync, ct))
+                bool isPending = await store.RunAsync(TickAsync, ct);
+                outage.Succeeded();
+                if (!isPending)
                 {
                     await progress.DeadlineSet.WaitAsync(deadlineSet, timing.Sweep, ct);
                 }
@@ -47,7 +51,7 @@ internal sealed class DeadlineTicker(
             }
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or SagaConflictException)
             {
-                logger.TickFailed(failure.Message);
+                outage.Failed(failure).TickFailed(failure.Message);
             }
         }
     }

@@ -8,6 +8,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Service.Store;
 
@@ -24,6 +25,7 @@ internal sealed class NodeInspections(
     private const int PollsPerSend = 7;
 
     private readonly ConcurrentDictionary<NodeName, Incarnation> _registered = new();
+    private readonly OutageLog _outage = new(logger, "Storing diagnostics", time);
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
@@ -72,11 +74,12 @@ internal sealed class NodeInspections(
         {
             await units.Create().RunAsync((work, token) => StoreAsync(work, inventory, token), ct);
             _registered[inventory.Node] = inventory.Incarnation;
+            _outage.Succeeded();
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
             // Not retried, because membership changes arrive through the same queue.
-            logger.DiagnosticsNotStored(inventory.Node.Value, failure.Message);
+            _outage.Failed(failure).DiagnosticsNotStored(inventory.Node.Value, failure.Message);
         }
     }
 

@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
@@ -48,11 +49,13 @@ internal sealed class Evaluator(
         EvaluationRequest carried = new([], IsMembershipNew: true, IsSweep: true);
         long swept = time.GetTimestamp();
         TimeSpan pause = RetryPause;
+        OutageLog outage = new(logger, "Service placement", time);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
                 await EvaluateAsync(carried, stoppingToken);
+                outage.Succeeded();
                 pause = RetryPause;
                 swept = carried.IsSweep ? time.GetTimestamp() : swept;
                 carried = await signals.WaitAsync(timing.Sweep - time.GetElapsedTime(swept), stoppingToken);
@@ -65,7 +68,7 @@ internal sealed class Evaluator(
                 or SagaConflictException or RowUnreadableException or DatabaseForgetsException or OperationCanceledException)
             {
                 // The rows still say what is to be done: the same request is tried again, and the sweep would find it too.
-                logger.EvaluationFailed(failure.Message);
+                outage.Failed(failure).EvaluationFailed(failure.Message);
                 await Task.Delay(RetryPause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
             catch (Exception failure)
@@ -176,7 +179,7 @@ internal sealed class Evaluator(
         }
         catch (Exception failure) when (failure is DbException or TimeoutException)
         {
-            if (_lockRaisedAt == 0 || time.GetElapsedTime(_lockRaisedAt) >= timing.Sweep)
+            if (_lockRaisedAt == 0 || (!OutageLog.IsReported(failure) && time.GetElapsedTime(_lockRaisedAt) >= timing.Sweep))
             {
                 _lockRaisedAt = time.GetTimestamp();
                 await failures.RaiseAsync(CatalogueMessage.EvaluationLockFailed, null, failure.Message, ct);

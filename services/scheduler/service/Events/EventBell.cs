@@ -1,6 +1,7 @@
 using System.Data.Common;
 using System.Net.Sockets;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Scheduler.Service.Events;
 
@@ -9,6 +10,7 @@ internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<E
 {
     private static readonly TimeSpan ListenAgainAfter = TimeSpan.FromSeconds(2);
 
+    private readonly OutageLog _outage = new(logger, "Receiving database notifications", time);
     private TaskCompletionSource _next = New();
 
     /// <summary>Ends when it rings next. Take it before you look, so that nothing comes in between.</summary>
@@ -28,13 +30,17 @@ internal sealed class EventBell(IDatabase database, TimeProvider time, ILogger<E
             }
             catch (Exception failure) when (failure is DbException or TimeoutException or SocketException or IOException or DatabaseForgetsException or OperationCanceledException)
             {
-                logger.EventsNotHeard(failure.Message);
+                _outage.Failed(failure).EventsNotHeard(failure.Message);
                 await Task.Delay(ListenAgainAfter, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
-    private void Ring() => Interlocked.Exchange(ref _next, New()).TrySetResult();
+    private void Ring()
+    {
+        _outage.Succeeded();
+        Interlocked.Exchange(ref _next, New()).TrySetResult();
+    }
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 
 namespace Quorate.Scheduler.Service.Status;
 
@@ -13,9 +14,9 @@ internal sealed class ConfirmationRecorder(
 
     private static readonly TimeSpan CleaningInterval = TimeSpan.FromMinutes(1);
 
+    private readonly OutageLog _outage = new(logger, "Recording the confirmed cluster state", time);
     private volatile Confirmation? _stored;
     private TimeSpan _cleanAt;
-    private bool _isFailing;
 
     /// <summary>Time since the newest confirmation that this scheduler stored; null before the first.</summary>
     public TimeSpan? Age => reports.Now - _stored?.At;
@@ -71,16 +72,12 @@ internal sealed class ConfirmationRecorder(
                 _cleanAt = reports.Now + CleaningInterval;
             }
             await lastKnown.RefreshAsync(connection, ct);
-            _isFailing = false;
+            _outage.Succeeded();
         }
         catch (Exception failure) when (failure is not InvariantViolation && !ct.IsCancellationRequested)
         {
             // A failure to display the state must not stop the scheduler.
-            if (!_isFailing)
-            {
-                logger.StatusNotRecorded(failure.Message);
-            }
-            _isFailing = true;
+            _outage.Failed(failure).StatusNotRecorded(failure.Message);
         }
     }
 }

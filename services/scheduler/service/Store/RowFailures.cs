@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Telemetry;
 
 namespace Quorate.Scheduler.Service.Store;
@@ -25,26 +26,30 @@ internal sealed class RowFailures(MessageRaiser raiser, ILogger<RowFailures> log
     /// <param name="ct">Ends the attempt to publish it; it is logged all the same.</param>
     public async Task RaiseAsync(RowMoment moment, RowStep step, ServiceName service, Exception failure, CancellationToken ct)
     {
-        logger.EventFailed(service, step.ToString().ToLowerInvariant(), failure.Message);
+        ILogger log = OutageLog.UnlessReported(logger, failure);
+        log.EventFailed(service, step.ToString().ToLowerInvariant(), failure.Message);
         (CatalogueMessage message, string error) = (moment, failure) switch
         {
             (RowMoment.Start, RowUnreadableException { State: { } state }) => (CatalogueMessage.StartInvalidState, state),
             (RowMoment.Stop, RowUnreadableException { State: { } state }) => (CatalogueMessage.StopInvalidState, state),
             _ => (MessageOf(moment, step), failure.Message),
         };
-        await RaiseAsync(message, service, error, ct);
+        await RaiseAsync(log, message, service, error, ct);
         if (moment == RowMoment.MarkFailed && step == RowStep.Lock)
         {
-            await RaiseAsync(CatalogueMessage.ReportLockFailed, service, failure.Message, ct);
+            await RaiseAsync(log, CatalogueMessage.ReportLockFailed, service, failure.Message, ct);
         }
     }
 
     /// <summary>Logs and publishes a message whose holes are a service, an error, or both.</summary>
-    public async Task RaiseAsync(CatalogueMessage message, ServiceName? service, string error, CancellationToken ct)
+    public Task RaiseAsync(CatalogueMessage message, ServiceName? service, string error, CancellationToken ct) =>
+        RaiseAsync(logger, message, service, error, ct);
+
+    private async Task RaiseAsync(ILogger log, CatalogueMessage message, ServiceName? service, string error, CancellationToken ct)
     {
         MessageDefinition definition = MessageCatalogue.Of(message);
         string[] values = [.. definition.Holes.Select(hole => hole == "Service" ? service?.Value ?? "none" : error)];
-        logger.Catalogued(message, values);
+        log.Catalogued(message, values);
         await raiser.TryRaiseAsync(definition.Number, MessageText.Format(definition, values), Component, service, cancellationToken: ct);
     }
 

@@ -46,7 +46,7 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
         Assert.Contains($"Warning: {Stale}. Wait.", status.Output, StringComparison.Ordinal);
         Assert.Contains(doctor.Findings, finding => finding is { Severity: "critical", Check: "node-loss", Node.Value: "n1" }
             && finding.Text.Contains(Stale, StringComparison.Ordinal));
-        Assert.Contains("""quorate_server_problem{server="n3",kind="database",severity="down"} 1""", metrics, StringComparison.Ordinal);
+        Assert.Contains("""quorate_server_problem{kind="database",server="n3",severity="down"} 1""", metrics, StringComparison.Ordinal);
         Assert.Equal([$"degraded n3: {Stale}. Wait.", $"restored n3: Resolved: {Stale}."], Alerts(receiver, "database"));
     }
 
@@ -80,8 +80,31 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
     }
 
     [Fact]
-    public async Task A_scheduler_that_starts_without_a_broker_alerts_the_outage_and_a_lost_node()
+    public async Task Without_reports_a_missing_standby_is_alerted()
     {
+        await using WebhookReceiver receiver = await WebhookReceiver.StartAsync();
+        await using SchedulerCluster cluster = await SchedulerCluster.StartAsync(engines, SchedulerCluster.Rm());
+        using Socket refusing = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        refusing.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        Npgsql.NpgsqlConnectionStringBuilder database = new(cluster.Engines.Options.Database);
+        database.Host += $",{refusing.LocalEndPoint}";
+        Dictionary<string, string?> settings = new(SettingsOf("s", receiver)) { ["Quorate:Database"] = database.ConnectionString };
+        settings.Remove("Quorate:ServerReportFile");
+
+        SchedulerReplica replica = await cluster.AddReplicaAsync(settings: settings);
+        await PassAsync(cluster, "the alert", () => Alerts(receiver, "database") is [_, ..]);
+
+        Assert.Contains("0 of 1 standbys streaming", Assert.Single(Alerts(receiver, "database")), StringComparison.Ordinal);
+        Assert.Contains((await GetAsync<ClusterView>(replica, "/api/status")).Warnings ?? [], warning => warning.Kind == "redundancy");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_broker_that_is_down_or_blocked_is_alerted_and_so_is_a_lost_node(bool isBlocked)
+    {
+        await using RabbitMqServer? blocked =
+            isBlocked ? await RabbitMqServer.StartOwnAsync(configuration: "disk_free_limit.absolute = 1000000GB") : null;
         using Socket refusing = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         refusing.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         await using WebhookReceiver receiver = await WebhookReceiver.StartAsync();
@@ -89,7 +112,8 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
         await cluster.FormAsync();
         await PassAsync(cluster, "the membership", async () => (await GetAsync<ClusterView>(cluster.First, "/api/cluster")).IsQuorate);
         await RecordLossAsync(cluster);
-        Dictionary<string, string?> settings = new(SettingsOf("s", receiver)) { ["Quorate:Bus"] = $"amqp://u:p@{refusing.LocalEndPoint}/" };
+        Dictionary<string, string?> settings = SettingsOf("s", receiver);
+        settings["Quorate:Bus"] = blocked?.Address ?? $"amqp://u:p@{refusing.LocalEndPoint}/";
         settings.Remove("Quorate:ServerReportFile");
 
         Task<SchedulerReplica> starting = SchedulerReplica.StartAsync(

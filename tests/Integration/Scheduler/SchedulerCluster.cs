@@ -119,8 +119,9 @@ internal sealed class SchedulerCluster : IAsyncDisposable
     public async Task<SchedulerReplica> AddReplicaAsync(
         Action<IServiceCollection>? change = null, IReadOnlyDictionary<string, string?>? settings = null)
     {
+        // An in-memory bus serves one scheduler, so each further one gets its own.
         SchedulerReplica replica = await SchedulerReplica.StartAsync(
-            _engines.Options, Time, _engines.SharedBus, _engines.SharedDatabase, Quorum, change, settings);
+            _engines.Options, Time, _replicas.Count == 0 ? _engines.SharedBus : null, _engines.SharedDatabase, Quorum, change, settings);
         _replicas.Add(replica);
         return replica;
     }

@@ -51,6 +51,7 @@ bootstrap:
     ttl: 20
     loop_wait: 2
     retry_timeout: 9
+    primary_start_timeout: 0
     synchronous_mode: true
     synchronous_mode_strict: true
     postgresql: {use_pg_rewind: true, parameters: {max_connections: 300, wal_sender_timeout: 10s}}
@@ -73,13 +74,14 @@ patroni_start() { # NUMBER
   local home=$DIR/postgres$1
   mkdir -p "$home"
   patroni_configuration "$1" >"$home/patroni.yaml"
+  install "$ROOT/deploy/containers/patroni/quorate-patroni" "$home"
   chown postgres: "$home" "$home/patroni.yaml"
   rm -f "$home/data/postmaster.pid"
   # shellcheck disable=SC2016 # expanded by the inner shell
   spawn "postgres$1" "$DIR/log/postgres$1.log" env "QUORATE_LAB_ID=$LAB_ID" "HOME=$POSTGRES_MOUNT" \
     unshare --pid --fork --kill-child --ipc --mount --mount-proc -- /bin/sh -c '
       mount --bind "$1" "$2" && mount -t tmpfs shm /dev/shm && cd "$2" &&
-        exec setpriv --reuid=postgres --regid=postgres --init-groups -- /usr/bin/patroni patroni.yaml' patroni "$home" "$POSTGRES_MOUNT"
+        exec setpriv --reuid=postgres --regid=postgres --init-groups -- ./quorate-patroni patroni.yaml' patroni "$home" "$POSTGRES_MOUNT"
 }
 
 # Prints the database server that has a role; fails if none has it.

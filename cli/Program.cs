@@ -19,6 +19,7 @@ static AdminCommands Admin() => new(
         ("join", JoinCommand.Create),
         ("node", NodeCommand.Create),
         ("certificates", CertificateRenewal.Create),
+        ("database", DatabaseUpgrade.Create),
         ("broker", BrokerCommand.Create),
         ("demo", DemoCommand.Create),
     ],

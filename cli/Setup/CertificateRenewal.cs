@@ -6,7 +6,7 @@ namespace Quorate.Cli.Setup;
 /// <summary><c>quorate certificates renew</c>. Only servers have certificates, and each issues its own.</summary>
 internal static class CertificateRenewal
 {
-    private static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
+    public static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
 
     public static Command Create() => new("certificates", "Manage the TLS certificates that quorate init and join created.")
     {

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Api;
@@ -8,21 +7,47 @@ namespace Quorate.Cli.Setup;
 /// <summary>Calls the JSON APIs of etcd and Patroni, authenticated by this server's certificate.</summary>
 internal static class EngineApi
 {
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(20);
+    /// <summary>Appended to the connection string of a check.</summary>
+    public const string DatabaseTimeouts = ";Pooling=false;Timeout=4;Command Timeout=4;Cancellation Timeout=-1";
 
-    public static async Task<JsonNode> SendAsync(HttpMethod method, string url, JsonObject? body, CancellationToken cancellation)
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(4);
+
+    public static async Task<JsonNode> SendAsync(HttpMethod method, string url, JsonObject? body, CancellationToken cancellation) =>
+        JsonNode.Parse(await RequestAsync(method, url, body, ResponseTimeout, cancellation)) ?? new JsonObject();
+
+    /// <summary>For a request whose response is not JSON.</summary>
+    public static Task PostAsync(string url, JsonObject body, CancellationToken cancellation) =>
+        RequestAsync(HttpMethod.Post, url, body, ResponseTimeout, cancellation);
+
+    /// <summary>A GET, or with a body a POST. Null unless it succeeds within seconds.</summary>
+    public static async Task<JsonNode?> ProbeAsync(string url, JsonObject? body, CancellationToken cancellation)
     {
-        using X509Certificate2 certificate = MachineStore.Certificate();
-        SocketsHttpHandler handler = new() { UseProxy = false };
-        handler.SslOptions.CertificateChainPolicy = InstalledCluster.TrustOnly(MachineStore.Cluster().Authority);
-        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
-        using HttpClient client = new(handler) { Timeout = ResponseTimeout };
-        using HttpRequestMessage request = new(method, url) { Content = body is null ? null : new StringContent(body.ToJsonString()) };
-        using HttpResponseMessage response = await client.SendAsync(request, cancellation);
-        return response.IsSuccessStatusCode ? await response.Content.ReadFromJsonAsync<JsonNode>(cancellation) ?? new JsonObject()
-            : throw new IOException($"{url} returned {(int)response.StatusCode}: {await response.Content.ReadAsStringAsync(cancellation)}");
+        try
+        {
+            return JsonNode.Parse(
+                await RequestAsync(body is null ? HttpMethod.Get : HttpMethod.Post, url, body, ProbeTimeout, cancellation));
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure))
+        {
+            return null;
+        }
     }
 
     /// <summary>The elements of a JSON array that may be missing.</summary>
     public static JsonNode[] Items(JsonNode? array) => [.. array?.AsArray().OfType<JsonNode>() ?? []];
+
+    private static async Task<string> RequestAsync(
+        HttpMethod method, string url, JsonObject? body, TimeSpan timeout, CancellationToken cancellation)
+    {
+        using X509Certificate2 certificate = MachineStore.Certificate();
+        SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = timeout };
+        handler.SslOptions.CertificateChainPolicy = InstalledCluster.TrustOnly(MachineStore.Cluster().Authority);
+        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
+        using HttpClient client = new(handler) { Timeout = timeout };
+        using HttpRequestMessage request = new(method, url) { Content = body is null ? null : new StringContent(body.ToJsonString()) };
+        using HttpResponseMessage response = await client.SendAsync(request, cancellation);
+        string text = await response.Content.ReadAsStringAsync(cancellation);
+        return response.IsSuccessStatusCode ? text : throw new IOException($"{url} returned {(int)response.StatusCode}: {text}");
+    }
 }

@@ -18,6 +18,7 @@ internal static class EngineFiles
             ttl: 20
             loop_wait: 2
             retry_timeout: 9
+            primary_start_timeout: 0
             synchronous_mode: true
             postgresql: {use_pg_rewind: true, parameters: {max_connections: 300, wal_sender_timeout: 10s, max_slot_wal_keep_size: 4GB}}
           initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
@@ -31,18 +32,20 @@ internal static class EngineFiles
         new(PostgresCertificate, certificate, "postgres"),
         // Only init may create a database. A server that lost its data must copy it from the primary.
         new(
-            "/etc/quorate/postgresql/patroni.yaml",
+            PatroniCluster.ConfigurationFile,
             Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap : ""),
             "postgres"),
     ];
 
-    public static GeneratedFile[] Broker(ClusterRecord cluster, string node, string certificate)
+    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string certificate)
     {
+        string node = machine.Node;
+        string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
         const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
         return
         [
             new(RabbitCertificate, certificate, "rabbitmq"),
-            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For("erlang cookie"), "rabbitmq"),
+            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For(cookie), "rabbitmq"),
             new($"{RabbitDirectory}/environment", RabbitEnvironment(node)),
             new($"{RabbitDirectory}/distribution.config", $$"""
                 [{server, [{{Tls}}, {fail_if_no_peer_cert, true}]},
@@ -59,6 +62,9 @@ internal static class EngineFiles
                 ssl_options.verify = verify_none
                 cluster_partition_handling = pause_minority
                 net_ticktime = 6
+                # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
+                disk_free_limit.absolute = 0
+                raft.wal_max_size_bytes = 33554432
                 # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
                 log.channel.level = critical
                 log.file = false

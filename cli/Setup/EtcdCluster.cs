@@ -1,8 +1,9 @@
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace Quorate.Cli.Setup;
 
-/// <summary>Changes the membership of the private etcd cluster through one of its members.</summary>
+/// <summary>Uses the private etcd cluster through one of its members.</summary>
 internal sealed class EtcdCluster(string server, CancellationToken cancellation)
 {
     private const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
@@ -28,6 +29,32 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
         await WriteBootstrapAsync(members, "existing");
     }
 
+    /// <summary>True if the member votes and has a majority: only then does it serve a linearizable read.</summary>
+    public async Task<bool> WorksAsync() => await RangeAsync("/") is not null;
+
+    public async Task<bool> RespondsAsync() => await EngineApi.ProbeAsync(Url("version"), null, cancellation) is not null;
+
+    /// <summary>Null if the key is missing or the member does not work.</summary>
+    public async Task<Entry?> TryReadAsync(string key) => (await RangeAsync(key))?["kvs"]?[0] is { } found
+        ? new(key, Encoding.UTF8.GetString(Convert.FromBase64String((string?)found["value"] ?? "")), (string?)found["mod_revision"] ?? "")
+        : null;
+
+    /// <summary>Writes all values in one transaction, unless an entry has changed since it was read.</summary>
+    public async Task WriteIfUnchangedAsync(Entry read, (string Key, string Value)[] values)
+    {
+        JsonObject transaction = new()
+        {
+            ["compare"] =
+                new JsonArray(new JsonObject { ["key"] = Encode(read.Key), ["target"] = "MOD", ["mod_revision"] = read.Revision }),
+            ["success"] = new JsonArray([.. values.Select(entry =>
+                new JsonObject { ["request_put"] = new JsonObject { ["key"] = Encode(entry.Key), ["value"] = Encode(entry.Value) } })]),
+        };
+        if ((bool?)(await EngineApi.SendAsync(HttpMethod.Post, Url("v3/kv/txn"), transaction, cancellation))["succeeded"] != true)
+        {
+            throw new SetupException($"{read.Key} in etcd was changed meanwhile") { IsTransient = true };
+        }
+    }
+
     public async Task<bool> IsVoterAsync(string node) => await FindAsync(node) is { } member && !IsLearner(member);
 
     public Task RemoveAsync(string node) => Retry.UntilAsync($"etcd to remove {node}", async () =>
@@ -39,6 +66,13 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
 
         return true;
     }, cancellation);
+
+    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    private string Url(string path) => $"https://{server}:{Ports.Etcd}/{path}";
+
+    private Task<JsonNode?> RangeAsync(string key) =>
+        EngineApi.ProbeAsync(Url("v3/kv/range"), new() { ["key"] = Encode(key) }, cancellation);
 
     private static string UrlOf(JsonNode member) => (string?)member["peerURLs"]?[0] ?? "";
 
@@ -72,5 +106,7 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
     private async Task<JsonNode[]> ListAsync() => EngineApi.Items((await CallAsync("list", []))["members"]);
 
     private Task<JsonNode> CallAsync(string action, JsonObject body) =>
-        EngineApi.SendAsync(HttpMethod.Post, $"https://{server}:{Ports.Etcd}/v3/cluster/member/{action}", body, cancellation);
+        EngineApi.SendAsync(HttpMethod.Post, Url($"v3/cluster/member/{action}"), body, cancellation);
+
+    internal sealed record Entry(string Key, string Value, string Revision);
 }

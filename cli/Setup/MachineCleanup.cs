@@ -5,7 +5,7 @@ internal static class MachineCleanup
 {
     /// <summary>In stop order.</summary>
     private static readonly string[] Units =
-        ["refresh.timer", "node", "rmtab", "scheduler", "quorum", "postgresql", "rabbitmq", "etcd", "setup.socket"];
+        ["refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "rabbitmq", "etcd", "setup.socket"];
 
     public static async Task StopAsync(CancellationToken cancellation)
     {
@@ -19,11 +19,12 @@ internal static class MachineCleanup
     public static async Task ArchiveAsync(string archive, CancellationToken cancellation)
     {
         await using FileStream held = await MachineStore.LockAsync("record", cancellation);
-        foreach (string dropIn in Units.Select(MachineFiles.DropInOf).Where(File.Exists))
+        foreach (string file in Units.Select(MachineFiles.DropInOf).Append(DatabasePrograms.ProtectionFile).Where(File.Exists))
         {
-            File.Delete(dropIn);
+            File.Delete(file);
         }
 
+        await HostsFile.ClearAsync(cancellation);
         string[] configuration = MachineStore.State().HadClusterConf ? [] : [MachineStore.ClusterConf];
         // /etc/quorate is last, because a repeated command needs it.
         string[] paths = [.. Preflight.StateDirectories, .. configuration, "/etc/quorate"];

@@ -1,4 +1,5 @@
 using Quorate.Cli.Api;
+using Quorate.Cli.Repair;
 using Quorate.Hosting.Access;
 
 namespace Quorate.Cli.Setup;
@@ -33,7 +34,7 @@ internal static class MachineFiles
             DropIn(cluster, node, "rmtab", $"Quorate__Node={node}"),
             .. cluster.IsServer(node) ? OfServer(cluster, node, certificate, read(TokensFile)) : [],
             .. cluster.RunsDatabase(node) ? EngineFiles.Database(cluster, machine, certificate) : [],
-            .. cluster.RunsBroker(node) ? EngineFiles.Broker(cluster, node, certificate) : [],
+            .. cluster.RunsBroker(node) ? EngineFiles.Broker(cluster, machine, certificate) : [],
         ];
     }
 
@@ -49,7 +50,7 @@ internal static class MachineFiles
         Secret("observer", BrokerAccounts.Url(cluster, BusParty.Observer, node), "root"),
         new(TokensFile, Tokens(cluster, tokens), "quorate"),
         Replica(cluster, node, "quorum", Ports.Quorum, Ports.QuorumLocal),
-        Replica(cluster, node, "scheduler", Ports.Scheduler, Ports.SchedulerLocal),
+        Replica(cluster, node, "scheduler", Ports.Scheduler, Ports.SchedulerLocal, $"Quorate__ServerReportFile={ServerReport.Path}"),
     ];
 
     /// <summary>Replaces the generated block, and keeps the tokens that operators added.</summary>
@@ -65,9 +66,12 @@ internal static class MachineFiles
         return string.Join('\n', [TokensBegin, .. generated, TokensEnd, .. added.Except([TokensEnd, .. generated]), ""]);
     }
 
-    private static GeneratedFile Replica(ClusterRecord cluster, string node, string unit, int port, int localPort) => DropIn(
-        cluster, node, unit, $"Quorate__Replica={unit}-{node}", $"Quorate__Urls=https://*:{port};http://127.0.0.1:{localPort}",
-        $"Quorate__CertificateFile={SecretsDirectory}/server.pem");
+    private static GeneratedFile Replica(ClusterRecord cluster, string node, string unit, int port, int localPort, params string[] more) =>
+        DropIn(cluster, node, unit,
+        [
+            $"Quorate__Replica={unit}-{node}", $"Quorate__Urls=https://*:{port};http://127.0.0.1:{localPort}",
+            $"Quorate__CertificateFile={SecretsDirectory}/server.pem", .. more,
+        ]);
 
     private static GeneratedFile DropIn(ClusterRecord cluster, string node, string unit, params string[] settings)
     {

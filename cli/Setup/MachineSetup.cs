@@ -1,3 +1,4 @@
+using Quorate.Cli.Repair;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -25,7 +26,7 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
 
         if (role.RunsBroker)
         {
-            await steps.RunAsync("start RabbitMQ", () => new RabbitCluster(cancellation).StartAsync(Member));
+            await steps.RunAsync("start RabbitMQ", StartBrokerAsync);
         }
 
         await (isJoining
@@ -46,10 +47,25 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     private async Task WriteFilesAsync()
     {
         await MachineStore.RegenerateAsync(cancellation);
+        await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
         if (role.IsServer)
         {
             await SystemProgram.EnableAsync(["quorate-setup.socket"], cancellation);
         }
+    }
+
+    private async Task StartBrokerAsync()
+    {
+        if (Member.Sponsor is not null)
+        {
+            BrokerFormations stored = BrokerFormations.Of(MachineStore.Cluster(), cancellation);
+            BrokerFormation formation =
+                await Retry.GetAsync<BrokerFormation>("the database", async () => await stored.ReadAsync(0), cancellation);
+            MachineStore.Save(MachineStore.State() with { BrokerFormation = formation.Number });
+            await MachineStore.RegenerateAsync(cancellation);
+        }
+
+        await new RabbitCluster(cancellation).StartAsync(node, Member.Sponsor);
     }
 
     private Task StartAllAsync()
@@ -58,7 +74,7 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
         [
             (role.RunsDatabase, ["quorate-etcd", "quorate-postgresql"]),
             (role.RunsBroker, ["quorate-rabbitmq"]),
-            (role.IsServer, ["quorate-quorum", "quorate-scheduler"]),
+            (role.IsServer, ["quorate-repair", "quorate-quorum", "quorate-scheduler"]),
             (true, ["quorate-rmtab", "quorate-node", "quorate-refresh.timer"]),
         ];
         return SystemProgram.EnableAsync([.. units.Where(entry => entry.IsNeeded).SelectMany(entry => entry.Names)], cancellation);

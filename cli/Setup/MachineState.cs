@@ -14,5 +14,8 @@ internal sealed record MachineState(string Node, string Secret)
     /// <summary>cluster.conf existed before setup, so removing the node leaves it in place.</summary>
     public bool HadClusterConf { get; init; }
 
+    /// <summary>The number of the <see cref="Repair.BrokerFormation"/> that this server's broker belongs to.</summary>
+    public long BrokerFormation { get; init; }
+
     public bool IsComplete { get; init; }
 }

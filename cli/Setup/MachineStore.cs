@@ -63,6 +63,20 @@ internal static class MachineStore
         throw new SetupException($"another setup command is running on {Environment.MachineName}; try again") { IsTransient = true };
     }
 
+    /// <summary>True while a process holds the lock of <see cref="LockAsync"/>.</summary>
+    public static bool IsLocked(string name)
+    {
+        try
+        {
+            File.OpenRead($"/run/quorate-{name}.lock").Dispose();
+            return false;
+        }
+        catch (IOException failure)
+        {
+            return failure is not FileNotFoundException;
+        }
+    }
+
     /// <summary>Stores the record that <paramref name="update"/> returns, and regenerates the files, all under one lock.</summary>
     public static async Task<ClusterRecord> UpdateAsync(Func<Task<ClusterRecord>> update, CancellationToken cancellation)
     {
@@ -75,7 +89,8 @@ internal static class MachineStore
             Write(new(CertificateFile, Certificates.Issue(cluster, state.Node, DateTimeOffset.UtcNow), "root"));
         }
 
-        await WriteAsync([.. MachineFiles.Of(cluster, state, ReadOrEmpty)], cancellation);
+        GeneratedFile[] protection = cluster.RunsDatabase(state.Node) ? DatabasePrograms.Protection(cluster) : [];
+        await WriteAsync([.. MachineFiles.Of(cluster, state, ReadOrEmpty), .. protection], cancellation);
         return cluster;
     }
 

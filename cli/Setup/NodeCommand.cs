@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Cli.Repair;
 
 namespace Quorate.Cli.Setup;
 
@@ -10,9 +11,13 @@ internal static class NodeCommand
     public const int TokenSecondsDefault = 3600;
 
     private const int TokenSecondsMax = 7 * 24 * 3600;
+    private const string RepairLink = "/etc/systemd/system/multi-user.target.wants/quorate-repair.service";
 
     public static Command Create() =>
-        new("node", "Manage the machines of a cluster that quorate init created.") { Token(), Remove(), Refresh(), Serve(), Maintain() };
+        new("node", "Manage the machines of a cluster that quorate init created.")
+        {
+            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(),
+        };
 
     public static JoinToken IssueToken(int seconds)
     {
@@ -52,7 +57,10 @@ internal static class NodeCommand
 
     private static Command Refresh()
     {
-        Option<bool> restart = new("--restart") { Description = "Also restart Quorate's daemons here. This moves the node's services." };
+        Option<bool> restart = new("--restart")
+        {
+            Description = "Also restart Quorate's daemons here, and engines that were updated. This moves the node's services.",
+        };
         Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart };
         return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
         {
@@ -61,17 +69,45 @@ internal static class NodeCommand
                 await Daemons.CheckRestartAsync(cancellation);
             }
 
-            await steps.RunAsync("update settings and credentials", new ServerPeers(cancellation).RefreshAsync);
-            if (MachineStore.Cluster() is { Secrets: not null } cluster)
+            await steps.RunAsync("update settings and credentials", async () =>
+            {
+                await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
+                await UpdateServerAsync(await new ServerPeers(cancellation).RefreshAsync(), cancellation);
+            });
+            // A broker that cannot join the others yet gets the permissions when it does.
+            if (MachineStore.Cluster() is { Secrets: not null } cluster && !EngineUnit.Broker.IsSuspended)
             {
                 await steps.RunAsync("update the broker's permissions", () => BrokerAccounts.ImportAsync(cluster, cancellation));
             }
 
             if (parsed.GetValue(restart))
             {
+                await new EngineRestart(MachineStore.State().Node, steps, cancellation).RunAsync();
                 await steps.RunAsync("restart the daemons", () => Daemons.RestartAsync(cancellation));
             }
         });
+    }
+
+    /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>
+    private static async Task UpdateServerAsync(ClusterRecord cluster, CancellationToken cancellation)
+    {
+        MachineState machine = MachineStore.State();
+        if (cluster.IsServer(machine.Node) && machine.IsComplete && !File.Exists(RepairLink))
+        {
+            await SystemProgram.EnableAsync(["quorate-repair"], cancellation);
+        }
+
+        if (cluster.RunsBroker(machine.Node))
+        {
+            await OperatorDefinitions.SaveAsync(cancellation);
+        }
+    }
+
+    private static Command Repair()
+    {
+        Command command = new("repair", "For quorate-repair.service: check and repair this server's engines.") { Hidden = true };
+        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => RepairService.RunAsync(cancellation)));
+        return command;
     }
 
     private static Command Serve()
@@ -91,6 +127,7 @@ internal static class NodeCommand
         Command command = new("maintain", "For quorate-refresh.service: fetch missed changes, and renew if due.") { Hidden = true };
         command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
         {
+            await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
             ServerPeers peers = new(cancellation);
             ClusterRecord? newest = (await peers.FetchAsync()).Newest;
             if (newest is null && MachineStore.Cluster().Secrets is not null)
@@ -103,6 +140,8 @@ internal static class NodeCommand
             {
                 await CertificateRenewal.RenewLocalAsync(cancellation);
             }
+
+            await UpdateServerAsync(MachineStore.Cluster(), cancellation);
         }));
         return command;
     }

@@ -14,11 +14,17 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     /// <summary>Links to the version that created the data, so that installing a newer PostgreSQL changes nothing.</summary>
     public const string ProgramsLink = "/etc/quorate/postgresql/bin";
 
+    public const string ConfigurationFile = "/etc/quorate/postgresql/patroni.yaml";
+
     private const string Writer = "quorate_writer";
     private const int VersionsSearched = 30;
 
     public static string WriterConnection(ClusterRecord cluster) =>
         cluster.RequireSecrets().Database ?? Connection(cluster, string.Join(',', cluster.Servers), "quorate", Writer);
+
+    public static string SuperuserConnection(ClusterRecord cluster, string server) => Connection(cluster, server, "postgres", "postgres");
+
+    public static string Url(string server, string path) => $"https://{server}:{Ports.Patroni}/{path}";
 
     /// <summary>Finds a major version of PostgreSQL (null: the newest) in Debian's, PGDG's or Red Hat's layout.</summary>
     public static async Task<(string Directory, int Version)?> FindProgramsAsync(int? wanted, CancellationToken cancellation)
@@ -36,8 +42,7 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     {
         if (!Directory.Exists(ProgramsLink))
         {
-            Directory.CreateSymbolicLink(ProgramsLink, (await FindProgramsAsync(cluster.PostgresVersion, cancellation))?.Directory
-                ?? throw new SetupException($"PostgreSQL {cluster.PostgresVersion} is not installed"));
+            await DatabasePrograms.SelectAsync(await DatabasePrograms.RequireAsync(cluster.PostgresVersion, cancellation), cancellation);
         }
 
         await SystemProgram.EnableAsync(["quorate-postgresql"], cancellation);
@@ -51,6 +56,30 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         }
     }
 
+    /// <summary>Adds the settings that a cluster of an earlier release lacks. A value that an operator has set is kept.</summary>
+    public async Task AddMissingSettingsAsync()
+    {
+        JsonNode settings = await CallAsync(HttpMethod.Get, "config", null);
+        if ((settings["primary_start_timeout"] ?? settings["master_start_timeout"]) is null)
+        {
+            await CallAsync(HttpMethod.Patch, "config", new() { ["primary_start_timeout"] = 0 });
+        }
+    }
+
+    /// <summary>Switches over to the synchronous standby. False if this server is not the primary, or has no such standby.</summary>
+    public async Task<bool> TryHandOverAsync()
+    {
+        JsonNode[] members = EngineApi.Items((await CallAsync(HttpMethod.Get, "cluster", null))["members"]);
+        string? WithRole(string role) => (string?)members.FirstOrDefault(member => (string?)member["role"] == role)?["name"];
+        if (WithRole("leader") != node || WithRole("sync_standby") is not { } standby)
+        {
+            return false;
+        }
+
+        await EngineApi.PostAsync(Url(node, "switchover"), new() { ["leader"] = node, ["candidate"] = standby }, cancellation);
+        return true;
+    }
+
     private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
         $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={cluster.RequireSecrets().For(user)};"
         + $"SSL Mode=VerifyFull;Root Certificate={InstalledCluster.AuthorityFile};GSS Encryption Mode=Disable";
@@ -58,7 +87,7 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     private async Task<bool> TryCreateDatabaseAsync()
     {
         await CallAsync(HttpMethod.Get, "primary", null);
-        await using NpgsqlConnection connection = new(Connection(cluster, node, "postgres", "postgres") + ";Pooling=false");
+        await using NpgsqlConnection connection = new(SuperuserConnection(cluster, node) + ";Pooling=false");
         await connection.OpenAsync(cancellation);
         string[] existing =
             [.. await connection.QueryAsync<string>("SELECT rolname::text FROM pg_roles UNION SELECT datname::text FROM pg_database")];
@@ -92,5 +121,5 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     }
 
     private Task<JsonNode> CallAsync(HttpMethod method, string path, JsonObject? body) =>
-        EngineApi.SendAsync(method, $"https://{node}:{Ports.Patroni}/{path}", body, cancellation);
+        EngineApi.SendAsync(method, Url(node, path), body, cancellation);
 }

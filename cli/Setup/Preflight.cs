@@ -36,7 +36,7 @@ internal static class Preflight
             (role.RunsDatabase && SystemProgram.Find("patroni") is null, "patroni and python3-etcd"),
             (role.RunsDatabase && await PatroniCluster.FindProgramsAsync(role.PostgresVersion, cancellation) is null,
                 role.PostgresVersion is { } version ? $"postgresql {version}, as on the other servers" : "postgresql (15 or later)"),
-            (role.RunsBroker && !File.Exists("/usr/lib/rabbitmq/bin/rabbitmq-server"), "rabbitmq-server"),
+            (role.RunsBroker && !File.Exists(RabbitCluster.Server), "rabbitmq-server"),
         ];
         problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
         string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)

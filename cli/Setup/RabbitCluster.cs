@@ -1,21 +1,37 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Broker;
 
 namespace Quorate.Cli.Setup;
 
-/// <summary>Administers the private RabbitMQ cluster through this server's broker.</summary>
-internal sealed class RabbitCluster(CancellationToken cancellation)
+/// <summary>Administers the private RabbitMQ cluster through one broker.</summary>
+/// <param name="cancellation">Ends every command.</param>
+/// <param name="server">The broker's server; null for this one.</param>
+internal sealed class RabbitCluster(CancellationToken cancellation, string? server = null)
 {
     public const string Control = "/opt/quorate/quorate-rabbitmqctl";
+    public const string Server = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
     private const int AttemptsMax = 3;
 
+    private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(2);
+
     public static string NameOf(string node) => $"quorate@{node}";
 
-    public async Task StartAsync(Member member)
+    /// <summary>The installed major version, from the name of the directory with its programs; 0 if that has none.</summary>
+    public static int InstalledVersion()
+    {
+        string? directory =
+            File.Exists(Server) ? Path.GetDirectoryName(File.ResolveLinkTarget(Server, returnFinalTarget: true)?.FullName) : null;
+        return int.TryParse(
+            directory?.Split("rabbitmq_server-")[^1].Split('.')[0], CultureInfo.InvariantCulture, out int major) ? major : 0;
+    }
+
+    /// <summary>Starts this server's broker, and joins that of the sponsor if there is one.</summary>
+    public async Task StartAsync(string node, string? sponsor)
     {
         await SystemProgram.EnableAsync(["quorate-rabbitmq"], cancellation);
-        if (member.Sponsor is not { } sponsor)
+        if (sponsor is null)
         {
             await DeleteUserAsync("guest");
             return;
@@ -30,13 +46,23 @@ internal sealed class RabbitCluster(CancellationToken cancellation)
             await RunAsync("start_app");
         }
 
-        // Existing quorum queues get no replica on a new broker by themselves. The command exits with 0 even if a queue fails.
-        await Retry.UntilAsync("RabbitMQ to replicate the queues", async () =>
-        {
-            string failed = await RunAsync("queues", "grow", NameOf(member.Name), "all", "--errors-only");
-            return failed.Contains("error", StringComparison.Ordinal) ? throw new IOException(failed) : true;
-        }, cancellation);
+        await Retry.UntilAsync(
+            "RabbitMQ to replicate the queues", async () => await TryGrowAsync(node) is { } failed ? throw new IOException(failed) : true,
+            cancellation, TimeMax);
     }
+
+    /// <summary>Gives a broker a replica of each quorum queue, which it does not get by itself. Returns the errors, if any.</summary>
+    public async Task<string?> TryGrowAsync(string node) =>
+        await RunAsync("queues", "grow", NameOf(node), "all", "--errors-only") is var failed
+            && failed.Contains("error", StringComparison.Ordinal)
+            ? failed : null;
+
+    public Task DiscardQueueAsync(string queue) => SystemProgram.TryRunAsync([Control, "delete_queue", "--", queue], cancellation, TimeMax);
+
+    /// <summary>Null if the broker is unavailable.</summary>
+    public async Task<JsonNode?> TryExportAsync() =>
+        await SystemProgram.TryRunAsync([Control, "export_definitions", "-", "--silent"], cancellation, TimeMax) is { } text
+            ? JsonNode.Parse(text) : null;
 
     /// <summary>Removes a stopped broker and its queue replicas.</summary>
     public async Task RemoveAsync(string node)
@@ -78,7 +104,9 @@ internal sealed class RabbitCluster(CancellationToken cancellation)
     private async Task<string> RunAsync(params string[] arguments)
     {
         string output = "";
-        await RepeatAsync(async () => output = await SystemProgram.RunAsync([Control, .. arguments, "--silent"], cancellation));
+        string[] target = server is null ? [] : ["--node", NameOf(server)];
+        await RepeatAsync(
+            async () => output = await SystemProgram.RunAsync([Control, .. arguments, .. target, "--silent"], cancellation, TimeMax));
         return output;
     }
 

@@ -13,12 +13,13 @@ internal static class Retry
     /// <param name="awaited">Completes "waiting for ...".</param>
     /// <param name="attempt">Must be safe to repeat.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public static async Task UntilAsync(string awaited, Func<Task<bool>> attempt, CancellationToken cancellation)
+    /// <param name="timeMax">Replaces the default of five minutes.</param>
+    public static async Task UntilAsync(string awaited, Func<Task<bool>> attempt, CancellationToken cancellation, TimeSpan? timeMax = null)
     {
         Stopwatch waited = Stopwatch.StartNew();
         TimeSpan nextReport = ReportInterval;
         string reason = "";
-        while (waited.Elapsed < TimeMax)
+        while (waited.Elapsed < (timeMax ?? TimeMax))
         {
             try
             {

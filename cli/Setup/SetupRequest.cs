@@ -18,6 +18,8 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Store = "store";
     public const string Renew = "renew";
     public const string Restart = "restart";
+    public const string CheckDatabase = "check-database";
+    public const string UpgradeDatabase = "upgrade-database";
 
     public string? Token { get; init; }
 

@@ -15,6 +15,9 @@ internal sealed record SetupResponse
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
     public ClusterRecord? Cluster { get; init; }
 
+    /// <summary>After a check of the database, the newest major version of PostgreSQL that the server has.</summary>
+    public int? PostgresVersion { get; init; }
+
     /// <summary>After a fetch, the revision of the server's record.</summary>
     public long Revision { get; init; }
 }

@@ -55,6 +55,8 @@ internal static class SetupServer
                 cluster = await new ServerPeers(cancellation).ChangeAsync(newest => newest.Admit(request.Node, request.Secret, self));
                 await BrokerAccounts.ImportAsync(cluster, cancellation);
                 return new() { Cluster = cluster.For(request.Node) };
+            case SetupRequest.CheckDatabase:
+                return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(cancellation) };
             default:
                 await ExecuteAsync(request, cancellation);
                 return new();
@@ -69,6 +71,7 @@ internal static class SetupServer
             cancellation),
         SetupRequest.Leave => new NodeRemoval(request.Node, cancellation).ForgetAsync(),
         SetupRequest.Renew => CertificateRenewal.RenewLocalAsync(cancellation),
+        SetupRequest.UpgradeDatabase => new DatabaseUpgrade(MachineStore.State().Node, cancellation).ConvertAsync(),
         SetupRequest.Restart => Daemons.RestartAsync(cancellation),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };

@@ -19,12 +19,25 @@ internal static class SystemProgram
     public static Task EnableAsync(string[] units, CancellationToken cancellation) =>
         RunAsync(["systemctl", "enable", "--quiet", "--now", .. units], cancellation);
 
+    /// <summary>Returns the standard output, or null if the program failed or timed out.</summary>
+    public static async Task<string?> TryRunAsync(string[] command, CancellationToken cancellation, TimeSpan? timeMax = null)
+    {
+        try
+        {
+            return await RunAsync(command, cancellation, timeMax);
+        }
+        catch (SetupException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Returns the standard output.</summary>
     /// <exception cref="SetupException">The program failed or timed out.</exception>
-    public static async Task<string> RunAsync(string[] command, CancellationToken cancellation)
+    public static async Task<string> RunAsync(string[] command, CancellationToken cancellation, TimeSpan? timeMax = null)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(TimeMax);
+        limit.CancelAfter(timeMax ?? TimeMax);
         ProcessStartInfo start = new(command[0], command[1..])
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
@@ -44,7 +57,7 @@ internal static class SystemProgram
         {
             process.Kill(entireProcessTree: true);
             cancellation.ThrowIfCancellationRequested();
-            throw new SetupException($"{string.Join(' ', command)} did not finish within {TimeMax.TotalMinutes} minutes");
+            throw new SetupException($"{string.Join(' ', command)} did not finish within {(timeMax ?? TimeMax).TotalSeconds} s");
         }
     }
 }

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Quorate.Cli.Setup;
+
+namespace Quorate.Cli.Repair;
+
+/// <summary>The cluster as this server's broker sees it. Reading it starts rabbitmqctl, which takes seconds.</summary>
+/// <param name="Members">The number of brokers in its cluster.</param>
+/// <param name="Running">The number of those that share its metadata now.</param>
+/// <param name="HasAlarm">This broker has a memory or disk alarm.</param>
+/// <param name="Queues">The replicated queues in Quorate's virtual host.</param>
+internal sealed record BrokerInspection(int Members, int Running, bool HasAlarm, BrokerInspection.Queue[] Queues)
+{
+    // Written for RabbitMQ 3.10 and 4. A replica is named by the first part of the queue's pid.
+    private const string Expression = """
+        {Members, Running} = case whereis(mnesia_controller) of
+            undefined -> {rabbit_nodes:list_members(), rabbit_nodes:list_running()};
+            _ -> {mnesia:system_info(db_nodes), mnesia:system_info(running_db_nodes)}
+        end,
+        Describe = fun(Queue) ->
+            {Replica, _} = amqqueue:get_pid(Queue),
+            Nodes = maps:get(nodes, amqqueue:get_type_state(Queue), []),
+            Leads = fun(Node) -> case catch ra:members({Replica, Node}, 1000) of {ok, _, _} -> true; _ -> false end end,
+            #{name => element(4, amqqueue:get_name(Queue)), isMember => lists:member(node(), Nodes), runs => whereis(Replica) =/= undefined,
+              hasLeader => lists:any(Leads, [Node || Node <- Nodes, lists:member(Node, Running)])}
+        end,
+        io:format("~ts~n", [rabbit_json:encode(#{
+            members => length(Members), running => length(Running),
+            hasAlarm => [] =/= [Kind || {{resource_limit, Kind, Node}, _} <- rabbit_alarm:get_alarms(), Node =:= node()],
+            queues => [Describe(Queue) || Queue <- rabbit_amqqueue:list(<<"/">>), amqqueue:get_type(Queue) =:= rabbit_quorum_queue]})]).
+        """;
+
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(40);
+
+    /// <summary>Null if the broker does not respond.</summary>
+    public static async Task<BrokerInspection?> ReadAsync(CancellationToken cancellation)
+    {
+        string? output = await SystemProgram.TryRunAsync([RabbitCluster.Control, "eval", Expression], cancellation, TimeMax);
+        return output?.Split('\n').FirstOrDefault(line => line.StartsWith('{')) is { } json
+            ? JsonSerializer.Deserialize<BrokerInspection>(json, MachineStore.Json)
+            : null;
+    }
+
+    /// <param name="Name">The queue's name.</param>
+    /// <param name="IsMember">This broker should have a replica.</param>
+    /// <param name="Runs">That replica runs.</param>
+    /// <param name="HasLeader">The queue accepts messages.</param>
+    internal sealed record Queue(string Name, bool IsMember, bool Runs, bool HasLeader)
+    {
+        /// <summary>Recovery needs it, and it outlives its consumers.</summary>
+        public bool IsShared => Name.EndsWith(".v1", StringComparison.Ordinal) && Name.Split('.')[0] is "scheduler" or "quorum"
+            || Name == BrokerProbe.Queue;
+
+        /// <summary>One of Quorate's processes declares it again when it is missing, and its messages are sent again.</summary>
+        public bool IsTemporary => !IsShared && Name.Split('.')[0] is "scheduler" or "quorum" or "executor" or "rmtab" or "probe"
+            && !Name.Contains('_');
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Quorate.Cli.Api;
+using Quorate.Cli.Setup;
+using Quorate.Contracts;
+using Quorate.Hosting.Access;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
+
+namespace Quorate.Cli.Repair;
+
+internal enum BrokerState
+{
+    Down,
+
+    /// <summary>Refuses Quorate's user, as a broker does that has lost its data.</summary>
+    Empty,
+
+    /// <summary>Accepts connections, but stores no message.</summary>
+    Stalled,
+
+    /// <summary>An alarm on any broker of the cluster blocks publishers.</summary>
+    Blocked,
+    Works,
+}
+
+/// <summary>Tests one broker by storing a message in a replicated queue. It keeps its connection between tests.</summary>
+internal sealed class BrokerProbe(string server) : IAsyncDisposable
+{
+    public const string Queue = "probe.repair";
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
+
+    private static readonly Dictionary<string, object?> Arguments = new()
+    {
+        ["x-queue-type"] = "quorum", ["x-max-length"] = 1, ["x-overflow"] = "drop-head",
+    };
+
+    private IConnection? _connection;
+    private IChannel? _channel;
+    private volatile bool _isBlocked;
+
+    /// <summary>The version of the broker that was last connected.</summary>
+    public Version? Version { get; private set; }
+
+    /// <summary>Increases with each new connection, which shows a restart between two tests.</summary>
+    public int Connections { get; private set; }
+
+    /// <summary>In the last test, the schedulers' queue had no consumer. A queue without a leader looks the same.</summary>
+    public bool LacksConsumers { get; private set; }
+
+    public async Task<BrokerState> TestAsync(CancellationToken cancellation)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(Timeout);
+        try
+        {
+            IChannel channel = _channel is { IsOpen: true } ? _channel : await ConnectAsync(limit.Token);
+            await channel.BasicPublishAsync("", Queue, mandatory: true, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
+                .WaitAsync(limit.Token);
+            LacksConsumers = await CountConsumersAsync(channel, limit.Token) == 0;
+            return BrokerState.Works;
+        }
+        catch (Exception failure) when (
+            SetupException.IsExpected(failure)
+                || failure is RabbitMQClientException or OperationCanceledException or ObjectDisposedException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            BrokerState state = failure.GetBaseException() is AuthenticationFailureException ? BrokerState.Empty
+                : _connection is not { IsOpen: true } ? BrokerState.Down
+                : _isBlocked ? BrokerState.Blocked : BrokerState.Stalled;
+            await DisposeAsync();
+            return state;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        IConnection? connection = _connection;
+        (_connection, _channel) = (null, null);
+        if (connection is not null)
+        {
+            await CloseAsync(connection).WaitAsync(2 * CloseTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task CloseAsync(IConnection connection)
+    {
+        await connection.AbortAsync(CloseTimeout);
+        await connection.DisposeAsync();
+    }
+
+    /// <summary>Null if no scheduler has declared the queue yet.</summary>
+    private static async Task<uint?> CountConsumersAsync(IChannel channel, CancellationToken cancellation)
+    {
+        try
+        {
+            return await channel.ConsumerCountAsync(QueueNames.Scheduler, cancellation).WaitAsync(cancellation);
+        }
+        catch (OperationInterruptedException failure) when (failure.ShutdownReason?.ReplyCode == Constants.NotFound)
+        {
+            return null;
+        }
+    }
+
+    private async Task<IChannel> ConnectAsync(CancellationToken cancellation)
+    {
+        await DisposeAsync();
+        _isBlocked = false;
+        ConnectionFactory factory = new()
+        {
+            Uri = new(BrokerAccounts.Url(MachineStore.Cluster(), BusParty.Scheduler, server)), ClientProvidedName = "quorate repair",
+            AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = Timeout, HandshakeContinuationTimeout = Timeout,
+            ContinuationTimeout = Timeout,
+        };
+        factory.Ssl.ServerName = server;
+        factory.Ssl.CertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors);
+        IConnection connection = _connection = await factory.CreateConnectionAsync(cancellation);
+        Connections++;
+        string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);
+        Version = Version.TryParse(text, out Version? version) ? version : null;
+        connection.ConnectionBlockedAsync += (_, _) => Task.FromResult(_isBlocked = true);
+        IChannel channel = await connection.CreateChannelAsync(new(true, publisherConfirmationTrackingEnabled: true), cancellation);
+        await channel.QueueDeclareAsync(
+            Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
+        return _channel = channel;
+    }
+
+    private static bool IsTrusted(X509Certificate? certificate, SslPolicyErrors errors)
+    {
+        using X509Chain chain = new() { ChainPolicy = InstalledCluster.TrustOnly(MachineStore.Cluster().Authority) };
+        return (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == 0 && certificate is X509Certificate2 presented
+            && chain.Build(presented);
+    }
+}

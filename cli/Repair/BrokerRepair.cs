@@ -1,0 +1,187 @@
+using System.Diagnostics;
+using Quorate.Cli.Setup;
+
+namespace Quorate.Cli.Repair;
+
+/// <summary>Keeps this server's broker in the cluster, and forms the cluster again when no broker works.</summary>
+/// <remarks>
+/// Quorate sends pending work again from the database, so a new formation loses only messages that it has not yet received.
+/// </remarks>
+internal sealed class BrokerRepair(string node, CancellationToken cancellation) : IEngineRepair, IAsyncDisposable
+{
+    private static readonly TimeSpan InspectionInterval = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FounderWait = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, BrokerProbe> _probes = [];
+    private readonly Stopwatch _outage = new();
+    private readonly Stopwatch _sinceInspection = new();
+    private BrokerInspection? _inspection;
+    private string _inspectedFor = "";
+    private BrokerFormation _formation = new(0, "");
+    private int _formations;
+
+    public EngineUnit Unit => EngineUnit.Broker;
+
+    private static long OwnFormation => MachineStore.State().BrokerFormation;
+
+    private string[] Peers => [.. MachineStore.Cluster().JoinedServers().Except([node])];
+
+    public async Task<bool> WorksAsync(string server) => await Probe(server).TestAsync(cancellation) == BrokerState.Works;
+
+    /// <summary>True if this server's broker would start with another major version, and so leave the cluster.</summary>
+    public bool ChangesVersion() => Probe(node).Version is { } running && running.Major != RabbitCluster.InstalledVersion();
+
+    public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
+    {
+        string[] servers = [node, .. Peers];
+        BrokerState[] states = await Task.WhenAll(servers.Select(server => Probe(server).TestAsync(cancellation)));
+        await InspectAsync(servers, states, mayChange);
+        BrokerSituation situation = new(states[0], states[1..])
+        {
+            Inspection = _inspection,
+            IsStarting = states[0] == BrokerState.Down && await Unit.StateAsync(cancellation) == "activating",
+            IsSuspended = Unit.IsSuspended,
+            FreeBytes = MachineChecks.FreeBytes(Unit),
+            InstalledVersion = RabbitCluster.InstalledVersion(),
+            ClusterVersion =
+                servers.Where((_, index) => index > 0 && states[index] == BrokerState.Works).Max(peer => Probe(peer).Version?.Major),
+        };
+        if (situation.IsOutage)
+        {
+            _outage.Start();
+        }
+        else
+        {
+            _outage.Reset();
+            _formations = 0;
+        }
+
+        if (situation.Diagnose().Problem is not null || _inspection?.Running < servers.Length)
+        {
+            await FollowFormationAsync(mayChange && situation.NeedsFormation(_outage.Elapsed, _formations), servers);
+        }
+
+        return (situation with { IsSuperseded = _formation.Number > OwnFormation }).Diagnose() with { Occasion = _formation.Number };
+    }
+
+    public async Task RebuildAsync()
+    {
+        _formation = await BrokerFormations.Of(MachineStore.Cluster(), cancellation).ReadAsync(OwnFormation);
+        bool isNew = _formation.Number > OwnFormation;
+        await Unit.ClearAsync(cancellation);
+        MachineStore.Save(MachineStore.State() with { BrokerFormation = _formation.Number });
+        await MachineStore.RegenerateAsync(cancellation);
+        _formations += isNew ? 1 : 0;
+        (_inspection, _inspectedFor) = (null, "");
+        try
+        {
+            await (isNew && _formation.Founder == node ? FoundAsync() : JoinAsync());
+        }
+        finally
+        {
+            _outage.Reset();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (BrokerProbe probe in _probes.Values)
+        {
+            await probe.DisposeAsync();
+        }
+    }
+
+    private BrokerProbe Probe(string server) => _probes.TryGetValue(server, out BrokerProbe? probe) ? probe : _probes[server] = new(server);
+
+    /// <summary>Inspects the broker after any change in the tests, and then until nothing is in doubt.</summary>
+    private async Task InspectAsync(string[] servers, BrokerState[] states, bool mayChange)
+    {
+        if (states[0] is BrokerState.Down or BrokerState.Empty or BrokerState.Stalled)
+        {
+            (_inspection, _inspectedFor) = (null, "");
+            return;
+        }
+
+        string tests =
+            string.Join(' ', servers.Select((server, index) => states[index] == BrokerState.Works ? Probe(server).Connections : 0));
+        bool isInDoubt = states[0] != BrokerState.Works || Probe(node).LacksConsumers || _inspection is null
+            || _inspection.HasAlarm || _inspection.Running < states.Count(state => state == BrokerState.Works)
+            || _inspection.Queues.Any(queue => (queue.IsShared || queue.IsTemporary) && !(queue.Runs && queue.HasLeader));
+        if (tests == _inspectedFor && _sinceInspection.Elapsed < (isInDoubt ? DoubtInterval : InspectionInterval))
+        {
+            return;
+        }
+
+        BrokerInspection? before = _inspection;
+        (_inspection, _inspectedFor) = (await BrokerInspection.ReadAsync(cancellation), tests);
+        _sinceInspection.Restart();
+        if (mayChange && _inspection is { } seen && seen.Running > seen.Members / 2)
+        {
+            await RepairQueuesAsync(before, seen);
+        }
+    }
+
+    private async Task RepairQueuesAsync(BrokerInspection? before, BrokerInspection seen)
+    {
+        RabbitCluster broker = new(cancellation);
+        static IEnumerable<string> Leaderless(BrokerInspection? inspection) =>
+            (inspection?.Queues ?? []).Where(queue => queue is { IsTemporary: true, HasLeader: false }).Select(queue => queue.Name);
+
+        foreach (string queue in Leaderless(seen).Intersect(Leaderless(before)))
+        {
+            RepairLog.Write(RepairLog.Warning, $"deleting queue {queue}, which has no leader");
+            await broker.DiscardQueueAsync(queue);
+        }
+
+        if (seen.Queues.Any(queue => queue is { IsMember: false, HasLeader: true } && (queue.IsShared || queue.IsTemporary)))
+        {
+            await broker.TryGrowAsync(node);
+            _inspection = await BrokerInspection.ReadAsync(cancellation);
+        }
+    }
+
+    private async Task FollowFormationAsync(bool requestsNew, string[] servers)
+    {
+        try
+        {
+            BrokerFormations stored = BrokerFormations.Of(MachineStore.Cluster(), cancellation);
+            _formation = await stored.ReadAsync(OwnFormation);
+            if (requestsNew && _formation.Number == OwnFormation)
+            {
+                _formation = await stored.RequestAsync(_formation, node, RabbitCluster.InstalledVersion(), servers);
+            }
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure))
+        {
+            // The database's own check reports this. Nothing needs a broker until the database is back.
+        }
+    }
+
+    private async Task FoundAsync()
+    {
+        RepairLog.Write(RepairLog.Warning, "no broker works, so this server forms the brokers again; messages that they stored are lost");
+        RabbitCluster broker = new(cancellation);
+        await broker.StartAsync(node, sponsor: null);
+        // Quorate's users come last: without them the broker counts as empty, so an interrupted founding is repeated.
+        await OperatorDefinitions.RestoreAsync(broker);
+        await BrokerAccounts.ImportAsync(MachineStore.Cluster(), cancellation);
+    }
+
+    private async Task JoinAsync()
+    {
+        string sponsor = "";
+        await Retry.UntilAsync("a working broker", async () =>
+        {
+            string[] peers = [.. Peers.OrderBy(peer => peer != _formation.Founder)];
+            bool[] works = await Task.WhenAll(peers.Select(WorksAsync));
+            sponsor = peers.Where((_, index) => works[index]).FirstOrDefault("");
+            return sponsor.Length > 0;
+        }, cancellation, FounderWait);
+        if (RabbitCluster.InstalledVersion() is var own && (own == 0 || own == Probe(sponsor).Version?.Major))
+        {
+            await new RabbitCluster(cancellation, sponsor).RemoveAsync(node);
+            await new RabbitCluster(cancellation).StartAsync(node, sponsor);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+using System.Globalization;
+using Quorate.Cli.Repair;
+
+namespace Quorate.Cli.Setup;
+
+/// <summary>Selects the major version of PostgreSQL that Patroni runs on this server.</summary>
+internal static class DatabasePrograms
+{
+    public const string ProtectionFile = $"{AptSettings}/02autoremove-quorate";
+
+    private const string AptSettings = "/etc/apt/apt.conf.d";
+
+    /// <summary>The major version of this server's data; null if it has none.</summary>
+    public static int? DataVersion() =>
+        int.TryParse(MachineStore.ReadOrEmpty($"{EngineUnit.Database.Directory}/PG_VERSION"), CultureInfo.InvariantCulture, out int version)
+            ? version : null;
+
+    public static async Task<long> DataMegabytesAsync(CancellationToken cancellation)
+    {
+        string? usage = await SystemProgram.TryRunAsync(["du", "-sm", EngineUnit.Database.Directory], cancellation);
+        return long.TryParse(usage?.Split('\t')[0], out long size) ? size : 0;
+    }
+
+    /// <summary>The directory with the programs of a version; of the newest for null.</summary>
+    public static async Task<string> RequireAsync(int? version, CancellationToken cancellation) =>
+        (await PatroniCluster.FindProgramsAsync(version, cancellation))?.Directory
+        ?? throw new SetupException($"PostgreSQL {version} is not installed");
+
+    public static async Task SelectAsync(string directory, CancellationToken cancellation)
+    {
+        await SystemProgram.RunAsync(
+            ["ln", "--symbolic", "--force", "--no-target-directory", directory, PatroniCluster.ProgramsLink], cancellation);
+        await SystemProgram.RunAsync(["sync", Path.GetDirectoryName(PatroniCluster.ProgramsLink) ?? "/"], cancellation);
+    }
+
+    /// <summary>After a distribution upgrade nothing depends on the old version, so apt would remove it.</summary>
+    public static GeneratedFile[] Protection(ClusterRecord cluster) =>
+        cluster.PostgresVersion is { } version && Directory.Exists(AptSettings)
+            ? [new(ProtectionFile, $"{MachineFiles.Notice}\nAPT::NeverAutoRemove {{ \"^postgresql(-client)?-{version}$\"; }};\n")]
+            : [];
+}

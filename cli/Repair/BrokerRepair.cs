@@ -10,8 +10,8 @@ namespace Quorate.Cli.Repair;
 internal sealed class BrokerRepair(string node, CancellationToken cancellation) : IEngineRepair, IAsyncDisposable
 {
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan FounderWait = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
     private readonly Dictionary<string, BrokerProbe> _probes = [];
     private readonly Stopwatch _outage = new();
@@ -76,7 +76,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         (_inspection, _inspectedFor) = (null, "");
         try
         {
-            await (isNew && _formation.Founder == node ? FoundAsync() : JoinAsync());
+            await (isNew && _formation.Founder == node ? FoundAsync() : JoinAsync(wasMember: !isNew));
         }
         finally
         {
@@ -108,7 +108,8 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         bool isInDoubt = states[0] != BrokerState.Works || Probe(node).LacksConsumers || _inspection is null
             || _inspection.HasAlarm || _inspection.Running < states.Count(state => state == BrokerState.Works)
             || _inspection.Queues.Any(queue => (queue.IsShared || queue.IsTemporary) && !(queue.Runs && queue.HasLeader));
-        if (tests == _inspectedFor && _sinceInspection.Elapsed < (isInDoubt ? DoubtInterval : InspectionInterval))
+        bool isUrgent = _inspectedFor.Length == 0 || (states[0] == BrokerState.Blocked && tests != _inspectedFor);
+        if (!isUrgent && _sinceInspection.Elapsed < (isInDoubt || tests != _inspectedFor ? DoubtInterval : InspectionInterval))
         {
             return;
         }
@@ -168,8 +169,10 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         await BrokerAccounts.ImportAsync(MachineStore.Cluster(), cancellation);
     }
 
-    private async Task JoinAsync()
+    /// <param name="wasMember">The cluster may still list this broker, and forgets it only while it is stopped.</param>
+    private async Task JoinAsync(bool wasMember)
     {
+        await (wasMember ? Task.CompletedTask : Unit.StartAsync(cancellation));
         string sponsor = "";
         await Retry.UntilAsync("a working broker", async () =>
         {
@@ -177,11 +180,14 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
             bool[] works = await Task.WhenAll(peers.Select(WorksAsync));
             sponsor = peers.Where((_, index) => works[index]).FirstOrDefault("");
             return sponsor.Length > 0;
-        }, cancellation, FounderWait);
+        }, cancellation, StartTimeMax);
         if (RabbitCluster.InstalledVersion() is var own && (own == 0 || own == Probe(sponsor).Version?.Major))
         {
-            await new RabbitCluster(cancellation, sponsor).RemoveAsync(node);
-            await new RabbitCluster(cancellation).StartAsync(node, sponsor);
+            await (wasMember ? new RabbitCluster(cancellation, sponsor).RemoveAsync(node) : Task.CompletedTask);
+            await SystemProgram.RunAsync(["systemctl", "start", Unit.Name], cancellation, StartTimeMax);
+            RabbitCluster broker = new(cancellation);
+            await broker.JoinAsync(sponsor);
+            await broker.TryGrowAsync(node);
         }
     }
 }

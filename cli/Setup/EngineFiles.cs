@@ -67,6 +67,7 @@ internal static class EngineFiles
                 raft.wal_max_size_bytes = 33554432
                 # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
                 log.channel.level = critical
+                log.connection.level = error
                 log.file = false
                 log.console = true
                 log.console.level = warning
@@ -121,6 +122,9 @@ internal static class EngineFiles
         ETCD_HEARTBEAT_INTERVAL=200
         ETCD_ELECTION_TIMEOUT=2000
         ETCD_PRE_VOTE=true
+        # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
+        ETCD_LOGGER=zap
+        ETCD_LOG_LEVEL=error
 
         """;
 
@@ -132,7 +136,7 @@ internal static class EngineFiles
             {{MachineFiles.Notice}}
             scope: quorate
             name: "{{node}}"
-            log: {level: WARNING}
+            log: {level: WARNING, traceback_level: DEBUG, loggers: {urllib3: ERROR}}
             watchdog: {mode: "off"}
             restapi:
               listen: 0.0.0.0:{{Ports.Patroni}}

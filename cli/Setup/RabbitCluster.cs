@@ -41,14 +41,20 @@ internal sealed class RabbitCluster(CancellationToken cancellation, string? serv
         await RunAsync("start_app");
         if (!await HasMemberAsync(sponsor))
         {
-            await RunAsync("stop_app");
-            await RunAsync("join_cluster", NameOf(sponsor));
-            await RunAsync("start_app");
+            await JoinAsync(sponsor);
         }
 
         await Retry.UntilAsync(
             "RabbitMQ to replicate the queues", async () => await TryGrowAsync(node) is { } failed ? throw new IOException(failed) : true,
             cancellation, TimeMax);
+    }
+
+    /// <summary>Makes a running broker without data a member of the sponsor's cluster.</summary>
+    public async Task JoinAsync(string sponsor)
+    {
+        await RunAsync("stop_app");
+        await RunAsync("join_cluster", NameOf(sponsor));
+        await RunAsync("start_app");
     }
 
     /// <summary>Gives a broker a replica of each quorum queue, which it does not get by itself. Returns the errors, if any.</summary>

@@ -40,7 +40,9 @@ def parse_arguments() -> argparse.Namespace:
     judged.add_argument("--reuse", action="store_true", help="use kept machines, and keep them")
     parser = argparse.ArgumentParser(prog="./test --installed", description=__doc__)
     actions = parser.add_subparsers(dest="action", required=True)
-    actions.add_parser("storm", parents=[judged], help="inject random faults").add_argument("--minutes", type=float, default=30)
+    blowing = actions.add_parser("storm", parents=[judged], help="inject random faults")
+    blowing.add_argument("--minutes", type=float, default=30)
+    blowing.add_argument("--first", nargs="+", default=(), choices=INCIDENTS, metavar="NAME", help="begin with these incidents")
     incident = actions.add_parser("incident", parents=[judged], help="play incidents by name")
     incident.add_argument("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
     moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
@@ -59,7 +61,7 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
     try:
         judge.expect_redundancy()
         if options.action == "storm":
-            storm.blow(options.minutes, options.fence)
+            storm.blow(options.minutes, options.fence, options.first)
         elif options.action == "upgrade" and package:
             storm.play("upgrade", partial(upgrade, package=package), bool(options.fence))
         elif options.action == "incident":

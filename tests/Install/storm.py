@@ -1,8 +1,9 @@
 """Plays incidents one after another, each from a fully redundant cluster."""
 
+import itertools
 import time
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from random import Random
 
 from api import Unavailable
@@ -24,10 +25,10 @@ class Storm:
         self._counts: Counter[str] = Counter()
         self._machine = judge.testbed.machines[NAMES[0]]
 
-    def blow(self, minutes: float, has_fence_devices: bool | None) -> None:
-        """By default, the seed decides which half of the time has fence devices."""
+    def blow(self, minutes: float, has_fence_devices: bool | None, first: Sequence[str] = ()) -> None:
+        """Plays the `first` incidents, then random ones. By default, the seed decides which half of the time has fence devices."""
         began = time.monotonic()
-        for name in _shuffled_kinds(Random(self._seed)):
+        for name in itertools.chain(first, _shuffled_kinds(Random(self._seed))):
             progress = (time.monotonic() - began) / (minutes * 60)
             if progress >= 1 or self._judge.violations:
                 return

@@ -6,10 +6,6 @@ namespace Quorate.Cli.Setup;
 /// <summary>Selects the major version of PostgreSQL that Patroni runs on this server.</summary>
 internal static class DatabasePrograms
 {
-    public const string ProtectionFile = $"{AptSettings}/02autoremove-quorate";
-
-    private const string AptSettings = "/etc/apt/apt.conf.d";
-
     /// <summary>The major version of this server's data; null if it has none.</summary>
     public static int? DataVersion() =>
         int.TryParse(MachineStore.ReadOrEmpty($"{EngineUnit.Database.Directory}/PG_VERSION"), CultureInfo.InvariantCulture, out int version)
@@ -32,10 +28,4 @@ internal static class DatabasePrograms
             ["ln", "--symbolic", "--force", "--no-target-directory", directory, PatroniCluster.ProgramsLink], cancellation);
         await SystemProgram.RunAsync(["sync", Path.GetDirectoryName(PatroniCluster.ProgramsLink) ?? "/"], cancellation);
     }
-
-    /// <summary>After a distribution upgrade nothing depends on the old version, so apt would remove it.</summary>
-    public static GeneratedFile[] Protection(ClusterRecord cluster) =>
-        cluster.PostgresVersion is { } version && Directory.Exists(AptSettings)
-            ? [new(ProtectionFile, $"{MachineFiles.Notice}\nAPT::NeverAutoRemove {{ \"^postgresql(-client)?-{version}$\"; }};\n")]
-            : [];
 }

@@ -72,6 +72,7 @@ internal static class EngineFiles
                 log.console = true
                 log.console.level = warning
                 log.console.use_colors = off
+                log.console.formatter.single_line = on
 
                 """),
         ];
@@ -165,6 +166,8 @@ internal static class EngineFiles
                 replication: {username: replicator, password: "{{secrets.For("replicator")}}", {{Verified}}}
               parameters:
                 unix_socket_directories: /run/quorate-postgresql
+                log_checkpoints: "off"
+                log_min_error_statement: panic
                 ssl: "on"
                 ssl_cert_file: {{PostgresCertificate}}
                 ssl_key_file: {{PostgresCertificate}}

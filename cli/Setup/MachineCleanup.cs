@@ -19,9 +19,9 @@ internal static class MachineCleanup
     public static async Task ArchiveAsync(string archive, CancellationToken cancellation)
     {
         await using FileStream held = await MachineStore.LockAsync("record", cancellation);
-        foreach (string file in Units.Select(MachineFiles.DropInOf).Append(DatabasePrograms.ProtectionFile).Where(File.Exists))
+        foreach (string dropIn in Units.Select(MachineFiles.DropInOf).Where(File.Exists))
         {
-            File.Delete(file);
+            File.Delete(dropIn);
         }
 
         await HostsFile.ClearAsync(cancellation);

@@ -89,8 +89,7 @@ internal static class MachineStore
             Write(new(CertificateFile, Certificates.Issue(cluster, state.Node, DateTimeOffset.UtcNow), "root"));
         }
 
-        GeneratedFile[] protection = cluster.RunsDatabase(state.Node) ? DatabasePrograms.Protection(cluster) : [];
-        await WriteAsync([.. MachineFiles.Of(cluster, state, ReadOrEmpty), .. protection], cancellation);
+        await WriteAsync([.. MachineFiles.Of(cluster, state, ReadOrEmpty)], cancellation);
         return cluster;
     }
 

@@ -13,6 +13,10 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
+    /// <summary>A broker that waits for the others uses less between two checks.</summary>
+    private static readonly TimeSpan LoadingProcessorMin = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LoadingTimeMax = TimeSpan.FromMinutes(4);
+
     private readonly Dictionary<string, BrokerProbe> _probes = [];
     private readonly Stopwatch _outage = new();
     private readonly Stopwatch _sinceInspection = new();
@@ -20,6 +24,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     private string _inspectedFor = "";
     private BrokerFormation _formation = new(0, "");
     private int _formations;
+    private EngineProcess? _firstStart;
 
     public EngineUnit Unit => EngineUnit.Broker;
 
@@ -37,10 +42,12 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         string[] servers = [node, .. Peers];
         BrokerState[] states = await Task.WhenAll(servers.Select(server => Probe(server).TestAsync(cancellation)));
         await InspectAsync(servers, states, mayChange);
+        bool isStarting = states[0] == BrokerState.Down && await Unit.StateAsync(cancellation) == "activating";
         BrokerSituation situation = new(states[0], states[1..])
         {
             Inspection = _inspection,
-            IsStarting = states[0] == BrokerState.Down && await Unit.StateAsync(cancellation) == "activating",
+            IsStarting = isStarting,
+            IsLoading = await IsLoadingAsync(isStarting, states[0]),
             IsSuspended = Unit.IsSuspended,
             FreeBytes = MachineChecks.FreeBytes(Unit),
             InstalledVersion = RabbitCluster.InstalledVersion(),
@@ -54,7 +61,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         else
         {
             _outage.Reset();
-            _formations = 0;
+            _formations = situation.IsLoading ? _formations : 0;
         }
 
         if (situation.Diagnose().Problem is not null || _inspection?.Running < servers.Length)
@@ -93,6 +100,18 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     }
 
     private BrokerProbe Probe(string server) => _probes.TryGetValue(server, out BrokerProbe? probe) ? probe : _probes[server] = new(server);
+
+    private async Task<bool> IsLoadingAsync(bool isStarting, BrokerState state)
+    {
+        EngineProcess? before = _firstStart = state == BrokerState.Down ? _firstStart : null;
+        if (!isStarting || await Unit.FindProcessAsync(cancellation) is not { } process || process.Id != (before ?? process).Id)
+        {
+            return false;
+        }
+
+        _firstStart = process;
+        return DateTime.UtcNow - process.Start < LoadingTimeMax && !(process.Processor - before?.Processor < LoadingProcessorMin);
+    }
 
     /// <summary>Inspects the broker after any change in the tests, and then until nothing is in doubt.</summary>
     private async Task InspectAsync(string[] servers, BrokerState[] states, bool mayChange)

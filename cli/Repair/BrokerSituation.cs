@@ -9,8 +9,9 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
     private const long RebuildBytesMin = 64 * MachineChecks.Megabyte;
     private const int DoublingsMax = 4;
 
-    /// <summary>A broker needs 10 to 30 s to start.</summary>
+    /// <summary>Longer than the brokers need to detect a partition and to recover from it.</summary>
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan StartWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortWait = TimeSpan.FromSeconds(8);
 
     public BrokerInspection? Inspection { get; init; }
@@ -20,6 +21,9 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
 
     /// <summary>The process has not finished its startup: it waits for other brokers, or keeps failing.</summary>
     public bool IsStarting { get; init; }
+
+    /// <summary>The first attempt to start is still using the processor, as it does for long on a busy machine.</summary>
+    public bool IsLoading { get; init; }
 
     public bool IsSuspended { get; init; }
 
@@ -31,7 +35,7 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
     public int? ClusterVersion { get; init; }
 
     /// <summary>The brokers as a whole store no commands, and no alarm explains that.</summary>
-    public bool IsOutage => Local != BrokerState.Blocked && !Peers.Contains(BrokerState.Blocked)
+    public bool IsOutage => !IsLoading && Local != BrokerState.Blocked && !Peers.Contains(BrokerState.Blocked)
         && (Leaderless is not null || (Local != BrokerState.Works && !Peers.Contains(BrokerState.Works)));
 
     /// <summary>A broker outside the majority knows no leader, which says nothing about the queue.</summary>
@@ -44,7 +48,8 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
     /// <param name="outage">How long <see cref="IsOutage"/> has held.</param>
     /// <param name="formations">Formations since a broker last worked.</param>
     public bool NeedsFormation(TimeSpan outage, int formations) => IsOutage && !IsSuperseded && FreeBytes >= RebuildBytesMin
-        && outage >= Wait * (IsStarting || IsSuspended || Local == BrokerState.Empty ? 1 : 2) * (1 << Math.Min(formations, DoublingsMax));
+        && outage / (1 << Math.Min(formations, DoublingsMax)) >= (IsStarting || IsSuspended || Local == BrokerState.Empty
+            ? StartWait : 2 * Wait);
 
     public Diagnosis Diagnose()
     {
@@ -66,7 +71,8 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
             { Local: BrokerState.Blocked } => new("is blocked by a memory or disk alarm"),
             { IsSuspended: true, Local: BrokerState.Down } => new("is stopped", TimeSpan.Zero, Remedy.Restart, rebuild),
             { Local: BrokerState.Empty } => new("has lost its data", ShortWait, hasPeer ? rebuild : Remedy.None),
-            { IsStarting: true, Local: BrokerState.Down } => new("does not start", Wait, hasPeer ? rebuild : Remedy.None),
+            { IsLoading: true } => new("is starting") { Advice = "Wait until it has started" },
+            { IsStarting: true, Local: BrokerState.Down } => new("does not start", StartWait, hasPeer ? rebuild : Remedy.None),
             { Local: BrokerState.Down } => new("accepts no connections", Wait, Remedy.Restart, rebuild),
             { Local: BrokerState.Stalled } => new("stores no messages", Wait, Remedy.Restart, rebuild),
             { Inspection.Members: 1 } when hasPeer => new("is not in the cluster of the other brokers", Wait, rebuild),

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using Quorate.Cli.Setup;
@@ -86,12 +87,13 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
     /// <summary>True if a program, a library or a setting has changed since the unit started.</summary>
     public async Task<bool> IsOutdatedAsync(CancellationToken cancellation)
     {
-        if (!int.TryParse(await ShowAsync("MainPID", cancellation), CultureInfo.InvariantCulture, out int main)
-            || StartOf(main) is not { } start)
+        if (await FindProcessAsync(cancellation) is not { } main)
         {
             return false;
         }
 
+        // The kernel gives the boot time in whole seconds, so the process may have started that much later.
+        DateTime start = main.Start.AddSeconds(1);
         string[] programs = [.. Scripts.Where(File.Exists), .. MappedFiles()];
         if (!programs.All(File.Exists) || Settings.Any(file => File.GetLastWriteTimeUtc(file) > start))
         {
@@ -104,17 +106,16 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
             .Any(time => DateTime.UnixEpoch.AddSeconds(long.Parse(time, CultureInfo.InvariantCulture)) > start);
     }
 
-    /// <summary>
-    /// The latest possible start of a process, since the kernel gives the boot time in whole seconds; null if it has ended.
-    /// </summary>
-    private static DateTime? StartOf(int id)
+    /// <summary>The unit's main process; null if it has none.</summary>
+    public async Task<EngineProcess?> FindProcessAsync(CancellationToken cancellation)
     {
+        int id = int.Parse(await ShowAsync("MainPID", cancellation), CultureInfo.InvariantCulture);
         try
         {
             using Process? process = id == 0 ? null : Process.GetProcessById(id);
-            return process?.StartTime.ToUniversalTime().AddSeconds(1);
+            return process is null ? null : new(id, process.StartTime.ToUniversalTime(), process.TotalProcessorTime);
         }
-        catch (Exception ended) when (ended is ArgumentException or InvalidOperationException)
+        catch (Exception ended) when (ended is ArgumentException or InvalidOperationException or Win32Exception)
         {
             return null;
         }
@@ -142,3 +143,8 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
     private async Task<string> ShowAsync(string property, CancellationToken cancellation) =>
         (await SystemProgram.RunAsync(["systemctl", "show", "--value", "--property", property, Name], cancellation)).Trim();
 }
+
+/// <param name="Id">The process id.</param>
+/// <param name="Start">In UTC.</param>
+/// <param name="Processor">The processor time that it has used.</param>
+internal sealed record EngineProcess(int Id, DateTime Start, TimeSpan Processor);

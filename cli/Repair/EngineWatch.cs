@@ -89,6 +89,12 @@ internal sealed class EngineWatch(IEngineRepair engine, string node, Cancellatio
                 break;
             case Remedy.Rebuild:
                 await RequireMembershipAsync();
+                // That can take long, and the instance may have recovered meanwhile.
+                if (await DiagnoseAsync(mayChange: false) is not ({ First: Remedy.Rebuild } or { Second: Remedy.Rebuild }))
+                {
+                    break;
+                }
+
                 RepairLog.Write(RepairLog.Warning, $"replacing the data of {Unit.Title} in {Unit.Directory}");
                 await engine.RebuildAsync();
                 break;

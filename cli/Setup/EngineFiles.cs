@@ -137,7 +137,7 @@ internal static class EngineFiles
             {{MachineFiles.Notice}}
             scope: quorate
             name: "{{node}}"
-            log: {level: WARNING, traceback_level: DEBUG, loggers: {urllib3: ERROR}}
+            log: {level: WARNING, traceback_level: DEBUG, loggers: {urllib3: ERROR} }
             watchdog: {mode: "off"}
             restapi:
               listen: 0.0.0.0:{{Ports.Patroni}}

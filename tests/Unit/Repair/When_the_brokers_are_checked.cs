@@ -15,9 +15,18 @@ public sealed class When_the_brokers_are_checked
     {
         BrokerSituation waiting = new(Down, [Down, Down]) { IsStarting = true };
 
-        Assert.False(waiting.NeedsFormation(Minute / 2, formations: 0));
+        Assert.False(waiting.NeedsFormation(Minute / 4, formations: 0));
         Assert.True(waiting.NeedsFormation(Minute, formations: 0));
-        Assert.False(waiting.NeedsFormation(Minute, formations: 1));
+        Assert.False(waiting.NeedsFormation(Minute, formations: 2));
+    }
+
+    [Fact]
+    public void A_broker_that_starts_slowly_keeps_its_data()
+    {
+        BrokerSituation loading = new(Down, [Works, Works]) { IsStarting = true, IsLoading = true };
+
+        Assert.Equal(Remedy.None, loading.Diagnose().First);
+        Assert.False((loading with { Peers = [Down, Down] }).NeedsFormation(3 * Minute, formations: 0));
     }
 
     [Fact]

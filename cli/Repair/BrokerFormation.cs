@@ -94,7 +94,7 @@ internal sealed class BrokerFormations(string connectionString, CancellationToke
     private async Task<NpgsqlConnection> OpenAsync()
     {
         NpgsqlConnectionStringBuilder settings = new(connectionString + EngineApi.DatabaseTimeouts);
-        await using PrimaryLocator locator = new(settings.ConnectionString, TimeProvider.System);
+        await using PrimaryLocator locator = new(settings.ConnectionString, TimeProvider.System, logger: null);
         (settings.Host, settings.TargetSessionAttributes) = (await locator.FindAsync(cancellation), null);
         NpgsqlConnection connection = new(settings.ConnectionString);
         await connection.OpenAsync(cancellation);

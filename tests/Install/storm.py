@@ -28,11 +28,12 @@ class Storm:
     def blow(self, minutes: float, has_fence_devices: bool | None, first: Sequence[str] = ()) -> None:
         """Plays the `first` incidents, then random ones. By default, the seed decides which half of the time has fence devices."""
         began = time.monotonic()
-        for name in itertools.chain(first, _shuffled_kinds(Random(self._seed))):
+        for number, name in enumerate(itertools.chain(first, _shuffled_kinds(Random(self._seed)))):
             progress = (time.monotonic() - began) / (minutes * 60)
             if progress >= 1 or self._judge.violations:
                 return
-            is_fenced_half = (progress < 0.5) == (self._seed % 2 == 0)
+            # Fencing would restart a machine that a named incident cuts off.
+            is_fenced_half = number >= len(first) and (progress < 0.5) == (self._seed % 2 == 0)
             self.play(name, INCIDENTS[name], is_fenced_half if has_fence_devices is None else has_fence_devices)
 
     def play(self, name: str, fault: Fault, has_fence_devices: bool) -> None:

@@ -44,7 +44,7 @@ internal static class ControlPlaneLoss
         return causes is []
             ? ($"{effect}: the cluster has only {(servers.Count == 1 ? "one server" : $"{servers.Count} servers")}", ThreeMachines)
             : ($"{effect}: {string.Join("; ", causes.Select(cause => cause.Text))}",
-                $"Keep {node} running until {Problems.Enumerate([.. causes.Select(cause => $"{cause.Server}").Distinct()])} is repaired.");
+                $"Keep {node} running during the repair of {Problems.Enumerate([.. causes.Select(cause => $"{cause.Server}").Distinct()])}.");
     }
 
     /// <summary>Unless a report names the missing standby, each host of the database may be one of the last two.</summary>

@@ -168,7 +168,7 @@ internal sealed class Evaluator(
         }
     }
 
-    /// <summary>Takes the lock; #33 is raised when it cannot be had, and again every sweep while that lasts.</summary>
+    /// <summary>Takes the lock; #33 is raised when it cannot be had: every sweep, or once if the database has no primary.</summary>
     private async Task<IDistributedSynchronizationHandle> LockAsync(CancellationToken ct)
     {
         try

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Core.Redundancy;
 
@@ -16,6 +17,7 @@ internal sealed class RedundancyMonitor(
     public static readonly TimeSpan Round = TimeSpan.FromSeconds(5);
 
     private readonly ReportStore _store = new();
+    private readonly OutageLog _outage = new(logger, "Sharing the servers' reports", time);
     private volatile ReportHistory _history = ReportHistory.Empty;
     private volatile ServerReport? _server;
     private volatile IReadOnlyList<ProblemView> _observed = [];
@@ -65,15 +67,12 @@ internal sealed class RedundancyMonitor(
         {
             await ExchangeAsync(server, ct);
             _failure = null;
+            _outage.Succeeded();
         }
         catch (Exception failure) when (failure is not InvariantViolation && !ct.IsCancellationRequested)
         {
             // A failure to report problems must not stop the scheduler.
-            if (_failure is null)
-            {
-                logger.ReportsNotExchanged(failure.Message);
-            }
-
+            _outage.Failed(failure).ReportsNotExchanged(failure.Message);
             _failure = failure.Message.ReplaceLineEndings(" ");
         }
     }

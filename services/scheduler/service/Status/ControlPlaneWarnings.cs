@@ -77,7 +77,8 @@ internal static class ControlPlaneWarnings
         {
             Kind = "redundancy",
             Subject = replica.Name,
-            Text = $"Replica {replica.Name} does not report, and only one of its kind is left. Start it again.",
+            Text = $"Replica {replica.Name} does not report, and only one of its kind is left. "
+                + "Start it again; if it was removed or renamed, this warning ends after an hour.",
         };
 
     private static int CountUp(IEnumerable<ComponentView> components) => components.Count(part => part.State == ComponentState.Up);

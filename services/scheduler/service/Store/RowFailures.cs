@@ -26,30 +26,26 @@ internal sealed class RowFailures(MessageRaiser raiser, ILogger<RowFailures> log
     /// <param name="ct">Ends the attempt to publish it; it is logged all the same.</param>
     public async Task RaiseAsync(RowMoment moment, RowStep step, ServiceName service, Exception failure, CancellationToken ct)
     {
-        ILogger log = OutageLog.UnlessReported(logger, failure);
-        log.EventFailed(service, step.ToString().ToLowerInvariant(), failure.Message);
+        OutageLog.UnlessReported(logger, failure).EventFailed(service, step.ToString().ToLowerInvariant(), failure.Message);
         (CatalogueMessage message, string error) = (moment, failure) switch
         {
             (RowMoment.Start, RowUnreadableException { State: { } state }) => (CatalogueMessage.StartInvalidState, state),
             (RowMoment.Stop, RowUnreadableException { State: { } state }) => (CatalogueMessage.StopInvalidState, state),
             _ => (MessageOf(moment, step), failure.Message),
         };
-        await RaiseAsync(log, message, service, error, ct);
+        await RaiseAsync(message, service, error, ct);
         if (moment == RowMoment.MarkFailed && step == RowStep.Lock)
         {
-            await RaiseAsync(log, CatalogueMessage.ReportLockFailed, service, failure.Message, ct);
+            await RaiseAsync(CatalogueMessage.ReportLockFailed, service, failure.Message, ct);
         }
     }
 
     /// <summary>Logs and publishes a message whose holes are a service, an error, or both.</summary>
-    public Task RaiseAsync(CatalogueMessage message, ServiceName? service, string error, CancellationToken ct) =>
-        RaiseAsync(logger, message, service, error, ct);
-
-    private async Task RaiseAsync(ILogger log, CatalogueMessage message, ServiceName? service, string error, CancellationToken ct)
+    public async Task RaiseAsync(CatalogueMessage message, ServiceName? service, string error, CancellationToken ct)
     {
         MessageDefinition definition = MessageCatalogue.Of(message);
         string[] values = [.. definition.Holes.Select(hole => hole == "Service" ? service?.Value ?? "none" : error)];
-        log.Catalogued(message, values);
+        logger.Catalogued(message, values);
         await raiser.TryRaiseAsync(definition.Number, MessageText.Format(definition, values), Component, service, cancellationToken: ct);
     }
 

@@ -22,6 +22,8 @@ HISTORY = ("/api/events?last=100", "/api/config/history", *(f"/api/services/{ser
 
 SWITCH_SOURCES = "find /etc/apt -name '*.list' -o -name '*.sources' | xargs sed -i s/bookworm/trixie/g"
 APT = f"apt-get --yes -o Dir::Cache::archives={SHARED_MOUNT}/apt/archives -o Dir::State::lists={SHARED_MOUNT}/apt/lists"
+# The libraries of the cloud fence agents take minutes to compile.
+SELECTIVE_COMPILER = '#!/bin/sh\ncase "$*" in *azure*|*pandas*|*openstack*|*kubernetes*) ;; *) exec /usr/bin/py3compile "$@" ;; esac\n'
 FULL_UPGRADE = "full-upgrade --no-install-recommends"
 
 
@@ -73,6 +75,8 @@ def _move_to_debian_13(scene: Scene, machine: Machine) -> None:
     judge.touch()
     say(f"root@{machine.name}# apt-get full-upgrade")
     options = "--no-download -o Dpkg::Options::=--force-confold -o Dpkg::Options::=--force-unsafe-io"
+    options += " -o DPkg::Path=/run/upgrade:/usr/sbin:/usr/bin:/sbin:/bin"
+    machine.run("install -D /dev/stdin /run/upgrade/py3compile", stdin=SELECTIVE_COMPILER)
     result = machine.attempt(f"{SWITCH_SOURCES}; DEBIAN_FRONTEND=noninteractive {APT} {options} {FULL_UPGRADE}", seconds=APT_SECONDS_MAX)
     (OUTPUT / f"{machine.name}.apt.log").write_text(result.stdout + result.stderr)
     output_of(result)

@@ -22,6 +22,8 @@ internal static class ControlImport
     public static async Task RunAsync(string program, string? node, byte[] definitions, CancellationToken cancellation)
     {
         ProcessStartInfo start = new(program) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
+        // RabbitMQ 4.0 starts this command with -noinput, and then waits for its input forever. The last such flag counts.
+        start.Environment["ERL_ZFLAGS"] = "-noshell";
         string[] words = [.. node is null ? Array.Empty<string>() : ["-n", node], "import_definitions"];
         foreach (string word in words)
         {

@@ -31,7 +31,12 @@ class Disk:
 
     def mount(self) -> None:
         if not self.directory.is_mount():
-            run("mount", "-o", "loop,noinit_itable", self._file, self.directory)
+            # Always a new device: a mount namespace of another process can keep the old one, which is shut down.
+            device = run("losetup", "--find", "--show", self._file).strip()
+            try:
+                run("mount", "-o", "noinit_itable", device, self.directory)
+            finally:
+                run("losetup", "--detach", device)  # takes effect at the unmount
 
     def unmount(self) -> None:
         if self.directory.is_mount():

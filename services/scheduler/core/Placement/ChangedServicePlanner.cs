@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Plans the next step of a running service toward a newer configuration.</summary>
+internal static class ChangedServicePlanner
+{
+    /// <summary>It stays where it is, and follows a newer configuration there.</summary>
+    /// <remarks>Source: rgmanager.md 2.9. All stops come before what they make room for: a resource may move from one service to another.</remarks>
+    public static ServicePlan Changed(Case @case, ServiceChange change)
+    {
+        ServiceRecord record = @case.Record;
+        if (@case.MustRest && record.RefusedFor == @case.Board.Situation.Configuration.Digest)
+        {
+            return @case.LeaveBusy("its owner refused the configuration change; retrying later");
+        }
+
+        if (change.Kind == ServiceChangeKind.Replace)
+        {
+            return @case.With(PlacementAction.Replace, null, $"the configuration changed: {change.Reason}");
+        }
+
+        if (!change.Down.IsEmpty && record.PrunedFor != @case.Board.Situation.Configuration.Digest)
+        {
+            return @case.With(PlacementAction.Condstop, record.Owner, $"the configuration changed: {change.Reason}");
+        }
+
+        return @case.Board.StillHeld(@case.Record, @case.Definition) is { } held
+            ? @case.LeaveBusy(held)
+            : @case.With(PlacementAction.Condstart, record.Owner, $"the configuration changed: {change.Reason}");
+    }
+}

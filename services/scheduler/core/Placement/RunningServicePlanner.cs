@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Decides whether a running service stays on its owner.</summary>
+internal static class RunningServicePlanner
+{
+    /// <summary>It runs on a live node: it moves only when a node came that suits it better, and stops only when a rule says so.</summary>
+    public static ServicePlan Running(Case @case)
+    {
+        ServiceRecord record = @case.Record;
+        if (record is { State: ServiceState.Started, Journey: { Intent: Intent.Migrate, Target: { } wanted } })
+        {
+            return @case.CanTake(wanted)
+                ? @case.PutOn(wanted, PlacementAction.Migrate, $"an operator asked for it: migrating from {record.Owner} to {wanted}")
+                : @case.With(PlacementAction.Stay, record.Owner, $"{wanted} cannot take it: {ObjectionOf(@case, wanted)}") with { Result = ResultCode.Fail };
+        }
+
+        if (record is not { State: ServiceState.Started, Journey: null, Owner: { } owner })
+        {
+            return @case.LeaveBusy($"an operation is in progress on {record.Owner}");
+        }
+
+        ServicePlan plan = Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
+        return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change ? ChangedServicePlanner.Changed(@case, change) : plan;
+    }
+
+    private static string ObjectionOf(Case @case, NodeName node) =>
+        @case.Scores.FirstOrDefault(score => score.Node == node) is { Objection: { } objection } ? objection : "its failover domain does not allow it";
+
+    private static ServicePlan Stays(Case @case, NodeName owner)
+    {
+        ServiceRecord record = @case.Record;
+
+        if (@case.Arrangements.TryGet(record.Name, out NodeName? arranged) && arranged is { } place && place != owner)
+        {
+            string reason = $"moving from {owner} to {place} to satisfy placement constraints";
+            if (@case.CanTake(place))
+            {
+                return @case.Moved(place, reason);
+            }
+
+            if (@case.IsBarredByBondsAlone(place) && @case.Board.WaitsInACircle(record.Name, place, @case.Arrangements))
+            {
+                return @case.PutOn(place, PlacementAction.Relocate, reason);
+            }
+        }
+
+        bool isDrained = @case.Membership.IsDrained(owner);
+        bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed or PlacementEvent.ConfigurationChanged || !record.Newcomers.IsEmpty;
+        if (!nodesChanged && !isDrained)
+        {
+            return Concern.MissingDependency(@case.Board, record) is { } missing ? @case.Stopped(missing)
+                : @case.LeaveAlone($"it runs on {owner}");
+        }
+
+        Score present = @case.ScoreOf(owner);
+        if (present > Score.Illegal && !@case.HasBetterNewcomer(present))
+        {
+            return @case.LeaveAlone($"it runs on {owner}, and no newly available node is preferred") with { Newcomers = [] };
+        }
+
+        if (isDrained && @case.Board.DependentOn(record.Name, owner) is { } dependent)
+        {
+            return @case.LeaveBusy($"{owner} {@case.Membership.WhyDrained(owner)}; {dependent}, which needs this one, leaves first");
+        }
+
+        if (isDrained)
+        {
+            return @case.Choose(above: Score.Illegal) is { } refuge
+                ? @case.Moved(refuge, $"{owner} {@case.Membership.WhyDrained(owner)}; moving to {refuge} ({Planner.Text(@case.ScoreOf(refuge))})")
+                : @case.Stopped($"{owner} {@case.Membership.WhyDrained(owner)}, and no other node can take it: {@case.WhyNobody().Reason}");
+        }
+
+        return @case.Choose(above: present) is { } better
+            ? @case.Moved(better, $"relocating to better node {better} ({Planner.Text(@case.ScoreOf(better))}, {owner} is {Planner.Text(present)})", mustLeave: present == Score.Illegal)
+            : present == Score.Illegal ? @case.Stopped("restricted domain unavailable: no node that may run it is online")
+            : @case.LeaveAlone($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}") with { Newcomers = [] };
+    }
+}

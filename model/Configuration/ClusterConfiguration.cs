@@ -55,6 +55,9 @@ public sealed record ClusterConfiguration
     /// <summary>The services that may have to start, stop or move because this one came to rest elsewhere, by name.</summary>
     public ImmutableArray<ServiceName> TiedTo(ServiceName name) => Lookup.Ties.GetValueOrDefault(name, []);
 
+    /// <summary>A digest that changes only when a service's placement rules change in meaning; null if it is not configured.</summary>
+    public string? PlacementRulesOf(ServiceName name) => (Lookup.Rules ??= PlacementRules.Of(this)).GetValueOrDefault(name);
+
     /// <summary>The services by name.</summary>
     public FrozenDictionary<ServiceName, ServiceDefinition> ServicesByName => Lookup.Services;
 
@@ -63,13 +66,16 @@ public sealed record ClusterConfiguration
 
     private Lookups? _lookups;
 
-    /// <summary>Made on first use, and anew for a copy (<c>with</c>) that has other nodes or services.</summary>
+    /// <summary>Made on first use, and anew for a copy (<c>with</c>) that has other nodes, domains or services.</summary>
     private Lookups Lookup => _lookups is { } known && known.IsFor(this) ? known : _lookups = new Lookups(this);
 
     private sealed class Lookups(ClusterConfiguration configuration)
     {
         private readonly ImmutableArray<ServiceDefinition> _services = configuration.Services;
         private readonly ImmutableArray<ClusterNode> _nodes = configuration.Nodes;
+        private readonly ImmutableSortedDictionary<string, FailoverDomain> _domains = configuration.FailoverDomains;
+
+        public FrozenDictionary<ServiceName, string>? Rules { get; set; }
 
         public FrozenDictionary<ServiceName, ServiceDefinition> Services { get; } =
             configuration.Services.ToFrozenDictionary(service => service.Name);
@@ -88,6 +94,7 @@ public sealed record ClusterConfiguration
             .GroupBy(tie => tie.On)
             .ToFrozenDictionary(ties => ties.Key, ties => ties.Select(tie => tie.Tied).Distinct().Order().ToImmutableArray());
 
-        public bool IsFor(ClusterConfiguration other) => _services == other.Services && _nodes == other.Nodes;
+        public bool IsFor(ClusterConfiguration other) =>
+            _services == other.Services && _nodes == other.Nodes && _domains == other.FailoverDomains;
     }
 }

@@ -27,7 +27,7 @@ public static partial class Lifecycle
             draft.Next = draft.Next with { IncompleteReason = incomplete };
         }
 
-        return plan.Action switch
+        Decision decision = plan.Action switch
         {
             PlacementAction.Start or PlacementAction.TakeOver => ApplyStart(draft, plan),
             PlacementAction.Relocate => ApplyRelocate(draft, plan),
@@ -43,6 +43,7 @@ public static partial class Lifecycle
             PlacementAction.AwaitFencing => ApplyAwaitFencing(draft, plan),
             _ => ApplyNothing(draft, plan),
         };
+        return decision.IsChanged ? decision with { Next = plan.NoteIn(decision.Next) } : decision;
     });
 
     /// <summary>Where an order is under way, its deadlines tell who waits (<see cref="AttemptAnswered"/>); here none is.</summary>
@@ -64,11 +65,7 @@ public static partial class Lifecycle
             draft.Become(draft.Next.State, plan.Reason);
         }
 
-        if (plan.Newcomers is { } newcomers && draft.Next.Owner is not null && !newcomers.SequenceEqual(draft.Next.Newcomers))
-        {
-            draft.Next = draft.Next with { Newcomers = newcomers };
-        }
-
+        draft.Next = plan.NoteIn(draft.Next);
         return draft.Done(plan.Reason);
     }
 

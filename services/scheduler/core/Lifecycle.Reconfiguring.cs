@@ -30,7 +30,7 @@ public static partial class Lifecycle
         return draft.Done(plan.Reason);
     }
 
-    /// <summary>It stops as it was; <see cref="AfterStop"/> looks for a node for it as it is now.</summary>
+    /// <summary>It stops as it was; <see cref="AfterStop"/> has it placed as it is now, on the same node if possible.</summary>
     private static Decision ApplyReplace(Draft draft, ServicePlan plan)
     {
         if (ObjectionToChange(draft) is { } objection)
@@ -38,7 +38,7 @@ public static partial class Lifecycle
             return draft.Done($"the plan is outdated: {objection}");
         }
 
-        draft.Next = draft.Next with { Journey = new(Intent.Restart) };
+        draft.Next = draft.Next with { Journey = new(Intent.Restart) { Target = draft.Next.Owner } };
         draft.BeginStop(ServiceState.Stopping, plan.Reason);
         return draft.Done(plan.Reason);
     }

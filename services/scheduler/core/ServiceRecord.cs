@@ -93,6 +93,9 @@ public sealed record ServiceRecord
     /// <summary>Nodes that came up while it was busy on its owner, in name order: looked at as soon as it is at rest there.</summary>
     public ImmutableArray<NodeName> Newcomers { get; init; } = [];
 
+    /// <summary>The digest of the placement rules under which its node was last chosen; null in a row from before 0.3.0.</summary>
+    public string? PlacedBy { get; init; }
+
     /// <summary>
     /// The digest of the configuration by which it runs, or may run, on its owner or where it is held; of no meaning without both. Null in
     /// rows of before this was kept.

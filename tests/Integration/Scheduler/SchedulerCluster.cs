@@ -153,6 +153,10 @@ internal sealed class SchedulerCluster : IAsyncDisposable
         return (all[0], all[1], all[2]);
     }
 
+    /// <summary>A node is added to the configuration and has not joined; the membership is not published yet.</summary>
+    public void Configure(string node) =>
+        _nodes[node] = new MemberNode { Name = new(node), Id = node[1] - '0', State = NodeState.Absent, Votes = 0, Since = default };
+
     public async Task SetAsync(string node, NodeState state)
     {
         Set(node, state, _nodes[node].Incarnation!.Value.Value); // a node that never came has no state to change

@@ -24,8 +24,16 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     /// <summary>True until a pause is over that grows with every failure (rule S13).</summary>
     public bool MustRest => Record.RetryAt is { } retry && !OperationTimeouts.IsRetryDue(retry, Board.Situation.Now) && !HasNewSupport(retry);
 
-    /// <summary>True for a look at what was looked at before: nothing has happened to nodes or configuration.</summary>
-    public bool IsAskedAgain => Cause is PlacementEvent.Sweep or PlacementEvent.ServicesNeedPlacement;
+    /// <summary>True for a look at what was looked at before: nothing has happened to the nodes or to this service's definition.</summary>
+    public bool IsAskedAgain => Cause is PlacementEvent.Sweep or PlacementEvent.ServicesNeedPlacement
+        || (Cause is PlacementEvent.ConfigurationChanged && Change is null && Record.PlacedBy == Rules);
+
+    /// <inheritdoc cref="Concern.HasNewRules"/>
+    public bool HasNewRules => Concern.HasNewRules(Board.Situation, Record);
+
+    private string? Rules => Board.Situation.Configuration.PlacementRulesOf(Record.Name);
+
+    private ImmutableArray<NodeName> AvailableNodes => [.. Scores.Select(score => score.Node).Where(Membership.IsAvailable).Order()];
 
     /// <summary>True when something it needs has started since its last failure: that may have been the reason.</summary>
     private bool HasNewSupport(DateTimeOffset retry)
@@ -89,14 +97,19 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
             && Board.BrokenBond(Record.Name, origin) is null;
     }
 
+    /// <summary>The nodes that were not weighed when it was placed, in name order. Under new rules these are all nodes.</summary>
+    public ImmutableArray<NodeName> Newcomers => HasNewRules ? AvailableNodes : Arrivals;
+
     /// <summary>The nodes that came up since it was placed, in name order: now, or while it was busy.</summary>
-    public ImmutableArray<NodeName> Newcomers => Cause switch
+    private ImmutableArray<NodeName> Arrivals => Cause switch
     {
         // When the owner becomes unhealthy, every healthy node is a new candidate.
         PlacementEvent.NodeChanged change when Record.Owner is { } owner && change.Down.Contains(owner) && Membership.IsEvacuating(owner) =>
-            [.. Scores.Select(score => score.Node).Where(Membership.IsAvailable).Order()],
+            AvailableNodes,
         PlacementEvent.NodeChanged change => [.. Record.Newcomers.Union(change.Up).Order()],
-        PlacementEvent.QuorumFormed or PlacementEvent.ConfigurationChanged => [.. Scores.Select(score => score.Node).Where(Membership.IsAvailable).Order()],
+        PlacementEvent.QuorumFormed => AvailableNodes,
+        // A row that an older scheduler has just written does not say which rules placed it.
+        PlacementEvent.ConfigurationChanged when Record.PlacedBy is null => AvailableNodes,
         _ => Record.Newcomers,
     };
 
@@ -146,7 +159,10 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         string.Join("; ", Scores.Where(score => score.Objection is not null).Select(score => $"{score.Node}: {score.Objection}"));
 
     /// <summary>It is busy on its owner: what came up meanwhile is remembered, or a failback would be lost for good.</summary>
-    public ServicePlan LeaveBusy(string reason) => LeaveAlone(reason) with { Newcomers = Newcomers };
+    public ServicePlan LeaveBusy(string reason) => LeaveAlone(reason) with { Newcomers = Arrivals };
+
+    /// <summary>All nodes were weighed under the active rules, and it stays on its owner.</summary>
+    public ServicePlan Settled(string reason) => LeaveAlone(reason) with { Newcomers = [], PlacedBy = Rules };
 
     public ServicePlan With(PlacementAction action, NodeName? node, string reason) => new()
     {
@@ -155,6 +171,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         Node = node,
         Scores = Scores,
         Reason = reason,
+        PlacedBy = Record is { State: ServiceState.Started, PlacedBy: null } ? Rules : null,
     };
 
     public ServicePlan LeaveAlone(string reason) => LeaveAlone(reason, Record.Owner);
@@ -166,7 +183,16 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public ServicePlan PutOn(NodeName node, PlacementAction action, string reason)
     {
         Board.Place(node, Definition, Record);
-        return With(action, node, reason) with { StopsFirst = Record.Hold is not null && Change is { Down.IsEmpty: false } };
+        ServicePlan plan = With(action, node, reason) with { StopsFirst = Record.Hold is not null && Change is { Down.IsEmpty: false } };
+        return Record.Journey switch
+        {
+            // The node was chosen earlier. A later edit is weighed once the service runs.
+            { Intent: Intent.Failback } => plan,
+            { Intent: Intent.Restart or Intent.Recover } journey when journey.Target == node => plan,
+            // The newcomers are kept for another attempt, should a migration fail.
+            null when Standing == OwnerStanding.Online => plan with { PlacedBy = Rules },
+            _ => plan with { Newcomers = [], PlacedBy = Rules },
+        };
     }
 
     /// <summary>It moves to a node.</summary>

@@ -54,6 +54,10 @@ internal static class Concern
         return null;
     }
 
+    /// <summary>True if an edit changed the service's own placement rules after its node was chosen.</summary>
+    public static bool HasNewRules(PlacementSituation situation, ServiceRecord record) =>
+        record.PlacedBy is { } rules && rules != situation.Configuration.PlacementRulesOf(record.Name);
+
     /// <summary>True for what is not where, or as, it should be.</summary>
     private static bool IsAmiss(PlacementSituation situation, Board board, ServiceRecord record) =>
         IsOutOfPlace(situation, record)
@@ -61,6 +65,7 @@ internal static class Concern
         || MissingDependency(board, record) is not null
         || IsMisplaced(board, record)
         || record.IncompleteReason != IncompleteServices.Describe(situation.Configuration.FindService(record.Name))
+        || (record.State == ServiceState.Started && HasNewRules(situation, record))
         || (record.State == ServiceState.Started && (!record.Newcomers.IsEmpty || situation.Configuration.ResourceManager.IsDisabled));
 
     /// <summary>True when it runs where another it is tied to must not be.</summary>

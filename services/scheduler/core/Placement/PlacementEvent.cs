@@ -23,8 +23,8 @@ public abstract record PlacementEvent
     public sealed record QuorumFormed : PlacementEvent;
 
     /// <summary>
-    /// A newer configuration came into force: concerns every service, as if all nodes had come, since domains and rules may be others now.
-    /// It is no node transition: what an operator stopped stays so.
+    /// A newer configuration came into force: every service is looked at, and one whose own placement rules changed is treated as if
+    /// all nodes had come. It is no node transition: what an operator stopped stays so.
     /// </summary>
     public sealed record ConfigurationChanged : PlacementEvent;
 

@@ -49,17 +49,17 @@ internal static class RunningServicePlanner
         }
 
         bool isDrained = @case.Membership.IsDrained(owner);
-        bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed or PlacementEvent.ConfigurationChanged || !record.Newcomers.IsEmpty;
+        bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed
+            || @case.HasNewRules || !@case.Newcomers.IsEmpty;
         if (!nodesChanged && !isDrained)
         {
-            return Concern.MissingDependency(@case.Board, record) is { } missing ? @case.Stopped(missing)
-                : @case.LeaveAlone($"it runs on {owner}");
+            return StopForDependency(@case) ?? @case.LeaveAlone($"it runs on {owner}");
         }
 
         Score present = @case.ScoreOf(owner);
         if (present > Score.Illegal && !@case.HasBetterNewcomer(present))
         {
-            return @case.LeaveAlone($"it runs on {owner}, and no newly available node is preferred") with { Newcomers = [] };
+            return @case.Settled($"it runs on {owner}, and no newly available node is preferred");
         }
 
         if (isDrained && @case.Board.DependentOn(record.Name, owner) is { } dependent)
@@ -77,6 +77,12 @@ internal static class RunningServicePlanner
         return @case.Choose(above: present) is { } better
             ? @case.Moved(better, $"relocating to better node {better} ({Planner.Text(@case.ScoreOf(better))}, {owner} is {Planner.Text(present)})", mustLeave: present == Score.Illegal)
             : present == Score.Illegal ? @case.Stopped("restricted domain unavailable: no node that may run it is online")
-            : @case.LeaveAlone($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}") with { Newcomers = [] };
+            : @case.Settled($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}");
     }
+
+    /// <summary>An edit may have added the service that is missing. That one gets its start before the next sweep asks again.</summary>
+    private static ServicePlan? StopForDependency(Case @case) =>
+        @case.Cause is not PlacementEvent.ConfigurationChanged && Concern.MissingDependency(@case.Board, @case.Record) is { } missing
+            ? @case.Stopped(missing)
+            : null;
 }

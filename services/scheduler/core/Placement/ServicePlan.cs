@@ -22,6 +22,9 @@ public sealed record ServicePlan
     /// <summary>The nodes that are still to be looked at once it is at rest; null when nothing changes about that.</summary>
     public ImmutableArray<NodeName>? Newcomers { get; init; }
 
+    /// <summary>The next <see cref="ServiceRecord.PlacedBy"/>; null if this plan did not weigh the nodes under the active rules.</summary>
+    internal string? PlacedBy { get; init; }
+
     /// <summary>True for a move because it may not stay: what cannot be moved while it runs is then stopped and started elsewhere.</summary>
     public bool MustLeave { get; init; }
 
@@ -32,4 +35,15 @@ public sealed record ServicePlan
 
     /// <summary>For <see cref="PlacementAction.GiveUp"/>: what the waiting commands are told.</summary>
     public ResultCode Result { get; init; } = ResultCode.Fail;
+
+    /// <summary>The record with what this plan leaves for later plans; the same instance if that is nothing new.</summary>
+    internal ServiceRecord NoteIn(ServiceRecord record)
+    {
+        if (Newcomers is { } newcomers && record.Owner is not null && !newcomers.SequenceEqual(record.Newcomers))
+        {
+            record = record with { Newcomers = newcomers };
+        }
+
+        return PlacedBy is null || PlacedBy == record.PlacedBy ? record : record with { PlacedBy = PlacedBy };
+    }
 }

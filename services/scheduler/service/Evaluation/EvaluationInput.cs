@@ -106,7 +106,15 @@ internal sealed record EvaluationInput(
         {
             yield return new PlacementEvent.Sweep();
         }
+        if (request.IsSweep && WithoutRules() is { IsEmpty: false } upgraded)
+        {
+            yield return new PlacementEvent.ServicesNeedPlacement(upgraded);
+        }
     }
+
+    /// <summary>The running services that an older scheduler wrote last. Any plan records their rules, for comparison at the next edit.</summary>
+    private ImmutableArray<ServiceName> WithoutRules() =>
+        [.. Services.Where(row => row.Record is { State: ServiceState.Started, PlacedBy: null }).Select(row => row.Record.Name)];
 
     /// <summary>True for a node that came into use since the last evaluation.</summary>
     public bool CameUp(NodeName node) => IsMembershipNew && Nodes(cameUp: true).Contains(node);
@@ -125,12 +133,13 @@ internal sealed record EvaluationInput(
 
     /// <summary>
     /// The nodes that came or went between the two memberships. A node that is online in both under another incarnation came and went.
+    /// One that an edit has added does neither until it joins.
     /// </summary>
     private ImmutableArray<NodeName> Nodes(bool cameUp)
     {
         Dictionary<NodeName, MemberNode> before = Evaluated?.Nodes.ToDictionary(node => node.Name) ?? [];
         return [.. Newest.Nodes
-            .Where(node => before.GetValueOrDefault(node.Name) is var old
+            .Where(node => before.GetValueOrDefault(node.Name) is var old && (old is not null || node.State != NodeState.Absent)
                 && (old?.State != node.State || old?.Incarnation != node.Incarnation || old?.IsDrained != node.IsDrained
                     || !EffectsOf(old).SetEquals(EffectsOf(node)))
                 && (cameUp ? IsInUse(node) : !IsInUse(node) || old?.State == NodeState.Online))

@@ -31,4 +31,7 @@ public sealed record MemberNode
 
     /// <summary>The node's failed health checks; null if there are none.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
+
+    /// <summary>When the node last passed its health checks after failing one; null if that has not happened in this state.</summary>
+    public DateTimeOffset? RecoveredAt { get; init; }
 }

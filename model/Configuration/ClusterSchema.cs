@@ -29,7 +29,8 @@ public static class ClusterSchema
             Element(
                 "failoverdomains",
                 "",
-                Element("failoverdomain", "name ordered restricted nofailback", Element("failoverdomainnode", "name priority"))),
+                Element("failoverdomain", "name ordered restricted nofailback failback_delay",
+                    Element("failoverdomainnode", "name priority"))),
             Open(Element("resources", "")),
             Open(Element("resource-defaults", "")),
             Open(Element("dependencies", "", Open(Element("dependency", "name", Element("target", "name require colocate"))))),

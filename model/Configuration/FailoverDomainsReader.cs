@@ -88,7 +88,10 @@ internal static class FailoverDomainsReader
             isOrdered,
             element.Boolean("restricted", ifAbsent: false, problems),
             element.Boolean("nofailback", ifAbsent: false, problems),
-            listed.ToImmutable());
+            listed.ToImmutable())
+        {
+            FailbackDelay = element.Length("failback_delay", "failback is not delayed", problems) ?? TimeSpan.Zero,
+        };
     }
 
     /// <summary>Where the cluster has no nodes at all that is said once, not for every name.</summary>

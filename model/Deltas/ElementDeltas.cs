@@ -81,6 +81,7 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
             .. Difference("ordered", old.IsOrdered, present.IsOrdered),
             .. Difference("restricted", old.IsRestricted, present.IsRestricted),
             .. Difference("nofailback", old.IsNoFailback, present.IsNoFailback),
+            .. Difference("failback_delay", old.FailbackDelay, present.FailbackDelay),
             .. old.Members.Where(member => !now.ContainsKey(member.Node)).Select(member => $"{member.Node} leaves it"),
             .. present.Members.Where(member => !was.ContainsKey(member.Node)).Select(member => $"{member.Node} joins it, {Priority(member)}"),
             .. present.Members

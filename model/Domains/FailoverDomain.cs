@@ -9,4 +9,9 @@ namespace Quorate.Model.Domains;
 /// <param name="IsRestricted">Only members may run the service.</param>
 /// <param name="IsNoFailback">A running service stays where it is when a better member comes back.</param>
 /// <param name="Members">In document order, each node once.</param>
-public sealed record FailoverDomain(string Name, bool IsOrdered, bool IsRestricted, bool IsNoFailback, ImmutableArray<FailoverDomainMember> Members);
+public sealed record FailoverDomain(
+    string Name, bool IsOrdered, bool IsRestricted, bool IsNoFailback, ImmutableArray<FailoverDomainMember> Members)
+{
+    /// <summary>How long a better node must have been stable before a running service moves to it; zero by default.</summary>
+    public TimeSpan FailbackDelay { get; init; }
+}

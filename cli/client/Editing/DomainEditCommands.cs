@@ -6,7 +6,7 @@ namespace Quorate.Cli.Editing;
 /// <summary><c>quorate domain add|set|remove</c>.</summary>
 internal static class DomainEditCommands
 {
-    private const string Attributes = "ordered, restricted and nofailback, each 0 (default) or 1.";
+    private const string Attributes = "ordered, restricted and nofailback, each 0 (default) or 1; failback_delay, such as 5m.";
 
     public static Command Create()
     {

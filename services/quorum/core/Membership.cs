@@ -84,10 +84,7 @@ public static class Membership
             .Select(row => MemberOf(new ClusterNode(row.Node, 0, 0), row, arbiter));
         return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt)];
 
-        MemberNode DateIt(MemberNode member) =>
-            previous.GetValueOrDefault(member.Name) is { } before && before.State == member.State && before.Incarnation == member.Incarnation
-                ? member with { Since = before.Since }
-                : member with { Since = situation.Now };
+        MemberNode DateIt(MemberNode member) => NodeStability.Date(member, previous.GetValueOrDefault(member.Name), situation.Now);
     }
 
     private static MemberNode MemberOf(ClusterNode node, LeaseRow? row, ArbiterState arbiter)

@@ -191,7 +191,7 @@ internal sealed class Draft(ServiceSituation situation)
         Order(NodeAction.Stop, owner, incarnation, reason);
     }
 
-    /// <summary>The owner runs it no more: proven or ended. Whoever places it next looks at all nodes, so no newcomer is left over.</summary>
+    /// <summary>The owner runs it no more: proven or ended. Newcomers are left over only if it is to start there again.</summary>
     public void ReleaseOwner() => Next = Next with
     {
         LastOwner = Next.Owner ?? Next.LastOwner,
@@ -200,7 +200,7 @@ internal sealed class Draft(ServiceSituation situation)
         Pending = null,
         IsPartial = false,
         NotStarted = null,
-        Newcomers = [],
+        Newcomers = Next.Journey?.Target == Next.Owner ? Next.Newcomers : [],
     };
 
     public void Answer(string requestId, ResultCode result, ImmutableArray<string> reasons) =>

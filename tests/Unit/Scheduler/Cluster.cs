@@ -55,6 +55,9 @@ internal sealed partial class Cluster
 
     public HashSet<string> Drained { get; } = [];
 
+    /// <summary>When a node took its state, if not at <see cref="Start"/>.</summary>
+    public Dictionary<string, DateTimeOffset> Since { get; } = [];
+
     /// <summary>Told to stop, and drained by that.</summary>
     public HashSet<string> HandingOver { get; } = [];
 
@@ -79,7 +82,7 @@ internal sealed partial class Cluster
         State = _states[node.Name].State,
         Votes = 1,
         Incarnation = _states[node.Name].Incarnation,
-        Since = Start,
+        Since = Since.GetValueOrDefault(node.Name.Value, Start),
         IsDrained = Drained.Contains(node.Name.Value) || HandingOver.Contains(node.Name.Value),
         IsHandingOver = HandingOver.Contains(node.Name.Value),
     }), IsMaintenance, IsLocked);

@@ -31,6 +31,7 @@ public sealed class When_a_relocated_service_meets_an_edit
         { "</failoverdomains>", "</failoverdomains><service name=\"new\" depend=\"service:web\"/>" },
         { "priority=\"6\"", "priority=\"60\"" },
         { "ordered=\"1\"", "ordered=\"yes\" restricted=\"0\"" },
+        { "ordered=\"1\"", "ordered=\"1\" failback_delay=\"1ms\"" },
     };
 
     [Theory]

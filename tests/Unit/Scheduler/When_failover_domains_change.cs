@@ -5,7 +5,7 @@ using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
-/// <summary>A service of a changed domain is looked at as if all nodes had come; but it is no node transition. Source: rgmanager.md 2.9, 4.3.</summary>
+/// <summary>Its services are looked at as if all nodes had come; but it is no node transition. Source: rgmanager.md 2.9, 4.3.</summary>
 public sealed class When_failover_domains_change
 {
     private static readonly PlacementEvent.ConfigurationChanged Changed = new();

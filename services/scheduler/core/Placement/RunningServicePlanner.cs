@@ -24,7 +24,9 @@ internal static class RunningServicePlanner
         }
 
         ServicePlan plan = Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
-        return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change ? ChangedServicePlanner.Changed(@case, change) : plan;
+        return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
+            ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
+            : plan;
     }
 
     private static string ObjectionOf(Case @case, NodeName node) =>
@@ -74,11 +76,21 @@ internal static class RunningServicePlanner
                 : @case.Stopped($"{owner} {@case.Membership.WhyDrained(owner)}, and no other node can take it: {@case.WhyNobody().Reason}");
         }
 
-        return @case.Choose(above: present) is { } better
-            ? @case.Moved(better, $"relocating to better node {better} ({Planner.Text(@case.ScoreOf(better))}, {owner} is {Planner.Text(present)})", mustLeave: present == Score.Illegal)
+        if (present > Score.Illegal && FailbackDelay.WithoutUnstableNodes(@case, present) is { } stable)
+        {
+            return FailbackDelay.Target(stable, present) is { } ready ? MovedToBetter(stable, owner, ready)
+                : StopForDependency(@case) ?? stable.LeaveBusy($"it runs on {owner}, and its failback is delayed: {stable.Objections()}");
+        }
+
+        return @case.Choose(above: present) is { } better ? MovedToBetter(@case, owner, better)
             : present == Score.Illegal ? @case.Stopped("restricted domain unavailable: no node that may run it is online")
             : @case.Settled($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}");
     }
+
+    private static ServicePlan MovedToBetter(Case @case, NodeName owner, NodeName better) => @case.Moved(
+        better,
+        $"relocating to better node {better} ({Planner.Text(@case.ScoreOf(better))}, {owner} is {Planner.Text(@case.ScoreOf(owner))})",
+        mustLeave: @case.ScoreOf(owner) == Score.Illegal);
 
     /// <summary>An edit may have added the service that is missing. That one gets its start before the next sweep asks again.</summary>
     private static ServicePlan? StopForDependency(Case @case) =>

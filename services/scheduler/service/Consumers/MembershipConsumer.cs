@@ -28,7 +28,7 @@ internal sealed class MembershipConsumer(
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
         if (!await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
-            if (message.FenceWarnings is not null || message.Nodes.Any(node => node.Problems is not null))
+            if (message.FenceWarnings is not null || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null }))
             {
                 await MembershipStore.CompleteAsync(work, message, cancellationToken);
             }

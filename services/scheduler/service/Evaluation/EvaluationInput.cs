@@ -112,7 +112,7 @@ internal sealed record EvaluationInput(
         }
     }
 
-    /// <summary>The running services that an older scheduler wrote last. Any plan records their rules, for comparison at the next edit.</summary>
+    /// <summary>The running services that an older scheduler wrote last. Any plan records their rules for the next edit.</summary>
     private ImmutableArray<ServiceName> WithoutRules() =>
         [.. Services.Where(row => row.Record is { State: ServiceState.Started, PlacedBy: null }).Select(row => row.Record.Name)];
 

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Postpones the move of a healthy service to a better node until that node has been stable for <c>failback_delay</c>.</summary>
+/// <remarks>There is no timer: the service keeps its newcomers, so each sweep asks again, and the membership dates every node.</remarks>
+internal static class FailbackDelay
+{
+    /// <summary>A node's date that is further ahead comes from a wrong clock, which must not prevent the failback (rule S2).</summary>
+    private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(5);
+
+    /// <summary>The case with an objection to each better node that is not stable yet; null if there is no such node.</summary>
+    public static Case? WithoutUnstableNodes(Case @case, Score present)
+    {
+        TimeSpan delay = FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration)?.FailbackDelay ?? default;
+        if (delay <= TimeSpan.Zero)
+        {
+            return null;
+        }
+
+        ImmutableArray<NodeScore> scores = [.. @case.Scores.Select(score =>
+            score.Score > present && Remaining(@case, score.Node, delay) is { } left ? score with { Objection = Describe(left) } : score)];
+        return scores.SequenceEqual(@case.Scores) ? null : @case with { Scores = scores };
+    }
+
+    /// <summary>
+    /// The node to move to now; null to wait. A stable newcomer must ask for the move, and no unstable node may be better than the
+    /// target, or the service would be interrupted twice.
+    /// </summary>
+    /// <param name="stable">The result of <see cref="WithoutUnstableNodes"/>.</param>
+    /// <param name="present">The owner's score.</param>
+    public static NodeName? Target(Case stable, Score present)
+    {
+        ImmutableArray<NodeName> newcomers = stable.Newcomers;
+        bool isAsked = stable.Scores.Any(score => score.Score > present && score.Objection is null && newcomers.Contains(score.Node));
+        return isAsked && stable.Choose(above: present) is { } node && stable.Scores.All(score => score.Score <= stable.ScoreOf(node))
+            ? node
+            : null;
+    }
+
+    private static TimeSpan? Remaining(Case @case, NodeName node, TimeSpan delay)
+    {
+        MemberNode member = @case.Membership.Nodes.First(known => known.Name == node);
+        TimeSpan stableFor = @case.Board.Situation.Now - (member.RecoveredAt ?? member.Since);
+        return stableFor < delay && stableFor >= -ClockSkewMax ? delay - stableFor : null;
+    }
+
+    private static string Describe(TimeSpan left) =>
+        string.Create(CultureInfo.InvariantCulture, $"it must stay stable for another {Math.Ceiling(left.TotalSeconds):0} s");
+}

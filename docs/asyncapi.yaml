@@ -1079,6 +1079,7 @@ components:
             since: 2026-01-31T12:00:00+00:00
             isDrained: true
             isHandingOver: true
+            isFlapping: true
             onLeaseLoss: maintenance
             problems:
             - check: check in words
@@ -1475,6 +1476,10 @@ components:
                 reason: started on n2 (best)
                 blocksStarts: true
                 movesServices: true
+              recoveredAt: 2026-01-31T12:00:00+00:00
+              losses:
+              - 2026-01-31T12:00:00+00:00
+              isFlapping: true
     MessageRaisedEvent:
       name: MessageRaised
       summary: A component raised a numbered message. See docs/messages.md.
@@ -2310,6 +2315,9 @@ components:
               isHandingOver:
                 type: boolean
                 description: True while the node is shutting down and handing over its services.
+              isFlapping:
+                type: boolean
+                description: True while the node has been lost three times within the last hour.
               onLeaseLoss:
                 enum:
                 - stop
@@ -3525,6 +3533,23 @@ components:
                   - reason
                   description: A failed health check of a node. The node reports it in every heartbeat until the check passes again.
                 description: The node's failed health checks; null if there are none.
+              recoveredAt:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When the node last passed its health checks after failing one; null if that has not happened in this state.
+              losses:
+                type:
+                - array
+                - "null"
+                items:
+                  type: string
+                  format: date-time
+                description: When the node was lost within the last hour, oldest first and at most three times; null if it was not.
+              isFlapping:
+                type: boolean
+                description: True while three losses lie within the last hour.
             required:
             - name
             - id

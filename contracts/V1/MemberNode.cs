@@ -34,4 +34,10 @@ public sealed record MemberNode
 
     /// <summary>When the node last passed its health checks after failing one; null if that has not happened in this state.</summary>
     public DateTimeOffset? RecoveredAt { get; init; }
+
+    /// <summary>When the node was lost within the last hour, oldest first and at most three times; null if it was not.</summary>
+    public IReadOnlyList<DateTimeOffset>? Losses { get; init; }
+
+    /// <summary>True while three losses lie within the last hour.</summary>
+    public bool IsFlapping { get; init; }
 }

@@ -23,6 +23,9 @@ public sealed record NodeView
     /// <summary>True while the node is shutting down and handing over its services.</summary>
     public bool IsHandingOver { get; init; }
 
+    /// <summary>True while the node has been lost three times within the last hour.</summary>
+    public bool IsFlapping { get; init; }
+
     /// <summary>The action on lease expiry, as confirmed by the node.</summary>
     public OnLeaseLoss OnLeaseLoss { get; init; }
 

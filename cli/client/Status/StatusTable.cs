@@ -54,7 +54,8 @@ internal static class StatusTable
             $"{node.Id}",
             Word(node.State) + (node.OnLeaseLoss == OnLeaseLoss.Stop ? "" : $" [{Word(node.OnLeaseLoss)}]")
                 + (node.IsHandingOver ? " [stopping]" : node.IsDrained ? " [drained]" : "")
-                + (node.Problems.Count > 0 ? " [unhealthy]" : "") + FreshnessText.Mark(node.Freshness),
+                + (node.Problems.Count > 0 ? " [unhealthy]" : "") + (node.IsFlapping ? " [flapping]" : "")
+                + FreshnessText.Mark(node.Freshness),
             $"{node.Votes}",
             Since(node.Since, width),
             node.Incarnation is { Value: var incarnation } ? incarnation[..Math.Min(8, incarnation.Length)] : "-",

@@ -84,7 +84,8 @@ public static class Membership
             .Select(row => MemberOf(new ClusterNode(row.Node, 0, 0), row, arbiter));
         return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt)];
 
-        MemberNode DateIt(MemberNode member) => NodeStability.Date(member, previous.GetValueOrDefault(member.Name), situation.Now);
+        MemberNode DateIt(MemberNode member) =>
+            NodeStability.Date(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name)?.State, situation.Now);
     }
 
     private static MemberNode MemberOf(ClusterNode node, LeaseRow? row, ArbiterState arbiter)
@@ -158,12 +159,14 @@ public static class Membership
         changes.AddRange(next.Nodes
             .Where(node => !IsSame(before.GetValueOrDefault(node.Name), node))
             .Select(node => $"{node.Name} {node.State.ToString().ToLowerInvariant()}{(node.IsHandingOver ? ", handing over" : node.IsDrained ? ", drained" : "")} ({node.Reason})"
+                + (node.IsFlapping ? ", flapping" : "")
                 + string.Concat((node.Problems ?? []).Select(problem => $", {problem.Reason}"))));
         changes.AddRange(before.Keys.Except(next.Nodes.Select(node => node.Name)).Order().Select(name => $"{name} removed"));
         return changes.ToImmutable();
     }
 
-    /// <summary>Record equality compares lists by reference.</summary>
+    /// <summary>Record equality compares lists by reference. A loss that expires is no change unless the flapping ends with it.</summary>
     private static bool IsSame(MemberNode? before, MemberNode node) =>
-        before is not null && before with { Problems = node.Problems } == node && (before.Problems ?? []).SequenceEqual(node.Problems ?? []);
+        before is not null && before with { Problems = node.Problems, Losses = node.Losses } == node
+        && (before.Problems ?? []).SequenceEqual(node.Problems ?? []);
 }

@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model;
 
 namespace Quorate.Quorum.Core;
 
@@ -8,9 +9,14 @@ internal static class NodeStability
 {
     /// <param name="member">The node as its lease describes it now.</param>
     /// <param name="before">The node in the previous membership; null if it was not in it.</param>
+    /// <param name="lease">The state of its lease. A node also counts as lost after quorum dissolved, which is not its fault.</param>
     /// <param name="now">The date of whatever changed.</param>
-    public static MemberNode Date(MemberNode member, MemberNode? before, DateTimeOffset now)
+    public static MemberNode Date(MemberNode member, MemberNode? before, LeaseState? lease, DateTimeOffset now)
     {
+        bool isNewLoss = lease == LeaseState.Lost && before is { State: NodeState.Online, IsHandingOver: false };
+        DateTimeOffset[] losses = [.. (before?.Losses ?? []).Concat(isNewLoss ? [now] : [])
+            .Where(at => (now - at).Duration() < NodeFlapping.Window).TakeLast(NodeFlapping.Threshold)];
+        member = member with { Losses = losses.Length == 0 ? null : losses, IsFlapping = losses.Length == NodeFlapping.Threshold };
         if (before is null || before.State != member.State || before.Incarnation != member.Incarnation)
         {
             return member with { Since = now };

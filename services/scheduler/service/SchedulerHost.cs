@@ -72,6 +72,7 @@ public static class SchedulerHost
             "scheduler", static (provider, token) => QueuesApi.NamesAsync(provider.GetRequiredService<UnitOfWorkFactory>(), token));
         services.AddSingleton<IGaugeSource, ServiceGauges>();
         services.AddSingleton<IGaugeSource, FenceGauges>();
+        services.AddSingleton<IGaugeSource, FlappingGauges>();
         services.AddHostedService<Evaluator>();
         services.AddHostedService<DeadlineTicker>();
         services.AddHostedService<CommandSweep>();
@@ -118,6 +119,7 @@ public static class SchedulerHost
         services.AddSingleton<ClusterQueries>();
         services.AddSingleton<IWarningSource, FenceWarnings>();
         services.AddSingleton<IWarningSource, NodeWarnings>();
+        services.AddSingleton<IWarningSource, FlappingWarnings>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
         services.AddSingleton<EventStream>();

@@ -47,11 +47,14 @@ public sealed class When_events_raise_alerts
         MembershipChanged healthy = new() { Generation = 1, IsQuorate = true, Votes = 1, VotesNeeded = 1, Nodes = [node] };
         NodeProblem problem = Activator.CreateInstance<NodeProblem>() with { Reason = "disk full" };
         MembershipChanged unhealthy = healthy with { Nodes = [node with { Problems = [problem] }] };
+        MembershipChanged flapping = healthy with { Nodes = [node with { IsFlapping = true }] };
         MembershipChanged lost = healthy with { IsQuorate = false, Nodes = [node with { State = NodeState.Lost }] };
 
         Assert.Empty(Rules.Of(unhealthy, unhealthy));
         Assert.Equal("warning node unhealthy", Describe(Rules.Of(healthy, unhealthy)));
         Assert.Equal("info node healthy", Describe(Rules.Of(unhealthy, healthy)));
+        Assert.Equal("warning node flapping", Describe(Rules.Of(healthy, flapping)));
+        Assert.Equal("info node stable", Describe(Rules.Of(flapping, healthy)));
         Assert.Equal("critical node lost, critical cluster inquorate", Describe(Rules.Of(unhealthy, lost)));
     }
 

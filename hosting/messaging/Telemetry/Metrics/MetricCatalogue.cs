@@ -58,6 +58,10 @@ public static class MetricCatalogue
     public static readonly MetricDefinition Services = new(
         "quorate.services", MetricKind.Gauge, "{service}", "Services in a state", ["state"]);
 
+    /// <summary>One series for each node.</summary>
+    public static readonly MetricDefinition NodeFlapping = new(
+        "quorate.node_flapping", MetricKind.Gauge, "", "1 while a node is flapping, 0 while it is not", ["node"]);
+
     /// <summary>Nodes by state, each state always there.</summary>
     public static readonly MetricDefinition Nodes = new(
         "quorate.nodes", MetricKind.Gauge, "{node}", "Nodes in a state", ["state"]);
@@ -82,7 +86,7 @@ public static class MetricCatalogue
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
         AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin,
-        MessagesParked, MessagesRaised, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem, Services,
+        MessagesParked, MessagesRaised, NodeFlapping, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem, Services,
         StatusAge, StatusFreshness, Transitions,
     ];
 }

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Core.Alerts;
@@ -85,6 +86,15 @@ public sealed class AlertRules(string cluster, EventView source)
         if (node.State == NodeState.Online && Problems(node) is var problems && problems != Problems(isChanged ? null : before))
         {
             yield return problems.Length > 0 ? About(node, "unhealthy", Warning, problems) : About(node, "healthy", Info, "");
+        }
+
+        if (node.IsFlapping != (before?.IsFlapping ?? false))
+        {
+            yield return Alert("node", node.IsFlapping ? "flapping" : "stable", node.IsFlapping ? Warning : Info) with
+            {
+                Node = node.Name,
+                Text = $"Node {node.Name} is {(node.IsFlapping ? $"flapping: {NodeFlapping.Reason}" : "no longer flapping")}",
+            };
         }
     }
 

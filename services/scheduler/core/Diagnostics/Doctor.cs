@@ -89,10 +89,10 @@ public static class Doctor
             string severity = warning.Kind switch
             {
                 "database" or "unconfirmed" or "node-lost" => Critical,
-                "single-point-of-failure" or "server-note" => Note,
+                "single-point-of-failure" or "server-note" or "node-flapping" => Note,
                 _ => Warning,
             };
-            NodeView? about = warning.Kind is "redundancy" or "server-note" or "node-lost"
+            NodeView? about = warning.Kind is "redundancy" or "server-note" or "node-lost" or "node-flapping"
                 ? cluster.Nodes.FirstOrDefault(node => node.Name.Value == warning.Subject)
                 : null;
             yield return new(severity, warning.Text, Node: about?.Name);

@@ -139,6 +139,7 @@ internal sealed class ClusterQueries(
                 OnLeaseLoss = member.OnLeaseLoss,
                 IsDrained = member.IsDrained,
                 IsHandingOver = member.IsHandingOver,
+                IsFlapping = member.IsFlapping,
                 Problems = member.Problems ?? [],
             }
             : new NodeView { Name = node.Name, Id = node.Id, State = NodeState.Absent, Votes = node.Votes, Since = default })];

@@ -28,7 +28,8 @@ internal sealed class MembershipConsumer(
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
         if (!await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
-            if (message.FenceWarnings is not null || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null }))
+            if (message.FenceWarnings is not null
+                || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null, Losses: null }))
             {
                 await MembershipStore.CompleteAsync(work, message, cancellationToken);
             }

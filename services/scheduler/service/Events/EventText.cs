@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model;
 
 namespace Quorate.Scheduler.Service.Events;
 
@@ -36,6 +37,12 @@ internal static class EventText
     {
         Dictionary<NodeName, MemberNode> known = before?.Nodes.ToDictionary(node => node.Name) ?? [];
         List<string> said = [.. after.Nodes.Select(node => Of(known.GetValueOrDefault(node.Name), node)).OfType<string>()];
+        foreach (MemberNode node in after.Nodes)
+        {
+            Add(known.GetValueOrDefault(node.Name)?.IsFlapping ?? false, node.IsFlapping,
+                $"{node.Name} is flapping ({NodeFlapping.Reason})", $"{node.Name} is no longer flapping");
+        }
+
         if (before?.IsQuorate != after.IsQuorate)
         {
             said.Add(string.Create(CultureInfo.InvariantCulture, $"the cluster is {(after.IsQuorate ? "quorate" : "not quorate")} ({after.Votes} votes, {after.VotesNeeded} needed)"));

@@ -394,6 +394,9 @@ public enum CatalogueMessage
     /// <summary>#1064: An attribute has a value that cannot work.</summary>
     ValueUnusable = 1064,
 
+    /// <summary>#1065: Two services hold the same thing, or one within the other.</summary>
+    HoldingShared = 1065,
+
     /// <summary>#1080: A device in an unfence section cannot be used as written.</summary>
     UnfenceInvalid = 1080,
 

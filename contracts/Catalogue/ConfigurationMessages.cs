@@ -270,6 +270,13 @@ internal static class ConfigurationMessages
             "The value is not a valid address, absolute path or keyword, so the resource will probably fail to start.",
             "Correct the value in cluster.conf and apply the file."),
 
+        new(CatalogueMessage.HoldingShared, Warning, Configuration,
+            "<element> overlaps a resource of another service: <text>", ["Element", "Reason"],
+            "Two services name the same device, address, guest, mount point, export, unit, script or configuration file, "
+            + "or one lies within the other.",
+            "Give each service its own, or merge the services. Services that share a device, an address or a guest never start "
+            + "on different nodes."),
+
         new(CatalogueMessage.HeuristicUnusable, Warning, Configuration,
             "a quorumd heuristic cannot work as configured", [],
             "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",

@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Domains;
 using Quorate.Model.Fencing;
+using Quorate.Model.Holdings;
 using Quorate.Model.Resources;
 
 namespace Quorate.Model.Configuration;
@@ -61,6 +62,9 @@ public sealed record ClusterConfiguration
     /// <summary>The services by name.</summary>
     public FrozenDictionary<ServiceName, ServiceDefinition> ServicesByName => Lookup.Services;
 
+    /// <summary>What the services hold.</summary>
+    public HoldingIndex Holdings => Lookup.Holdings;
+
     /// <summary>The nodes by name.</summary>
     public FrozenDictionary<NodeName, ClusterNode> NodesByName => Lookup.Nodes;
 
@@ -93,6 +97,8 @@ public sealed record ClusterConfiguration
                 : new[] { (On: pair.dependency.Target, Tied: pair.Name), (On: pair.Name, Tied: pair.dependency.Target) })
             .GroupBy(tie => tie.On)
             .ToFrozenDictionary(ties => ties.Key, ties => ties.Select(tie => tie.Tied).Distinct().Order().ToImmutableArray());
+
+        public HoldingIndex Holdings => field ??= new(_services);
 
         public bool IsFor(ClusterConfiguration other) =>
             _services == other.Services && _nodes == other.Nodes && _domains == other.FailoverDomains;

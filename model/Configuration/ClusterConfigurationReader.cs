@@ -41,6 +41,7 @@ public static class ClusterConfigurationReader
         }
 
         ClusterConfiguration configuration = Read(root, Digest(text), types, problems);
+        SharedHoldingCheck.Check(configuration, problems);
         var ineffective = problems.InLineOrder().ToLookup(problem => problem.Code == ProblemCode.IneffectiveAttribute);
         return new(configuration, [.. ineffective[false]])
         {

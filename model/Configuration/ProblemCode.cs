@@ -64,5 +64,6 @@ public static class ProblemCode
     public const string UnknownAttribute = "Q1062";
     public const string IneffectiveAttribute = "Q1063";
     public const string BadValue = "Q1064";
+    public const string SharedHolding = "Q1065";
     public const string HeuristicUnusable = "Q1085";
 }

@@ -18,7 +18,8 @@ public sealed class ConfigurationDelta
         var present = after.Resources.ToDictionary(Key);
         _definitions = old.Keys.Union(present.Keys)
             .ToDictionary(key => key, key => DefinitionDelta.Between(old.GetValueOrDefault(key), present.GetValueOrDefault(key)));
-        Services = new ServiceDeltas(before, after, Of).Find();
+        Services = [.. new ServiceDeltas(before, after, Of).Find()
+            .Select(found => found with { Rename = PureRename.Of(found, before, after) })];
         _services = Services.ToDictionary(service => service.Name);
         Elements = new ElementDeltas(before, after, Sorted()).Find();
     }

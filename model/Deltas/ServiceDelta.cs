@@ -28,6 +28,9 @@ public sealed record ServiceDelta
     /// <summary>What stops, in stop order, if the service runs.</summary>
     public required ImmutableArray<ResourceOperation> Down { get; init; }
 
+    /// <summary>Set if only names and spellings differ. <see cref="Down"/> and <see cref="Up"/> then apply only if the rename fails.</summary>
+    public PureRename? Rename { get; init; }
+
     /// <summary>True for a new service that nobody starts before it is enabled.</summary>
     public bool WaitsForEnable => Kind == ServiceDeltaKind.Added && After is { IsAutostart: false };
 

@@ -223,7 +223,7 @@ internal sealed partial class Guard
         refusal ??= _runs.TryBegin(session, begin.Id, async cancellation =>
         {
             await before;
-            await BeginAsync(session, begin, cancellation);
+            await (begin.RenamedFrom is { } old ? RenameAsync(session, begin, old, cancellation) : BeginAsync(session, begin, cancellation));
             begun.SetResult();
         });
         if (refusal is not null)
@@ -236,6 +236,13 @@ internal sealed partial class Guard
         {
             _begins[begin.Service] = begun.Task;
         }
+    }
+
+    private async Task RenameAsync(ExecutorSession session, GuardRequest.Begin begin, ServiceName old, CancellationToken cancellation)
+    {
+        string? refusal = await new JournalRename(_journal, _runner.Groups, _gate).RunAsync(
+            begin, old, () => cancellation.IsCancellationRequested ? "it was cancelled" : RefuseIncarnation(begin), HasLease);
+        Answer(session, begin.Id, NameOf(begin), refusal);
     }
 
     /// <summary>What of a service comes later has to wait for this.</summary>
@@ -302,7 +309,7 @@ internal sealed partial class Guard
         }
 
         bool isEmpty = !finish.IsStopProven
-            || await _containment.KillAsync(ContainedGroup.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
+            || await _containment.KillAsync(_runner.Groups.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
         string? refusal = isEmpty ? null : "the service is not stopped: one of its processes cannot be killed";
         lock (_gate)
         {

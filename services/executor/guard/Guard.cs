@@ -65,7 +65,8 @@ internal sealed partial class Guard
         }
 
         _incarnationEnding = new IncarnationEnding(
-            new ServiceStopping(_verifying, containment, log), containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
+            new ServiceStopping(_verifying, containment, runner.Groups, log),
+            containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
         {
             DeadlineChanged = _stopDeadline.Keep,
         };

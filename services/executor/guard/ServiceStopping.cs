@@ -14,7 +14,8 @@ namespace Quorate.Executor.Guard;
 /// Stops one journalled service and proves it: the stop actions in order, then the death of all its processes, then a monitor of
 /// each resource. Only the monitors' word counts (rule S9).
 /// </summary>
-internal sealed class ServiceStopping(VerifyingRunner runner, IContainment containment, Log log) : IServiceStopping
+internal sealed class ServiceStopping(VerifyingRunner runner, IContainment containment, ServiceGroups groups, Log log)
+    : IServiceStopping
 {
     private const int MonitorsAtOnceMax = 4;
 
@@ -41,7 +42,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
             }
         }
 
-        if (!await containment.KillAsync(ContainedGroup.Of(entry.Service), Left(times().Deadline)))
+        if (!await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline)))
         {
             return $"{entry.Service}: a process hangs in the kernel and cannot be killed";
         }
@@ -125,7 +126,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         });
 
         // A monitor that started something, or was cut, leaves nothing either.
-        bool isEmpty = await containment.KillAsync(ContainedGroup.Of(entry.Service), Left(times().Deadline));
+        bool isEmpty = await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline));
         ImmutableArray<string> found = [.. problems.OfType<string>()];
         return found.Length > 0 ? $"{entry.Service}: {string.Join("; ", found)}"
             : isEmpty ? null

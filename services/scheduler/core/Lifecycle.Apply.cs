@@ -29,6 +29,7 @@ public static partial class Lifecycle
 
         Decision decision = plan.Action switch
         {
+            _ when plan.Rename is { } step => ServiceRename.Apply(draft, step, plan.Reason),
             PlacementAction.Start or PlacementAction.TakeOver => ApplyStart(draft, plan),
             PlacementAction.Relocate => ApplyRelocate(draft, plan),
             PlacementAction.Migrate => ApplyMigrate(draft, plan),
@@ -60,7 +61,7 @@ public static partial class Lifecycle
     /// <summary>Even so an owner may just have been found ended; then the plan's words say why it is not started elsewhere.</summary>
     private static Decision ApplyNothing(Draft draft, ServicePlan plan)
     {
-        if (draft.IsChanged)
+        if (draft.IsChanged || (plan.IsReasonShown && plan.Reason != draft.Next.Reason))
         {
             draft.Become(draft.Next.State, plan.Reason);
         }

@@ -102,9 +102,16 @@ public static partial class Lifecycle
 
     private static void OnCondstarted(Draft draft, OperationEnded report, PendingOperation order)
     {
+        if (order.RenamedFrom is { } old)
+        {
+            ServiceRename.OnAnswer(draft, report, order, old);
+            return;
+        }
+
         switch (report.Outcome)
         {
             case OperationOutcome.Succeeded:
+                draft.Next = draft.Next with { RunsByVersion = order.ConfigurationVersion };
                 draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = order.ConfigurationDigest, PrunedFor = null, RefusedFor = null, StartFailures = 0, RetryAt = null };
                 draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)

@@ -106,7 +106,9 @@ public static partial class Lifecycle
                 return TakePartial(draft, report.Entry!); // there: IsPartialNews
             }
 
-            return runs || service.State != ServiceState.Started || !CountsAsAbsent(service, report) || draft.Situation.Membership.IsMaintenance
+            // The planner stops a removed service anyway, and a renamed one runs under its new name.
+            return runs || draft.Situation.Definition is null
+                || service.State != ServiceState.Started || !CountsAsAbsent(service, report) || draft.Situation.Membership.IsMaintenance
                 ? draft.Done("as expected")
                 : LostWithoutNotice(draft, report.Node);
         }

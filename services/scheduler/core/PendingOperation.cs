@@ -34,6 +34,9 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
     /// </summary>
     public string? RanBy { get; init; }
 
+    /// <summary>Of a condstart that renames a service: the service whose resources it takes over. Null for all else.</summary>
+    public Predecessor? RenamedFrom { get; init; }
+
     /// <summary>How often in a row its node refused it; each time it is asked again later than before (rule S13).</summary>
     public int Refusals { get; init; }
 

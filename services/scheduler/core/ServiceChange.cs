@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
+using Quorate.Model.Holdings;
 using Quorate.Model.Resources;
 
 namespace Quorate.Scheduler.Core;
@@ -17,17 +18,65 @@ namespace Quorate.Scheduler.Core;
 /// <param name="Reason">Why, as a sentence continues after the service's name.</param>
 public sealed record ServiceChange(ServiceChangeKind Kind, ImmutableSortedSet<string> Down, ImmutableSortedSet<string> Up, string Reason)
 {
+    /// <summary>What it holds by its older configuration and not by the active one.</summary>
+    internal ImmutableArray<Holding> GivenUp { get; init; } = [.. Down.Select(Holding.Named)];
+
+    /// <summary>The configuration by which it runs, or ran last.</summary>
+    internal ClusterConfiguration? Before { get; init; }
+
+    /// <summary>For a removed service: set if an added service is this one under another name.</summary>
+    public PureRename? Rename { get; init; }
+
+    /// <summary>True if its resources only get new names or spellings, and keep running.</summary>
+    public bool KeepsResources { get; init; }
+
     /// <summary>Finds what two configurations mean for a service that runs by the first of them; null for nothing.</summary>
     /// <param name="record">The service.</param>
     /// <param name="before">The configuration by which it runs.</param>
     /// <param name="after">The one in force.</param>
     /// <param name="delta">What lies between them.</param>
-    public static ServiceChange? Of(ServiceRecord record, ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta) =>
-        Between(before, after, delta, record.Name)
-        // What has stopped for one configuration is still to start when the next one is as the first was.
-        ?? (record.PrunedFor is null
-            ? null
-            : new ServiceChange(ServiceChangeKind.Adjust, [], [], "restarting resources that were stopped for a superseded configuration"));
+    public static ServiceChange? Of(ServiceRecord record, ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta)
+    {
+        ServiceChange? change = Between(before, after, delta, record.Name)
+            // What has stopped for one configuration is still to start when the next one is as the first was.
+            ?? (record.PrunedFor is null
+                ? null
+                : new(ServiceChangeKind.Adjust, [], [], "restarting resources that were stopped for a superseded configuration"));
+        if (delta.Find(record.Name) is not { Before: not null } found)
+        {
+            return change is null ? null : change with { Before = before };
+        }
+
+        ImmutableArray<Holding> kept = after.Holdings.Of(record.Name);
+        ImmutableArray<Holding> givenUp = before.Holdings.Of(record.Name).RemoveAll(held => kept.Any(held.IsLike));
+        change ??= givenUp.IsEmpty ? null : new(ServiceChangeKind.Defer, [], [], found.Reason);
+        if (change is null)
+        {
+            return null;
+        }
+
+        change = change with { Before = before, GivenUp = givenUp };
+        return found.Rename is not { } rename ? change
+            : rename.NewName == record.Name ? AsRename(change, record, rename.Obstacle, after)
+            // A renamed guest that cannot be handed over is stopped; left running, it could never start under its new name.
+            : change with { Rename = rename, Kind = record.Owner is null ? change.Kind : ServiceChangeKind.Stop };
+    }
+
+    /// <summary>An older executor refuses a rename, and so does one whose agents do not find their resources under the new names.</summary>
+    private static ServiceChange AsRename(ServiceChange change, ServiceRecord record, string? obstacle, ClusterConfiguration after)
+    {
+        if (record is not { State: ServiceState.Started, PrunedFor: null })
+        {
+            return change;
+        }
+
+        obstacle ??= record.RefusedFor == after.Digest ? $"{record.Owner} refused to rename them"
+            : record is { IsPartial: true } or { NotStarted: not null } ? "some of its resources are stopped"
+            : null;
+        return obstacle is null
+            ? new(ServiceChangeKind.Adjust, [], [], "it keeps running; only names change") { Before = change.Before, KeepsResources = true }
+            : change with { Reason = $"{change.Reason}; renamed resources restart because {obstacle}" };
+    }
 
     private static ServiceChange? Between(ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, ServiceName service)
     {

@@ -14,4 +14,7 @@ public enum ServiceChangeKind
 
     /// <summary>It is gone, and its type is one that no configuration stops: it runs on, and nothing looks after it any more.</summary>
     Release,
+
+    /// <summary>It is a guest that keeps running as it was started, and so keeps holding what its new definition no longer names.</summary>
+    Defer,
 }

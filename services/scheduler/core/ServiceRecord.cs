@@ -102,6 +102,12 @@ public sealed record ServiceRecord
     /// </summary>
     public string? RunsBy { get; init; }
 
+    /// <summary>The version of the newest configuration whose resources it was allowed to start; 0 if that is not known.</summary>
+    public int RunsByVersion { get; init; }
+
+    /// <summary>The service whose running resources it took over in a rename; null if it never did.</summary>
+    public Predecessor? RenamedFrom { get; init; }
+
     /// <summary>The digest of the configuration for which it has already stopped what that one no longer has as it is; null while it has not.</summary>
     public string? PrunedFor { get; init; }
 

@@ -61,7 +61,7 @@ public sealed class When_our_own_code_fails : IDisposable
         Failed = (_, _, _, _, _) => { },
         LeftStopped = (_, _) => { },
         WasLeftStopped = _ => [],
-        IsUsedByOthers = (_, _) => false,
+        Actors = new Dictionary<ServiceName, ServiceActor>(),
     };
 
     private static OperateService Order(NodeAction action, long epoch) => new()

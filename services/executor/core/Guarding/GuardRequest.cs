@@ -51,6 +51,12 @@ public abstract record GuardRequest
 
         /// <summary>As <see cref="Tree"/>: the monitors.</summary>
         public ImmutableArray<AgentInvocation> Monitor { get; init; } = [];
+
+        /// <summary>As <see cref="OperateService.RenamedFrom"/>. A rename needs no <see cref="Finish"/>; an older guard refuses it.</summary>
+        public ServiceName? RenamedFrom { get; init; }
+
+        /// <inheritdoc cref="OperateService.RenamedBelowEpoch"/>
+        public long RenamedBelowEpoch { get; init; }
     }
 
     /// <summary>The operation begun with this epoch ended; answered by <see cref="GuardReport.Done"/> once it is on disk.</summary>

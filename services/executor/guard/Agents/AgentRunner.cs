@@ -32,6 +32,8 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
     private readonly int _noInput = Libc.Open("/dev/null", Libc.OpenReadWrite | Libc.OpenCloseOnExec);
     private long _runs;
 
+    public ServiceGroups Groups { get; } = new();
+
     /// <summary>The agent's file; null, with the reason, where it cannot run.</summary>
     public string? Find(AgentInvocation invocation, out string problem) => lookup.Find(invocation, out problem);
 
@@ -120,7 +122,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         }
 
         // What keeps a shared file system mounted (FUSE) must outlive the service that happened to mount it.
-        ContainedGroup group = (SharedFileSystem.Is(invocation) ? ContainedGroup.SharedFileSystems : ContainedGroup.Of(service)).Run(Interlocked.Increment(ref _runs));
+        ContainedGroup group = (SharedFileSystem.Is(invocation) ? ContainedGroup.SharedFileSystems : Groups.Of(service)).Run(Interlocked.Increment(ref _runs));
         long started = Stopwatch.GetTimestamp();
         Started run;
         try

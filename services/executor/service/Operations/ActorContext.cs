@@ -57,11 +57,15 @@ internal sealed record ActorContext
     /// <summary>What was left stopped of a service since its start, as <c>type:name</c>.</summary>
     public required Func<ServiceName, ImmutableArray<string>> WasLeftStopped { get; init; }
 
-    /// <summary>True while another service that may run here has a resource (<c>type:name</c>) too.</summary>
-    public required Func<ServiceName, string, bool> IsUsedByOthers { get; init; }
+    /// <summary>The actors of all services that have had work here.</summary>
+    public required IReadOnlyDictionary<ServiceName, ServiceActor> Actors { get; init; }
 
     /// <summary>False while a restart of the executor would lose the service's newest operation.</summary>
     public Func<ServiceName, bool> IsRecorded { get; init; } = static _ => true;
+
+    /// <summary>True while another service that may run here has a resource (<c>type:name</c>) too.</summary>
+    public bool IsUsedByOthers(ServiceName service, string resource) =>
+        Actors.Any(other => other.Key != service && other.Value.Holds(resource));
 
     /// <summary>Tells that a running service is not well.</summary>
     public delegate void StatusFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail);

@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
 
@@ -34,20 +35,27 @@ internal sealed partial class ServiceActor
 
     private async Task<OperationResult> CondstartAsync(OperateService order, CancellationToken cancellation)
     {
+        if (order.RenamedFrom is { } old)
+        {
+            return await TakeOverAsync(order, old, cancellation);
+        }
+
         (ChangeLookup change, LocalTree? local) = await ChangeAsync(order, cancellation);
         if (change is not { Delta: { } delta, Tree: { } tree } || local is null)
         {
             return Unchanged(change.Problem);
         }
 
-        if (!delta.Down.IsEmpty)
+        LocalTree wanted = local.With(tree, order.ConfigurationDigest, order.ConfigurationVersion, order.Node);
+        bool isRename = !delta.Down.IsEmpty;
+        if (isRename && await context.Runner.Renames.ObstacleAsync(service, local, wanted, cancellation) is { } obstacle)
         {
-            return Unchanged($"{delta.Down[0].Node.Label} has to be stopped first");
+            return Unchanged($"{delta.Down[0].Node.Label} has to be stopped first: {obstacle}");
         }
 
         _checks = null;
-        LocalTree wanted = local.With(tree, order.ConfigurationDigest, order.ConfigurationVersion, order.Node);
-        OperationResult result = await context.Runner.CondstartAsync(order, delta.Up, wanted, () => _local = wanted, cancellation);
+        OperationResult result =
+            await context.Runner.CondstartAsync(order, isRename ? [] : delta.Up, wanted, () => _local = wanted, cancellation);
         BeginChecks();
         if (result.Outcome == OperationOutcome.Succeeded)
         {
@@ -55,6 +63,58 @@ internal sealed partial class ServiceActor
         }
 
         return result;
+    }
+
+    /// <summary>Takes over the resources of the service's old name. That name's actor does the work, between its own operations.</summary>
+    private async Task<OperationResult> TakeOverAsync(OperateService order, ServiceName oldName, CancellationToken cancellation)
+    {
+        TreeLookup lookup = await context.Trees.FindAsync(order, cancellation);
+        if (lookup.Tree is not { } tree)
+        {
+            return Unchanged(lookup.Problem);
+        }
+
+        if (MayRun || context.Actors.GetValueOrDefault(oldName) is not { MayRun: true } old)
+        {
+            return Unchanged(MayRun ? "it may run here already" : $"{oldName} does not run here");
+        }
+
+        LocalTree wanted = LocalTree.Of(tree, order) with { StartEpoch = order.Epoch };
+        TaskCompletionSource<Task<string?>> turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool isQueued = old.TryAdd(context.Stops, ended =>
+        {
+            Task<string?> renaming = old.HandOverAsync(order, wanted, this, ended);
+            turn.SetResult(renaming);
+            return renaming;
+        });
+        if ((isQueued ? await await turn.Task.WaitAsync(cancellation) : $"{oldName} is busy") is { } refusal)
+        {
+            return Unchanged(refusal);
+        }
+
+        BeginChecks();
+        return new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = $"renamed from {oldName}" };
+    }
+
+    /// <summary>Returns the reason for a refusal, or null. Afterwards this name has no resources, and a stop of it runs no agent.</summary>
+    private async Task<string?> HandOverAsync(OperateService order, LocalTree wanted, ServiceActor successor, CancellationToken cancellation)
+    {
+        if (!MayRun || _local is not { } local)
+        {
+            return $"{service} does not run here";
+        }
+
+        if ((await context.Runner.Renames.ObstacleAsync(service, local, wanted, cancellation)
+            ?? await context.Runner.Renames.JournalAsync(order, wanted, cancellation)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        // The successor first, so that a shared file system is never without a user.
+        successor.TakeStarted(wanted);
+        (_checks, _local) = (null, local with { Tree = null, Stop = [], Monitor = [], MountPoints = [] });
+        Volatile.Write(ref _mayRun, false);
+        return null;
     }
 
     private async Task<(ChangeLookup Change, LocalTree? Local)> ChangeAsync(OperateService order, CancellationToken cancellation) => MayRun && _local is { } local

@@ -15,6 +15,8 @@ internal sealed partial class TreeRunner
     private const string StartAction = "start";
     private const string ReconfigureAction = "reconfig";
 
+    public RenameRunner Renames => new(guard, this);
+
     /// <summary>Stops some resources of a running service, proves it, and only then has the journal forget them (rules S9 and S10).</summary>
     /// <param name="order">The condstop.</param>
     /// <param name="down">What stops, in stop order.</param>

@@ -218,7 +218,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
 
     private static OperationResult Refused(string reason) => new() { Outcome = OperationOutcome.Refused, Detail = reason };
 
-    private static GuardRequest.Begin BeginOf(OperateService order, LocalTree local) => new()
+    public static GuardRequest.Begin BeginOf(OperateService order, LocalTree local) => new()
     {
         Id = 0,
         Incarnation = order.Incarnation,

@@ -69,8 +69,6 @@ internal sealed partial class ExecutorSession
         }
     }
 
-    private bool IsUsedByOthers(ServiceName service, string resource) => _actors.Any(other => other.Key != service && other.Value.Holds(resource));
-
     private bool IsMountedForOthers(ServiceName service, string mountPoint) => _actors.Any(other => other.Key != service && other.Value.Uses(mountPoint));
 
     /// <summary>What an operator did meanwhile is not known: after maintenance everything that may run here is probed (rule S9).</summary>

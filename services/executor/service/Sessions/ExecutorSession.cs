@@ -76,7 +76,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
             IsRecorded = _store.IsWritten,
-            IsUsedByOthers = IsUsedByOthers,
+            Actors = _actors,
         };
         _heartbeats = new HeartbeatLoop(
             parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false), _reports);

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
-using System.Runtime.InteropServices;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
-using Quorate.Model.Resources;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -20,11 +18,12 @@ internal sealed class Board
     private readonly int[] _exclusives;
     private readonly IReadOnlyDictionary<ServiceName, List<Bond>> _bonds;
     private readonly Dictionary<ServiceName, NodeName?> _planned = [];
-    private Dictionary<string, List<ServiceName>>? _held;
 
     public Board(PlacementSituation situation)
     {
         Situation = situation;
+        Held = new(this);
+        Renames = new(this);
         _bonds = Bond.Of(situation.Configuration);
         Nodes = situation.Configuration.Nodes;
         _indexes = new(Nodes.Length);
@@ -64,6 +63,10 @@ internal sealed class Board
 
     public ImmutableArray<ClusterNode> Nodes { get; }
 
+    public HeldResources Held { get; }
+
+    public RenamePlanner Renames { get; }
+
     public ServiceRecord? Find(ServiceName name) => _records.GetValueOrDefault(name);
 
     /// <summary>True for what no plan is made for, although it may run.</summary>
@@ -89,64 +92,11 @@ internal sealed class Board
         seen.Add(service) && Situation.Configuration.FindService(service) is { } definition
         && definition.Needs.Any(needed => needed == other || NeedsInTurn(needed, other, seen));
 
-    /// <summary>
-    /// Why a service may not get all of its resources yet: another one, that runs by an older configuration, has to stop some of them first.
-    /// Null as a rule.
-    /// </summary>
-    public string? StillHeld(ServiceRecord record, ServiceDefinition definition)
-    {
-        if (Situation.Changes.IsEmpty)
-        {
-            return null;
-        }
-
-        _held ??= Held();
-        if (_held.Count == 0)
-        {
-            return null;
-        }
-
-        ImmutableSortedSet<string> gained = Situation.Changes.TryGetValue(record.Name, out ServiceChange? change) ? change.Up : [];
-        foreach (string label in gained.Union(Regained(record, definition)))
-        {
-            if (_held.TryGetValue(label, out List<ServiceName>? holders)
-                && holders.FirstOrDefault(holder => holder != definition.Name && (gained.Contains(label) || !HaveShared(record, holder))) is { Value: not null } holder)
-            {
-                return $"it waits until {holder} has stopped {label}, as the new configuration requires{Aside(holder)}";
-            }
-        }
-
-        return null;
-    }
+    /// <inheritdoc cref="HeldResources.WaitOf"/>
+    public string? StillHeld(ServiceRecord record, ServiceDefinition definition) => Held.WaitOf(record, definition);
 
     /// <summary>What to add where something waits for a service that is parked; empty for all others.</summary>
     public string Aside(ServiceName other) => IsParked(other) ? $"; {other} is excluded from placement, see quorate status" : "";
-
-    /// <summary>
-    /// What it starts although the configurations do not differ there: all of it where it runs nowhere, and where it gave up some of it for one that was replaced
-    /// since. Others may have got that meanwhile.
-    /// </summary>
-    private IEnumerable<string> Regained(ServiceRecord record, ServiceDefinition definition) =>
-        !MayRun(record) || record.PrunedFor is not null ? ResourceOrder.Start(definition.Tree).Select(node => node.Label) : [];
-
-    /// <summary>True where both had it by one configuration: what they shared they may go on sharing.</summary>
-    private bool HaveShared(ServiceRecord record, ServiceName holder) => record.RunsBy is { } digest && Find(holder)?.RunsBy == digest;
-
-    private Dictionary<string, List<ServiceName>> Held()
-    {
-        Dictionary<string, List<ServiceName>> held = new(StringComparer.Ordinal);
-        foreach ((ServiceName name, ServiceChange change) in Situation.Changes)
-        {
-            bool mayRun = Find(name) is { } record && MayRun(record)
-                && !(change.Kind == ServiceChangeKind.Adjust && record.PrunedFor == Situation.Configuration.Digest);
-            foreach (string label in mayRun ? change.Down : [])
-            {
-                (CollectionsMarshal.GetValueRefOrAddDefault(held, label, out _) ??= []).Add(name);
-            }
-        }
-
-        return held;
-    }
 
     /// <summary>Those that have to give way, and to whom.</summary>
     public Dictionary<ServiceRecord, ServiceName> Displaced { get; } = [];
@@ -195,7 +145,13 @@ internal sealed class Board
         : PlaceOf(record);
 
     /// <summary>True for what runs or may run somewhere.</summary>
-    public bool MayRun(ServiceRecord record) => PlaceOf(record) is not null || LiveNodeOf(record, record.Receiver) is not null;
+    public bool MayRun(ServiceRecord record) => NodeOf(record) is not null;
+
+    /// <summary>Where a service runs or may run; null for nowhere.</summary>
+    public NodeName? NodeOf(ServiceRecord record) => PlaceOf(record) ?? LiveNodeOf(record, record.Receiver);
+
+    /// <summary>Where this plan has placed a service; null if it has not.</summary>
+    public NodeName? PlannedNodeOf(ServiceRecord record) => _planned.GetValueOrDefault(record.Name);
 
     /// <summary>Why a node cannot take a service that its failover domain would let there; null when it can.</summary>
     /// <param name="index">The node.</param>
@@ -270,7 +226,7 @@ internal sealed class Board
         int exclusives = _exclusives[index] - (isThere && isExclusive ? 1 : 0);
         return exclusives > 0 ? RunsExclusive
             : isExclusive && others > 0 ? RunsOthers
-            : null;
+            : Held.ObjectionTo(record, Nodes[index].Name);
     }
 
     /// <summary>True for an objection of <see cref="Conflict"/>.</summary>

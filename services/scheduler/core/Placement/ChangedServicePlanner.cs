@@ -12,6 +12,11 @@ internal static class ChangedServicePlanner
     public static ServicePlan Changed(Case @case, ServiceChange change)
     {
         ServiceRecord record = @case.Record;
+        if (change.Kind == ServiceChangeKind.Defer)
+        {
+            return @case.LeaveAlone(change.Reason);
+        }
+
         if (@case.MustRest && record.RefusedFor == @case.Board.Situation.Configuration.Digest)
         {
             return @case.LeaveBusy("its owner refused the configuration change; retrying later");

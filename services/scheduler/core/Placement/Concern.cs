@@ -38,7 +38,7 @@ internal static class Concern
         foreach (ServiceDependency dependency in definition.Dependencies)
         {
             ServiceRecord? other = board.Find(dependency.Target);
-            if (dependency.Require == Requirement.Always
+            if (dependency.Require == Requirement.Always && other is not null && !board.Renames.RunsUnderOldName(other)
                 && other is { Journey: null, State: ServiceState.Stopped or ServiceState.Disabled or ServiceState.Failed or ServiceState.Uninitialized })
             {
                 return $"dependency missing: {dependency.Target} does not run";

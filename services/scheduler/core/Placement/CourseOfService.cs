@@ -11,6 +11,7 @@ internal sealed class CourseOfService(ServiceRecord before)
     private readonly List<string> _reasons = [];
     private readonly HashSet<NodeAction> _done = [];
     private ImmutableArray<NodeScore> _scores = [];
+    private bool _isRenamedInPlace;
 
     /// <summary>A decision moved it, for this reason.</summary>
     public void Says(string reason)
@@ -25,7 +26,8 @@ internal sealed class CourseOfService(ServiceRecord before)
     public void Follows(ServicePlan plan)
     {
         _scores = plan.Scores;
-        if (plan.Action is not (PlacementAction.LeaveAlone or PlacementAction.AwaitFencing))
+        _isRenamedInPlace |= plan.Rename is RenameStep.TakeOver or RenameStep.Retire;
+        if (plan.Rename is not null || plan.Action is not (PlacementAction.LeaveAlone or PlacementAction.AwaitFencing))
         {
             Says(plan.Reason);
         }
@@ -66,6 +68,7 @@ internal sealed class CourseOfService(ServiceRecord before)
 
     private ForecastAction Running(ServiceRecord after) => before.Owner switch
     {
+        null when _isRenamedInPlace && !_done.Contains(NodeAction.Start) => ForecastAction.Adjust,
         null => ForecastAction.Start,
         { } owner when owner != after.Owner => _done.Contains(NodeAction.Migrate) ? ForecastAction.Migrate : ForecastAction.Move,
         _ when _done.Contains(NodeAction.Stop) => ForecastAction.Restart,
@@ -76,7 +79,7 @@ internal sealed class CourseOfService(ServiceRecord before)
 
     private ForecastAction AtRest(OwnerStanding? standing) =>
         standing is not (null or OwnerStanding.Ended) ? ForecastAction.Wait
-        : before.Owner is not null ? ForecastAction.Stop
+        : before.Owner is not null && !_isRenamedInPlace ? ForecastAction.Stop
         : ForecastAction.None;
 
     /// <remarks>Source: messages #1 and #69: the distributed state stays as it is, and what runs stops with the leases.</remarks>

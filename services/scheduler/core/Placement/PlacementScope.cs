@@ -22,9 +22,10 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
         Queue<ServiceName> next = new(services.Concat(_exclusive));
         while (next.TryDequeue(out ServiceName name))
         {
-            if (found.Add(name) && _constraints.TryGetValue(name, out List<Bond>? constraints))
+            if (found.Add(name))
             {
-                constraints.ForEach(constraint => next.Enqueue(constraint.Other));
+                _constraints.GetValueOrDefault(name)?.ForEach(constraint => next.Enqueue(constraint.Other));
+                configuration.Holdings.RivalsOf(name).ToList().ForEach(next.Enqueue);
             }
         }
         return [.. found];

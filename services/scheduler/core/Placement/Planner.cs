@@ -18,7 +18,7 @@ public static class Planner
     public static PlacementPlan Plan(PlacementSituation situation, PlacementEvent cause)
     {
         Board board = new(situation);
-        List<ServiceRecord> concerned = [.. Concern.Of(situation, cause, board)];
+        List<ServiceRecord> concerned = board.Held.WithRivals(Concern.Of(situation, cause, board));
         Arrangements arrangements = Arrange(board, concerned, cause);
         HashSet<ServiceName> named = [.. concerned.Select(record => record.Name)];
         IEnumerable<ServiceRecord> inOrder = concerned.Concat(arrangements.Movers.Where(record => named.Add(record.Name)))
@@ -26,7 +26,8 @@ public static class Planner
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.Priority)
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))
             .ThenBy(record => record.Name);
-        List<ServicePlan> plans = [.. inOrder.Select(record => PlanOne(board, record, cause, arrangements))];
+        List<ServicePlan> plans = [.. inOrder.Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements))
+            .Select(board.Held.MarkWait)];
         plans.AddRange(board.Displaced.Where(pair => named.Add(pair.Key.Name)).Select(pair => Displaced(board, pair.Key, pair.Value, cause)));
         return new PlacementPlan([.. plans.OrderBy(plan => plan.Service)]);
     }

@@ -19,6 +19,12 @@ public sealed record ServicePlan
     /// <summary>Why, in plain words.</summary>
     public required string Reason { get; init; }
 
+    /// <summary>True if <see cref="Reason"/> becomes the service's reason although nothing else changes.</summary>
+    internal bool IsReasonShown { get; init; }
+
+    /// <summary>The step of a rename, which is applied in place of <see cref="Action"/>; null for none.</summary>
+    internal RenameStep? Rename { get; init; }
+
     /// <summary>The nodes that are still to be looked at once it is at rest; null when nothing changes about that.</summary>
     public ImmutableArray<NodeName>? Newcomers { get; init; }
 

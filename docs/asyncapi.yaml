@@ -1480,6 +1480,8 @@ components:
               losses:
               - 2026-01-31T12:00:00+00:00
               isFlapping: true
+              canSearch: true
+              isAdopting: true
     MessageRaisedEvent:
       name: MessageRaised
       summary: A component raised a numbered message. See docs/messages.md.
@@ -3550,6 +3552,12 @@ components:
               isFlapping:
                 type: boolean
                 description: True while three losses lie within the last hour.
+              canSearch:
+                type: boolean
+                description: True if the node responds to a search for running copies of a service.
+              isAdopting:
+                type: boolean
+                description: True after a join with --adopt, while the node has unmanaged services or another has never joined.
             required:
             - name
             - id

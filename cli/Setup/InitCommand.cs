@@ -14,16 +14,20 @@ internal static class InitCommand
             command.Options.Add(option);
         }
 
+        Option<bool> adopt = AdoptOption.Create();
+        command.Options.Add(adopt);
         return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
         {
             MachineRole role = MachineStore.FindCluster() is { } cluster
                 ? Resume(cluster, options.Digest(parsed))
                 : await BeginAsync(options, parsed, steps, cancellation);
+            await (parsed.GetValue(adopt) ? AdoptOption.ApplyAsync(steps) : Task.CompletedTask);
             await new MachineSetup(role.Node, role, steps, cancellation).RunAsync(isJoining: false);
             if (!steps.IsDryRun)
             {
                 Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
-                Console.WriteLine($"  quorate join {NodeCommand.IssueToken(NodeCommand.TokenSecondsDefault)}");
+                string join = parsed.GetValue(adopt) ? "quorate join --adopt" : "quorate join";
+                Console.WriteLine($"  {join} {NodeCommand.IssueToken(NodeCommand.TokenSecondsDefault)}");
             }
         });
     }

@@ -10,14 +10,16 @@ internal static class JoinCommand
     {
         Argument<string> argument = new("TOKEN") { Description = "From quorate init or quorate node token; - reads standard input." };
         Option<string?> node = new("--node") { Description = "This machine's node name. Default: its host name.", HelpName = "NAME" };
-        Command command = new("join", "Add this machine to a cluster that quorate init created.") { argument, node };
+        Option<bool> adopt = AdoptOption.Create();
+        Command command = new("join", "Add this machine to a cluster that quorate init created.") { argument, node, adopt };
         return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
         {
             string text = parsed.GetRequiredValue(argument);
             JoinToken token = JoinToken.Parse(text == "-" ? await Console.In.ReadLineAsync(cancellation) ?? "" : text);
             MachineRole role = MachineStore.FindCluster() is { } cluster
                 ? await ResumeAsync(cluster, token, parsed.GetValue(node), cancellation)
-                : await BeginAsync(token, parsed.GetValue(node) ?? Environment.MachineName, steps, cancellation);
+                : await BeginAsync(token, parsed.GetValue(node) ?? Environment.MachineName, parsed.GetValue(adopt), steps, cancellation);
+            await (parsed.GetValue(adopt) ? AdoptOption.ApplyAsync(steps) : Task.CompletedTask);
             await new MachineSetup(role.Node, role, steps, cancellation).RunAsync(isJoining: true);
         });
     }
@@ -33,7 +35,8 @@ internal static class JoinCommand
             $"this machine was set up as {self} of cluster {cluster.Name}. To start over, run: quorate node remove {self}");
     }
 
-    private static async Task<MachineRole> BeginAsync(JoinToken token, string node, SetupSteps steps, CancellationToken cancellation)
+    private static async Task<MachineRole> BeginAsync(
+        JoinToken token, string node, bool adopts, SetupSteps steps, CancellationToken cancellation)
     {
         string secret = MachineStore.FindState()?.Secret ?? AccessToken.NewSecret();
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
@@ -45,6 +48,7 @@ internal static class JoinCommand
         [
             (offer.Time - DateTimeOffset.UtcNow)?.Duration() > Certificates.ClockSkewMax
                 ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
+            adopts && !offer.CanAdopt ? $"{token.Server} runs a release that cannot adopt services; upgrade the servers first" : null,
             .. await Preflight.CheckAsync(role, cancellation),
             .. await Task.WhenAll(role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, cancellation))),
         ]);

@@ -12,6 +12,9 @@ internal sealed record SetupResponse
     /// <summary>After a check, the server's clock.</summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>After a check, true if the server's release supports <c>--adopt</c>.</summary>
+    public bool CanAdopt { get; init; }
+
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
     public ClusterRecord? Cluster { get; init; }
 

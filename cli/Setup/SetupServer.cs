@@ -50,7 +50,7 @@ internal static class SetupServer
                 string node = ClusterRecord.MatchHost(cluster.PlannedNodes, request.Node);
                 MachineRole role = MachineRole.Of(cluster.Admit(node, request.Secret, self), node);
                 Preflight.Require(role.IsServer ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, cancellation)] : []);
-                return new() { Role = role, Time = DateTimeOffset.UtcNow };
+                return new() { Role = role, Time = DateTimeOffset.UtcNow, CanAdopt = true };
             case SetupRequest.Join:
                 cluster = await new ServerPeers(cancellation).ChangeAsync(newest => newest.Admit(request.Node, request.Secret, self));
                 await BrokerAccounts.ImportAsync(cluster, cancellation);

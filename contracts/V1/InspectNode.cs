@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>A read-only query from a scheduler to an executor, which responds in <see cref="NodeInventory.Inspection"/>.</summary>
+/// <summary>A query from a scheduler to an executor, which responds in <see cref="NodeInventory.Inspection"/>.</summary>
 public sealed record InspectNode
 {
     /// <summary>Repeated in the response. The scheduler resends the query until its timeout of at most 30 s.</summary>
@@ -14,4 +14,10 @@ public sealed record InspectNode
 
     /// <summary>Requests the metadata of the OCF agent <c>PROVIDER:TYPE</c>, or with <c>*</c> the names of all.</summary>
     public string? Agent { get; init; }
+
+    /// <summary>Requests a search for running copies. The response is <see cref="NodeInventory.Findings"/>, not an inspection.</summary>
+    public SearchRequest? Search { get; init; }
+
+    /// <summary>The services in <see cref="NodeInventory.Unmanaged"/> that the node is to stop. There is no response.</summary>
+    public IReadOnlyList<ServiceName>? Strays { get; init; }
 }

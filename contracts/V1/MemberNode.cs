@@ -40,4 +40,10 @@ public sealed record MemberNode
 
     /// <summary>True while three losses lie within the last hour.</summary>
     public bool IsFlapping { get; init; }
+
+    /// <summary>True if the node responds to a search for running copies of a service.</summary>
+    public bool CanSearch { get; init; }
+
+    /// <summary>True after a join with <c>--adopt</c>, while the node has unmanaged services or another has never joined.</summary>
+    public bool IsAdopting { get; init; }
 }

@@ -54,4 +54,10 @@ public sealed record NodeHeartbeat
 
     /// <summary>True from joining until the node has run the <c>quorumd</c> heuristics, or has learned that there are none.</summary>
     public bool HeuristicsPending { get; init; }
+
+    /// <summary>True if the executor responds to <see cref="InspectNode.Search"/>. False from an older one.</summary>
+    public bool CanSearch { get; init; }
+
+    /// <summary>True from a join with <c>--adopt</c> until the node runs nothing outside cluster control.</summary>
+    public bool IsAdopting { get; init; }
 }

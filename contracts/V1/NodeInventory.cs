@@ -20,4 +20,10 @@ public sealed record NodeInventory
 
     /// <summary>Successful actions with output since the previous inventory.</summary>
     public IReadOnlyList<AgentRun>? Runs { get; init; }
+
+    /// <summary>Set in an additional inventory that responds to <see cref="InspectNode.Search"/>, wholly or in part.</summary>
+    public IReadOnlyList<CopyFinding>? Findings { get; init; }
+
+    /// <summary>The services that the node found outside cluster control and left for the scheduler to decide; null for none.</summary>
+    public IReadOnlyList<ServiceName>? Unmanaged { get; init; }
 }

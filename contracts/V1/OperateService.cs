@@ -49,4 +49,7 @@ public sealed record OperateService
 
     /// <summary>On a resent stop that an operator has confirmed meanwhile: scripts whose stop returns 0 count as stopped.</summary>
     public bool TrustsScripts { get; init; }
+
+    /// <summary>On a start: take over the running copy and run no start action. Refused unless the copy is complete.</summary>
+    public bool Adopts { get; init; }
 }

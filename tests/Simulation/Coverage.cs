@@ -23,7 +23,8 @@ internal static class Coverage
 
     /// <summary>The first seed whose schedule can notice this mutation.</summary>
     public static ulong FirstSeed(this Mutation broken) =>
-        broken is >= Mutation.NeverExtends and <= Mutation.OldVersionFencesByTime ? Schedule.FirstFailsafeSeed : 1;
+        broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
+        : broken is >= Mutation.NeverExtends and <= Mutation.OldVersionFencesByTime ? Schedule.FirstFailsafeSeed : 1;
 
     /// <summary>True where breaking the one breaks the other.</summary>
     public static bool Includes(this Mutation broken, Mutation rule) => broken == rule || (Parts.TryGetValue(broken, out Mutation[]? parts) && parts.Contains(rule));

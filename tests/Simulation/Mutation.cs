@@ -162,4 +162,7 @@ internal enum Mutation
 
     /// <summary>S15: the database lets a replica without failsafe fence an extendable lease by time.</summary>
     OldVersionFencesByTime,
+
+    /// <summary>S9: the search before a start overlooks a running copy.</summary>
+    SearchFindsNothing,
 }

@@ -10,6 +10,9 @@ internal static class Schedule
     /// <summary>Schedules from this seed on have failsafe, and faults aimed at it. Lower seeds play a cluster with failsafe off.</summary>
     public const ulong FirstFailsafeSeed = 1_000_001;
 
+    /// <summary>From this seed to the first with failsafe, nodes search before a start. Even seeds move guests by hand.</summary>
+    public const ulong FirstSearchSeed = 500_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -40,7 +43,8 @@ internal static class Schedule
         world.After(trouble, null, () =>
         {
             faults.Begin();
-            InjectUntil(world, failsafe is null ? faults.Inject : failsafe.Inject, healing);
+            Action inject = world.HasSearch && seed % 2 == 0 ? new HandMigration(cluster).Inject : faults.Inject;
+            InjectUntil(world, failsafe is null ? inject : failsafe.Inject, healing);
         });
         bool isHealed = false;
         bool isSettled = false;

@@ -173,6 +173,10 @@ internal static partial class Log
         Message = "Health check {Check} failed: {Reason}. Services avoid this node until the check passes")]
     public static partial void HealthCheckFailed(this ILogger logger, string check, string reason);
 
+    [LoggerMessage(EventId = 1393, Level = LogLevel.Error,
+        Message = "Cannot read or update {File}: {Reason}. Remove the file once this node's services are adopted")]
+    public static partial void AdoptionFileFailed(this ILogger logger, string file, string reason);
+
     [LoggerMessage(EventId = 1391, Level = LogLevel.Information, Message = "Health check {Check} passed")]
     public static partial void HealthCheckPassed(this ILogger logger, string check);
 

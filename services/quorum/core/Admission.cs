@@ -90,6 +90,8 @@ public static class Admission
             IsOnLeaseLossApplied = heartbeat.Promise.IsOnLeaseLossApplied,
             IsHandingOver = heartbeat.HandingOver,
             Problems = ReportedProblems.Of(heartbeat),
+            CanSearch = heartbeat.CanSearch,
+            IsAdopting = heartbeat.IsAdopting,
         };
     }
 
@@ -212,6 +214,8 @@ public static class Admission
             OnLeaseLoss = heartbeat.Promise.OnLeaseLoss ?? OnLeaseLoss.Stop,
             IsOnLeaseLossApplied = heartbeat.Promise.IsOnLeaseLossApplied,
             Problems = ReportedProblems.Of(heartbeat),
+            CanSearch = heartbeat.CanSearch,
+            IsAdopting = heartbeat.IsAdopting,
             Since = situation.Now,
             Reason = "joined",
         };

@@ -52,6 +52,12 @@ public sealed record LeaseRow
     /// <summary>True once it was told to stop: its services are to leave it before it does.</summary>
     public bool IsHandingOver { get; init; }
 
+    /// <inheritdoc cref="NodeHeartbeat.CanSearch"/>
+    public bool CanSearch { get; init; }
+
+    /// <inheritdoc cref="NodeHeartbeat.IsAdopting"/>
+    public bool IsAdopting { get; init; }
+
     /// <summary>The node's failed health checks; null if there are none.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
 

@@ -82,7 +82,12 @@ public static class Membership
         IEnumerable<MemberNode> removed = situation.Rows
             .Where(row => situation.Configuration.FindNode(row.Node) is null)
             .Select(row => MemberOf(new ClusterNode(row.Node, 0, 0), row, arbiter));
-        return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt)];
+        bool awaitsNodes = situation.Configuration.Nodes.Any(node => !rows.ContainsKey(node.Name));
+        return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt).Select(KeepAdopting)];
+
+        // A machine that has not joined may still run services, however long that takes and whichever node restarts meanwhile.
+        MemberNode KeepAdopting(MemberNode member) =>
+            awaitsNodes && previous.GetValueOrDefault(member.Name) is { IsAdopting: true } ? member with { IsAdopting = true } : member;
 
         MemberNode DateIt(MemberNode member) =>
             NodeStability.Date(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name)?.State, situation.Now);
@@ -102,6 +107,8 @@ public static class Membership
             OnLeaseLoss = row?.ConfirmedOnLeaseLoss ?? OnLeaseLoss.Stop,
             IsDrained = isHandingOver || arbiter.Drained.Contains(node.Name),
             IsHandingOver = isHandingOver,
+            CanSearch = row is { CanSearch: true },
+            IsAdopting = row is { IsAdopting: true },
             Problems = row is { State: LeaseState.Live } ? row.Problems : null,
             State = mustComeAnew ? NodeState.Lost : StateOf(row),
             Reason = mustComeAnew ? "held a lease when quorum dissolved; must stop its services and rejoin" : row?.Reason ?? "never joined",

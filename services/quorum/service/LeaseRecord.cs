@@ -14,7 +14,7 @@ internal sealed class LeaseRecord
         + "quorum_lease.failsafe_replicas, "
         + "quorum_lease.ttl_milliseconds, quorum_lease.stop_deadline_milliseconds, quorum_lease.watchdog_milliseconds, quorum_lease.is_self_fencing, "
         + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason, "
-        + "quorum_lease.problems";
+        + "quorum_lease.problems, quorum_lease.can_search, quorum_lease.is_adopting";
 
     public NodeName Node { get; set; }
 
@@ -44,6 +44,10 @@ internal sealed class LeaseRecord
 
     public long IsHandingOver { get; set; }
 
+    public long CanSearch { get; set; }
+
+    public long IsAdopting { get; set; }
+
     public DateTimeOffset Since { get; set; }
 
     public string Reason { get; set; } = "";
@@ -70,6 +74,8 @@ internal sealed class LeaseRecord
         OnLeaseLoss = Enum.Parse<OnLeaseLoss>(OnLeaseLoss, ignoreCase: true),
         IsOnLeaseLossApplied = IsOnLeaseLossApplied != 0,
         IsHandingOver = IsHandingOver != 0,
+        CanSearch = CanSearch != 0,
+        IsAdopting = IsAdopting != 0,
         Problems = Problems.Length == 0 ? null : JsonSerializer.Deserialize<NodeProblem[]>(Problems, JsonSerializerOptions.Web),
         Since = Since,
         Reason = Reason,

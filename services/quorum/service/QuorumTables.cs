@@ -77,5 +77,7 @@ internal static class QuorumTables
             CHECK (failsafe_replicas = '' OR state <> 'fenced' OR reason NOT LIKE 'its guard has ended%')
         """,
         "CREATE TABLE quorum_failsafe_report (subject TEXT NOT NULL, replica TEXT NOT NULL, PRIMARY KEY (subject, replica))",
+        "ALTER TABLE quorum_lease ADD COLUMN can_search INTEGER NOT NULL DEFAULT 0",
+        "ALTER TABLE quorum_lease ADD COLUMN is_adopting INTEGER NOT NULL DEFAULT 0",
     ];
 }

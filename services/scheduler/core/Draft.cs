@@ -46,10 +46,13 @@ internal sealed class Draft(ServiceSituation situation)
     }
 
     /// <summary>Orders something at the next epoch.</summary>
-    public void Order(NodeAction action, NodeName node, Incarnation incarnation, string reason, NodeName? peer = null)
+    public void Order(
+        NodeAction action, NodeName node, Incarnation incarnation, string reason, NodeName? peer = null,
+        CopySearch? search = null, bool adopts = false)
     {
         DateTimeOffset deadline = situation.Now + situation.Timeouts.After(action, attempt: 1);
-        Next = Next with { Epoch = Next.NextEpoch, Pending = PendingOn(action, node, incarnation, 1, deadline) with { Peer = peer } };
+        PendingOperation pending = PendingOn(action, node, incarnation, 1, deadline) with { Peer = peer, Search = search, Adopts = adopts };
+        Next = Next with { Epoch = Next.NextEpoch, Pending = pending };
         Send(reason);
     }
 
@@ -108,6 +111,12 @@ internal sealed class Draft(ServiceSituation situation)
     public void Send(string reason)
     {
         PendingOperation pending = Next.Pending ?? throw new InvariantViolation($"{Next.Name}: nothing is pending");
+        if (pending.Search is { } search)
+        {
+            _effects.AddRange(SearchBeforeStart.Requests(this, pending, search));
+            return;
+        }
+
         StopConfirmation.Revoke(this, pending.Node);
         Operate(pending, Next.PendingEpoch, reason);
     }
@@ -126,6 +135,7 @@ internal sealed class Draft(ServiceSituation situation)
             Peer = order.Peer,
             RenamedFrom = order.RenamedFrom?.Service,
             RenamedBelowEpoch = order.RenamedFrom?.NextEpoch ?? 0,
+            Adopts = order.Adopts,
             IsConfirmedStopped = isConfirmed,
             TrustsScripts = order.TrustsScripts,
             Generation = situation.Membership.Generation,
@@ -136,7 +146,9 @@ internal sealed class Draft(ServiceSituation situation)
     /// Gives the service to an incarnation and orders the start. Whoever calls has made sure that nobody else may run it; this is
     /// checked once more, because here is the one door to two owners (rules S8 and S11).
     /// </summary>
-    public void BeginStart(NodeName node, Incarnation incarnation, string reason, NodeName? migratedFrom = null)
+    public void BeginStart(
+        NodeName node, Incarnation incarnation, string reason, NodeName? migratedFrom = null,
+        CopySearch? search = null, bool adopts = false)
     {
         bool isRestart = Next.Owner == node && Next.OwnerIncarnation == incarnation && Next.Pending is null;
         if (!isRestart && (Next.Owner is not null || !Next.IsIdle))
@@ -173,7 +185,7 @@ internal sealed class Draft(ServiceSituation situation)
             RetryAt = null,
         };
         Become(ServiceState.Starting, reason);
-        Order(NodeAction.Start, node, incarnation, reason, migratedFrom);
+        Order(NodeAction.Start, node, incarnation, reason, migratedFrom, search, adopts);
     }
 
     /// <summary>Orders the owner to stop.</summary>
@@ -205,6 +217,8 @@ internal sealed class Draft(ServiceSituation situation)
         NotStarted = null,
         Newcomers = Next.Journey?.Target == Next.Owner ? Next.Newcomers : [],
     };
+
+    public void Add(Effect effect) => _effects.Add(effect);
 
     public void Answer(string requestId, ResultCode result, ImmutableArray<string> reasons) =>
         _effects.Add(new Effect.Answer(requestId, result, Next.Owner, reasons));

@@ -15,6 +15,12 @@ public abstract record Effect
     /// <summary>Send an order to the incarnation's own queue.</summary>
     public sealed record Operate(OperateService Command) : Effect;
 
+    /// <summary>Ask an incarnation whether it runs the service. The requests of one transaction are sent together.</summary>
+    public sealed record Search(NodeName Node, Incarnation Incarnation, string ConfigurationDigest, SearchedService Service) : Effect;
+
+    /// <summary>Have an incarnation stop its unmanaged copy of the service.</summary>
+    public sealed record StopStray(NodeName Node, Incarnation Incarnation, ServiceName Service) : Effect;
+
     /// <summary>Have a node cut off by its devices; the same request again changes nothing.</summary>
     public sealed record Fence(FenceNode Command) : Effect;
 

@@ -102,7 +102,7 @@ public static partial class Lifecycle
         }
 
         draft.Next = draft.Next with { Journey = service.Journey ?? new Journey(Intent.Start) };
-        draft.BeginStart(node, incarnation, plan.Reason);
+        draft.BeginStart(node, incarnation, plan.Reason, search: SearchBeforeStart.Prepare(draft, plan.IsChangedSinceLastRun));
         return draft.Done(plan.Reason);
     }
 
@@ -187,7 +187,9 @@ public static partial class Lifecycle
             return draft.Done("the plan is outdated: the service was evaluated already");
         }
 
-        draft.Next = draft.Next with { WasEvaluated = true, IsRemoved = false };
+        // A service that returns to the configuration may have been started by hand meanwhile.
+        OwedSearch? owed = draft.Next.OwedSearch ?? (draft.Next.IsRemoved ? new() : null);
+        draft.Next = draft.Next with { WasEvaluated = true, IsRemoved = false, OwedSearch = owed };
         draft.Become(ServiceState.Disabled, plan.Reason);
         return draft.Done(plan.Reason);
     }

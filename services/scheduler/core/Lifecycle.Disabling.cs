@@ -99,7 +99,7 @@ public static partial class Lifecycle
                 + $"quorate fence ack {receiver.Node}");
         }
 
-        if (UnverifiedMigration.TryConfirm(draft, command))
+        if (UnverifiedMigration.TryConfirm(draft, command) || SearchBeforeStart.TryConfirm(draft, command))
         {
             return draft.Done(draft.Next.Reason);
         }

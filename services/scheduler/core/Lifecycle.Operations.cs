@@ -30,6 +30,9 @@ public static partial class Lifecycle
             case NodeAction.Start when report.Outcome == OperationOutcome.Succeeded:
                 OnStarted(draft, report);
                 break;
+            case NodeAction.Start when report.Outcome == OperationOutcome.Refused && service.Pending is { Adopts: true }:
+                Adoption.OnRefused(draft, report);
+                break;
             case NodeAction.Start:
                 OnStartFailed(draft, report);
                 break;
@@ -88,8 +91,10 @@ public static partial class Lifecycle
     private static void OnStarted(Draft draft, OperationEnded report)
     {
         bool isBack = draft.Next.Journey is { Intent: Intent.Relocate } journey && journey.Origin == report.Node;
+        string how = draft.Next.Pending is { Adopts: true } ? "adopted" : "started";
         draft.Next = draft.Next with { Pending = null, StartFailures = 0, RetryAt = null, StartEndedAt = report.EndedAt };
-        draft.Become(ServiceState.Started, isBack ? $"could not move; started on {report.Node} again" : $"started on {report.Node}");
+        draft.Next = draft.Next with { OwedSearch = null };
+        draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
         draft.EndJourney(isBack ? ResultCode.Relocated : ResultCode.Success, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty || IsBehind(draft) || draft.Situation.Membership.IsDrained(report.Node))
         {
@@ -172,7 +177,8 @@ public static partial class Lifecycle
         bool recovers = draft.Next.Journey?.Intent == Intent.Recover;
         draft.Next = draft.Next with { Pending = null, LastOwner = report.Node };
         draft.Become(recovers ? ServiceState.Recovering : ServiceState.Stopped, $"stopped on {report.Node}");
-        draft.BeginStart(report.Node, report.Incarnation, recovers ? $"restarting on {report.Node} after a failure" : $"restarting on {report.Node}");
+        string reason = recovers ? $"restarting on {report.Node} after a failure" : $"restarting on {report.Node}";
+        draft.BeginStart(report.Node, report.Incarnation, reason, search: SearchBeforeStart.Prepare(draft, isChanged: false));
     }
 
     /// <summary>What follows once nobody runs the service: the journey says.</summary>

@@ -146,7 +146,7 @@ public static partial class Lifecycle
     /// </summary>
     private static bool IsMissed(Draft draft, ServiceEvent.InventoryReported report)
     {
-        if (draft.Next.Pending is not { Attempt: > 0, AwaitsFencing: false } pending
+        if (draft.Next.Pending is not { Attempt: > 0, AwaitsFencing: false, Search: null } pending
             || pending.Node != report.Node || pending.Incarnation != report.Incarnation)
         {
             return false;

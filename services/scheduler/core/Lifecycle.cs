@@ -30,6 +30,10 @@ public static partial class Lifecycle
             ServiceEvent.StatusFailed failed => OnStatusFailed(draft, failed.Report),
             ServiceEvent.DeadlineDue => OnDeadline(draft),
             ServiceEvent.InventoryReported report => OnInventory(draft, report),
+            ServiceEvent.CopySearched report when draft.Next.State == ServiceState.Started =>
+                Adoption.OnOwnerSearched(Settled(draft), report),
+            ServiceEvent.CopySearched report => SearchBeforeStart.OnFinding(Settled(draft), report),
+            ServiceEvent.CopyReported report => Adoption.OnUnmanaged(Settled(draft), report),
             ServiceEvent.OwnerEnded ended => OnOwnerEnded(draft, ended),
             _ => throw new InvariantViolation($"unknown event {cause.GetType().Name}"),
         });
@@ -83,6 +87,12 @@ public static partial class Lifecycle
                 AfterStop(draft, pending.Node, $"{pending.Node} left, restarted or was fenced, which confirms the stop");
             }
         }
+    }
+
+    private static Draft Settled(Draft draft)
+    {
+        Settle(draft);
+        return draft;
     }
 
     private static bool HasEnded(Draft draft, NodeName node, Incarnation incarnation) =>
@@ -147,6 +157,11 @@ public static partial class Lifecycle
         if (draft.Next.Pending is not { } pending || !draft.Situation.Timeouts.IsDue(pending, draft.Situation.Now))
         {
             return draft.Done("no deadline is due");
+        }
+
+        if (pending.Search is { } search)
+        {
+            return SearchBeforeStart.OnDeadline(draft, pending, search);
         }
 
         int attempt = pending.Attempt + 1;

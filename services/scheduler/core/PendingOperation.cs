@@ -20,6 +20,12 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
     /// <summary>The other node of a migration; null for all else.</summary>
     public NodeName? Peer { get; init; }
 
+    /// <summary>Set while a start is withheld until the nodes have been searched.</summary>
+    public CopySearch? Search { get; init; }
+
+    /// <inheritdoc cref="OperateService.Adopts"/>
+    public bool Adopts { get; init; }
+
     /// <summary>Its version.</summary>
     public int ConfigurationVersion { get; init; }
 

@@ -29,6 +29,12 @@ public abstract record ServiceEvent
     /// <param name="Sequence">Grows within that life, by the node's own clock; without it newer than all it ever did.</param>
     public sealed record InventoryReported(NodeName Node, Incarnation Incarnation, InventoryEntry? Entry, long Sequence = long.MaxValue) : ServiceEvent;
 
+    /// <summary>A node responded to a search.</summary>
+    public sealed record CopySearched(NodeName Node, Incarnation Incarnation, CopyFinding Finding) : ServiceEvent;
+
+    /// <summary>A node runs the service outside cluster control and has left it running.</summary>
+    public sealed record CopyReported(NodeName Node, Incarnation Incarnation) : ServiceEvent;
+
     /// <summary>The membership may have ended an incarnation this service depends on (owner or hold); it says whether it has.</summary>
     public sealed record OwnerEnded(NodeName Node, Incarnation Incarnation) : ServiceEvent;
 }

@@ -90,6 +90,9 @@ public sealed record ServiceRecord
 
     public Journey? Journey { get; init; }
 
+    /// <summary>Set while the next start needs a search because an earlier one was blocked or interrupted.</summary>
+    public OwedSearch? OwedSearch { get; init; }
+
     /// <summary>Nodes that came up while it was busy on its owner, in name order: looked at as soon as it is at rest there.</summary>
     public ImmutableArray<NodeName> Newcomers { get; init; } = [];
 

@@ -368,7 +368,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    private Task SendAsync<T>(T message, Incarnation? incarnation = null) where T : class =>
+    public Task SendAsync<T>(T message, Incarnation? incarnation = null) where T : class =>
         _peer!.Services.GetRequiredService<IBusSender>().TrySendAsync(message, $"executor.n1.{incarnation ?? View.Incarnation}?durable=false");
 
     private static string ExampleAgents()

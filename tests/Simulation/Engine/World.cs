@@ -29,6 +29,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
     public bool HasFailsafe { get; } = seed >= Schedule.FirstFailsafeSeed;
 
+    /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
+    public bool HasSearch { get; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed;
+
     public bool IsTold => transcript is not null;
 
     /// <summary>Called with each life that ended, so that its sessions and deliveries end too.</summary>

@@ -128,6 +128,7 @@ internal sealed class ExecutorProcess
         ProvenEnded = _guard.ProvenEnded,
         FailsafeReplicas = _lease.Failsafe.Promise?.Current.Ids,
         HasHeldLease = _hasInheritedLease || _lease.IsAdmitted,
+        CanSearch = _world.HasSearch,
     };
 
     private void Review()
@@ -153,6 +154,9 @@ internal sealed class ExecutorProcess
                 break;
             case OperateService order:
                 _work.Take(_world.Breaks(Mutation.IncarnationUnchecked) ? order with { Incarnation = Incarnation } : order, mayWait: true);
+                break;
+            case InspectNode { Search: { } search }:
+                _work.Search(search);
                 break;
             case QuorumDissolved dissolved when Lease.IsWithdrawnBy(dissolved):
                 GiveUp("quorum dissolved");
@@ -223,11 +227,17 @@ internal sealed class ExecutorProcess
     private void TellInventory()
     {
         _lastInventory = _machine.Clock;
+        PublishInventory(findings: null);
+    }
+
+    public void PublishInventory(IReadOnlyList<CopyFinding>? findings)
+    {
         Publish(new NodeInventory
         {
             Node = _machine.Name,
             Incarnation = Incarnation,
-            Sequence = _lastInventory,
+            Sequence = _machine.Clock,
+            Findings = findings,
             Services =
             [
                 .. _machine.Operations.Taken.Values.Select(taken => new InventoryEntry

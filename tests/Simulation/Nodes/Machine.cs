@@ -192,6 +192,15 @@ internal sealed class Machine
         }
     }
 
+    /// <summary>Moves a guest without the cluster. At the target it belongs to no incarnation, so no guard stops it.</summary>
+    public void MigrateByHand(ServiceName guest, Machine target)
+    {
+        End(guest, $"moved by hand to {target.Name}");
+        target.Run(guest, new Incarnation("no incarnation"), _versions[guest]);
+    }
+
+    public void Adopt(ServiceName service, Incarnation incarnation) => Run(service, incarnation, _versions[service]);
+
     /// <summary>Ends what runs of a service.</summary>
     /// <param name="service">Which.</param>
     /// <param name="how">For the transcript.</param>

@@ -64,6 +64,24 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
         }
     }
 
+    /// <summary>Each probe takes its turn among the operations of its service.</summary>
+    public void Search(SearchRequest request)
+    {
+        foreach (SearchedService searched in request.Services)
+        {
+            Line(searched.Service, async () =>
+            {
+                await AgentAsync();
+                bool runs = _machine.Running.ContainsKey(searched.Service) && !_world.Breaks(Mutation.SearchFindsNothing);
+                CopyProbe probe = new(runs ? [new FoundResource { Resource = "script" }] : [], IsComplete: runs, Problem: null)
+                {
+                    IsJournaled = _machine.Journal.GetValueOrDefault(searched.Service) is { StartEpoch: > 0, IsStopProven: false },
+                };
+                executor.PublishInventory([(_machine.Cluster.StartFails() ? CopyProbe.Failed("no answer") : probe).ToFinding(searched)]);
+            });
+        }
+    }
+
     /// <summary>The lease is there, or was waited for long enough.</summary>
     public void LeaseGranted()
     {
@@ -83,7 +101,7 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
 
         foreach (OperateService order in Taken.Values.Where(taken => taken.IsBusy).Select(taken => taken.Order).ToList())
         {
-            Line(order.Service, () => order.Action == NodeAction.Start ? ResumeAsync(order) : OperateAsync(order));
+            Line(order.Service, () => order is { Action: NodeAction.Start, Adopts: false } ? ResumeAsync(order) : OperateAsync(order));
         }
     }
 
@@ -133,6 +151,7 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
     {
         OperationResult result = order.Action switch
         {
+            NodeAction.Start when order.Adopts => await AdoptAsync(order),
             NodeAction.Start => await StartAsync(order),
             NodeAction.Stop => await StopAsync(order),
             NodeAction.Receive or NodeAction.Migrate => await MigrateAsync(order),
@@ -178,6 +197,25 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
             ? new OperationResult { Outcome = OperationOutcome.Failed, Resource = "script", ExitCode = 1 }
             : new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true };
         return await FinishAsync(order, result, isStopProven: false);
+    }
+
+    private async Task<OperationResult> AdoptAsync(OperateService order)
+    {
+        await AgentAsync();
+        if (!_machine.Running.ContainsKey(order.Service))
+        {
+            bool isJournaled = _machine.Journal.GetValueOrDefault(order.Service)?.StartEpoch == order.Epoch;
+            return Refused("it no longer runs there") with { Outcome = isJournaled ? OperationOutcome.Failed : OperationOutcome.Refused };
+        }
+
+        if (guard.Begin(BeginOf(order)) is { } refusal)
+        {
+            return Refused(refusal);
+        }
+
+        _machine.Adopt(order.Service, executor.Incarnation);
+        OperationResult adopted = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true };
+        return await FinishAsync(order, adopted, isStopProven: false);
     }
 
     private async Task<OperationResult> StopAsync(OperateService order)

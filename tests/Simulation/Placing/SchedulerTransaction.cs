@@ -138,6 +138,10 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
             }
             saga.Effects.ToList().ForEach(Write);
         }
+        foreach ((NodeName node, Incarnation incarnation, InspectNode query) in SearchBatches.Of(sagas))
+        {
+            work.Send(cluster.QueueOf(node, incarnation), query);
+        }
     }
 
     public async Task<bool> OfferInventoryAsync(NodeInventory inventory, DateTimeOffset now)

@@ -43,6 +43,18 @@ public sealed class When_the_membership_is_evaluated
         Assert.Equal(isQuorate, next?.Membership.IsQuorate);
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void An_adoption_lasts_until_every_configured_node_has_joined(int joined, bool isAdopting)
+    {
+        MembershipChanged before = Present(Cluster.Quorate, [All[0] with { IsAdopting = true }]);
+
+        MembershipTransition? next = Cluster.Evaluate(Cluster.Quorate, before, TimeSpan.Zero, Three, All[..joined]);
+
+        Assert.Equal(isAdopting, next?.Membership.Nodes[0].IsAdopting);
+    }
+
     [Fact]
     public void Nothing_changed_is_no_generation()
     {

@@ -61,6 +61,11 @@ internal sealed partial class Cluster
     /// <summary>Told to stop, and drained by that.</summary>
     public HashSet<string> HandingOver { get; } = [];
 
+    /// <summary>The nodes whose executors respond to a search; the others are of an older release.</summary>
+    public HashSet<string> Searching { get; } = [];
+
+    public HashSet<string> Adopting { get; } = [];
+
     public HashSet<ServiceName> Parked { get; } = [];
 
     public ClusterConfiguration Configuration => _inForce ?? new()
@@ -83,6 +88,8 @@ internal sealed partial class Cluster
         Votes = 1,
         Incarnation = _states[node.Name].Incarnation,
         Since = Since.GetValueOrDefault(node.Name.Value, Start),
+        CanSearch = Searching.Contains(node.Name.Value),
+        IsAdopting = Adopting.Contains(node.Name.Value),
         IsDrained = Drained.Contains(node.Name.Value) || HandingOver.Contains(node.Name.Value),
         IsHandingOver = HandingOver.Contains(node.Name.Value),
     }), IsMaintenance, IsLocked);

@@ -49,7 +49,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     public void Publish<T>(T message) where T : class
     {
         Channel<Func<CancellationToken, Task<bool>>> lane =
-            message is NodeInventory { Inspection: not null } ? _inspections
+            message is NodeInventory { Inspection: not null } or NodeInventory { Findings: not null } ? _inspections
             : message is NodeHeartbeat or NodeInventory ? _rhythm : _answers[LaneOf(message)];
         string? trace = Traces.Here;
         lane.Writer.TryWrite(cancellation => PublishAsync(message, trace, cancellation));

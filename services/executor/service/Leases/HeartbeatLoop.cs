@@ -200,6 +200,8 @@ internal sealed class HeartbeatLoop(
         HeuristicsPending = parts.Health.AreHeuristicsPending,
         Problems = parts.Health.Problems,
         Leaving = isLeaving,
+        CanSearch = true,
+        IsAdopting = parts.Adoption.IsOpen,
     };
 
     private async Task SendAsync(NodeHeartbeat heartbeat, TimeSpan patience, CancellationToken cancellation)
@@ -282,6 +284,9 @@ internal sealed class HeartbeatLoop(
         }
     }
 
+    /// <summary>Sends the findings of a search in an additional inventory.</summary>
+    public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(BootClock.Milliseconds, null, null, findings);
+
     private void TellInventory()
     {
         long now = BootClock.Milliseconds;
@@ -289,7 +294,8 @@ internal sealed class HeartbeatLoop(
         PublishInventory(now, null, reports.Take());
     }
 
-    private void PublishInventory(long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs)
+    private void PublishInventory(
+        long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs, IReadOnlyList<CopyFinding>? findings = null)
     {
         parts.Bus.Publish(new NodeInventory
         {
@@ -300,6 +306,8 @@ internal sealed class HeartbeatLoop(
             AcceptsInspection = true,
             Inspection = inspection,
             Runs = runs,
+            Findings = findings,
+            Unmanaged = parts.Adoption.Unmanaged,
         });
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts.Catalogue;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
@@ -10,6 +11,27 @@ namespace Quorate.Executor.Service.Operations;
 /// <remarks>What runs here of a service although nobody ordered it. Source: rgmanager.md 4.2, stop-before-start.</remarks>
 internal sealed partial class ServiceActor
 {
+    private CopyFinder Copies => field ??= new(service, context);
+
+    /// <summary>Probes for a copy that the cluster has not started. Takes its turn among the service's operations.</summary>
+    /// <param name="tree">The service as it is configured.</param>
+    public Task<CopyProbe> FindCopyAsync(ResourceNode tree)
+    {
+        TaskCompletionSource<CopyProbe> found = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool isAdded = TryAdd(context.Looks, async cancellation =>
+        {
+            try
+            {
+                found.TrySetResult(await Copies.ProbeAsync(tree, cancellation) with { IsJournaled = MayRun });
+            }
+            finally
+            {
+                found.TrySetResult(CopyProbe.Failed("the probe was interrupted"));
+            }
+        });
+        return isAdded ? found.Task : Task.FromResult(CopyProbe.Failed("too many operations are queued for the service"));
+    }
+
     /// <summary>
     /// Asks whether it runs here, and stops it then. Takes its turn among the service's orders; one that came before says what is to be, and nothing is asked.
     /// </summary>
@@ -32,6 +54,28 @@ internal sealed partial class ServiceActor
         return isAdded ? known.Task : Task.FromResult(true);
     }
 
+    /// <summary>The copy is probed again, because it may have moved or stopped since the search. Nothing is ever started here.</summary>
+    private async Task<OperationResult> AdoptCopyAsync(OperateService order, CancellationToken cancellation)
+    {
+        TreeLookup lookup = await context.Trees.FindAsync(order, cancellation);
+        CopyProbe probe = lookup.Tree is null ? CopyProbe.Failed(lookup.Problem) : await Copies.ProbeAsync(lookup.Tree, cancellation);
+        if (lookup.Tree is not { } tree || !probe.IsComplete)
+        {
+            // After a restart of the executor the adoption may be journaled already, and only a stop undoes that.
+            OperationOutcome outcome = _startEpoch == order.Epoch ? OperationOutcome.Failed : OperationOutcome.Refused;
+            return new OperationResult { Outcome = outcome, Detail = probe.Problem ?? "it no longer runs there completely" };
+        }
+
+        LocalTree local = LocalTree.Of(tree, order);
+        OperationResult result = await context.Runner.AdoptAsync(order, local, tree, () => TakeStarted(local), cancellation);
+        if (result.Outcome == OperationOutcome.Succeeded)
+        {
+            BeginChecks();
+        }
+
+        return result;
+    }
+
     private async Task<bool> TryStopStrayAsync(ResourceNode tree, CancellationToken cancellation)
     {
         ImmutableArray<AgentInvocation> monitors = Own(ProbePlan.Of(tree));
@@ -45,6 +89,7 @@ internal sealed partial class ServiceActor
         if (await context.Runner.StopStrayAsync(service, Own(StopPlan.Of(tree)), monitors, cancellation) is { } problem)
         {
             context.Logger.StrayNotStopped(service.Value, context.Node.Value, problem);
+            await Copies.NoteSurvivorsAsync(tree, cancellation);
         }
 
         return true;

@@ -170,7 +170,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         context.Logger.OperationBegins(order.Action, service.Value, order.Epoch, order.Reason);
         OperationResult result = order.Action switch
         {
-            NodeAction.Start => await StartAsync(order, cancellation),
+            NodeAction.Start => await (order.Adopts ? AdoptCopyAsync(order, cancellation) : StartAsync(order, cancellation)),
             NodeAction.Stop => await StopAsync(order, cancellation),
             NodeAction.Probe => await ProbeAsync(order, cancellation),
             NodeAction.Convalesce => await ConvalesceAsync(cancellation),
@@ -286,7 +286,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
         // What a condstart had done when its executor died is not known; one that had not begun is begun now.
         bool isHalfDone = order.Action == NodeAction.Start || (order.Action == NodeAction.Condstart && journal?.Epoch == order.Epoch);
-        if (!isHalfDone)
+        if (!isHalfDone || order.Adopts)
         {
             // Stopping and probing again is the same operation: each ends in the same proof.
             await OperateAsync(order, cancellation);

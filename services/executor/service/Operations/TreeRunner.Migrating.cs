@@ -36,6 +36,32 @@ internal sealed partial class TreeRunner
         return await FinishAsync(order, expected, done, isStopProven: false, cancellation);
     }
 
+    /// <summary>Journals a start of what already runs, and runs no start action.</summary>
+    public async Task<OperationResult> AdoptAsync(
+        OperateService order, LocalTree local, ResourceNode tree, Action begun, CancellationToken cancellation)
+    {
+        if (await TryBeginAsync(order, local, cancellation) is { } refused)
+        {
+            return refused;
+        }
+
+        begun();
+
+        // The guard records a guest's name at a start or validation, so that it can stop the guest without its definition.
+        foreach (AgentInvocation validation in ResourceOrder.Start(tree).Select(node => InvocationOf.Action(node, ValidateAction))
+            .OfType<AgentInvocation>().Where(run => run.Type == "VirtualDomain"))
+        {
+            await RunAsync(order.Service, OnNode.Named(validation, order.Node), cancellation);
+        }
+
+        OperationResult done = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail = "adopted the running copy" };
+        return await FinishAsync(order, local, done, isStopProven: false, cancellation);
+    }
+
+    /// <summary>Runs one monitor.</summary>
+    public Task<AgentResult> MonitorAsync(ServiceName service, AgentInvocation monitor, CancellationToken cancellation) =>
+        RunAsync(service, monitor, cancellation);
+
     /// <summary>Has the agent move the service away, and then proves by its monitors that it runs here no more (rule S9).</summary>
     public async Task<OperationResult> MigrateAsync(OperateService order, LocalTree local, ResourceNode resource, NodeName target, CancellationToken cancellation)
     {

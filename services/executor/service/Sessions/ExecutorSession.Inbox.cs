@@ -1,11 +1,14 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Sessions;
 
 /// <remarks>What the incarnation's queue brings.</remarks>
 internal sealed partial class ExecutorSession
 {
+    private CopySearches Searches => LazyInitializer.EnsureInitialized(ref field, () => new(LoadAsync, FindCopyAsync, _heartbeats.Respond));
+
     /// <inheritdoc/>
     public void Connected() => _heartbeats.TellAgain();
 
@@ -47,8 +50,26 @@ internal sealed partial class ExecutorSession
     /// <inheritdoc/>
     public Task TakeAsync(InspectNode query, CancellationToken cancellation)
     {
-        _inspector.Take(query, _work.Token);
+        if (query.Search is { } search)
+        {
+            Searches.Take(search, _work.Token);
+        }
+        else if (query.Strays is { } strays)
+        {
+            _strays.Writer.TryWrite(strays);
+        }
+        else
+        {
+            _inspector.Take(query, _work.Token);
+        }
+
         return Task.CompletedTask;
+    }
+
+    private async Task<ClusterConfiguration?> LoadAsync(string digest, CancellationToken cancellation)
+    {
+        RequestConfiguration request = new() { Digest = digest, Node = _greeting.Node, Incarnation = _greeting.Incarnation };
+        return (await _parts.Configurations.GetAsync(digest, () => _parts.Bus.Publish(request), cancellation))?.Configuration;
     }
 
     /// <summary>Takes orders until cancelled. A queue that brings nothing is connected anew: the arbiter would give up a node that stays deaf, and all that it runs.</summary>

@@ -1,4 +1,7 @@
+using System.Threading.Channels;
 using Quorate.Contracts;
+using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Operations;
 using Quorate.Model.Configuration;
@@ -17,7 +20,12 @@ internal sealed partial class ExecutorSession
     /// <summary>A unit that is just starting is asked again after a pause, so often.</summary>
     private const int LooksMax = 60;
 
+    private const int StrayRequestsMax = 8;
+
     private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Requests to stop unmanaged copies. The scheduler repeats one that is dropped.</summary>
+    private readonly Channel<IReadOnlyList<ServiceName>> _strays = Channel.CreateBounded<IReadOnlyList<ServiceName>>(StrayRequestsMax);
 
     /// <summary>True where an operator works on the cluster, and may have started something himself: then the look comes after that.</summary>
     private bool _owesLook;
@@ -27,7 +35,12 @@ internal sealed partial class ExecutorSession
         string[] directories = [_parts.Settings.StateDirectory, _greeting.StateDirectory ?? _parts.Settings.StateDirectory];
         _running.Add(new StateDiskCheck(_parts.Health, [.. directories.Distinct()]).RunAsync(cancellation).SettleAsync());
         _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
-        if (_greeting is { IsFirst: true, Entries: 0, LeaseDeadlineMilliseconds: 0 })
+        _parts.Adoption.Resume();
+        if (_parts.Adoption.IsOpen)
+        {
+            _running.Add(Task.Run(() => ReportAsync(static _ => true).SettleAsync(), CancellationToken.None));
+        }
+        else if (_greeting is { IsFirst: true, Entries: 0, LeaseDeadlineMilliseconds: 0 })
         {
             Volatile.Write(ref _owesLook, _greeting.OnLeaseLoss == OnLeaseLoss.Maintenance);
             if (!_owesLook)
@@ -42,30 +55,81 @@ internal sealed partial class ExecutorSession
     }
 
     /// <summary>Ends when no service of the cluster runs here that nobody ordered, or with the incarnation's work.</summary>
-    private async Task LookAsync()
-    {
-        if (_parts.Configurations.FindLast(_parts.Settings.ConfigurationFile) is { } configuration && configuration.FindNode(_greeting.Node) is not null)
-        {
-            await Task.WhenAll(configuration.Services.Select(LookAsync)).SettleAsync();
-        }
-    }
+    private Task LookAsync() => Task.WhenAll(ConfiguredServices().Select(LookAsync)).SettleAsync();
+
+    /// <summary>A guest may have been migrated here by hand, which only the scheduler can tell from a second copy.</summary>
+    private Task LookAfterMaintenanceAsync() =>
+        Task.WhenAll([ReportAsync(HasGuest), .. ConfiguredServices().Where(service => !HasGuest(service)).Select(LookAsync)]).SettleAsync();
+
+    private static bool HasGuest(ServiceDefinition service) => ProbePlan.Of(service.Tree).Any(run => run.Type == "VirtualDomain");
 
     private async Task LookAsync(ServiceDefinition service)
     {
-        ServiceActor actor;
-        lock (_gate)
+        if (ActorUnlessEnding(service.Name) is not { } actor)
         {
-            if (_isEnding)
-            {
-                return;
-            }
-
-            actor = ActorOf(service.Name, journal: null);
+            return;
         }
 
         for (int look = 1; look <= LooksMax && !await actor.StopStrayAsync(service.Tree).WaitAsync(_work.Token); look++)
         {
             await Task.Delay(LookPause, _work.Token);
+        }
+    }
+
+    /// <summary>Reports what runs here instead of stopping it, until the cluster has adopted it or has had it stopped.</summary>
+    private async Task ReportAsync(Func<ServiceDefinition, bool> isConcerned)
+    {
+        HashSet<ServiceName> unmanaged = [.. ConfiguredServices().Where(isConcerned).Select(service => service.Name)];
+        bool hadLease;
+        do
+        {
+            ServiceDefinition[] services = [.. ConfiguredServices().Where(service => unmanaged.Contains(service.Name))];
+            bool[] runs = await Task.WhenAll(services.Select(IsUnmanagedAsync));
+            services = [.. services.Where((_, index) => runs[index])];
+            unmanaged = [.. services.Select(service => service.Name)];
+            _parts.Adoption.Unmanaged = unmanaged.Count == 0 ? null : [.. unmanaged.Order()];
+            _heartbeats.TellAgain();
+
+            // Even a node that runs nothing adopts for one lease, so that the membership records how the cluster was set up.
+            hadLease = _lease.Current.IsAdmitted;
+            using CancellationTokenSource pause = CancellationTokenSource.CreateLinkedTokenSource(_work.Token);
+            pause.CancelAfter(_lease.Current.Ttl);
+            await StopStraysAsync(services, pause.Token).SettleAsync();
+            _work.Token.ThrowIfCancellationRequested();
+        }
+        while (unmanaged.Count > 0 || !hadLease);
+
+        _parts.Adoption.End();
+    }
+
+    /// <summary>Stops the copies that the scheduler rejects, until cancelled. Each is stopped at most once.</summary>
+    private async Task StopStraysAsync(IEnumerable<ServiceDefinition> services, CancellationToken cancellation)
+    {
+        Dictionary<ServiceName, ServiceDefinition> left = services.ToDictionary(service => service.Name);
+        await foreach (IReadOnlyList<ServiceName> names in _strays.Reader.ReadAllAsync(cancellation))
+        {
+            await Task.WhenAll(
+                names.Select(name => left.Remove(name, out ServiceDefinition? stray) ? LookAsync(stray) : Task.CompletedTask));
+        }
+    }
+
+    private async Task<bool> IsUnmanagedAsync(ServiceDefinition service) => ActorUnlessEnding(service.Name) is { MayRun: false }
+        && (await FindCopyAsync(service)).Running.Any(found => !(found.MayBeHook && found.SurvivedStop));
+
+    private Task<CopyProbe> FindCopyAsync(ServiceDefinition service) => ActorUnlessEnding(service.Name) is { } actor
+        ? actor.FindCopyAsync(service.Tree).WaitAsync(_work.Token)
+        : Task.FromException<CopyProbe>(new OperationCanceledException());
+
+    private IEnumerable<ServiceDefinition> ConfiguredServices() =>
+        _parts.Configurations.FindLast(_parts.Settings.ConfigurationFile) is { } last && last.FindNode(_greeting.Node) is not null
+            ? last.Services
+            : [];
+
+    private ServiceActor? ActorUnlessEnding(ServiceName service)
+    {
+        lock (_gate)
+        {
+            return _isEnding ? null : ActorOf(service, journal: null);
         }
     }
 
@@ -77,7 +141,7 @@ internal sealed partial class ExecutorSession
         _logger.OnLeaseLossChanged(_greeting.Node.Value, now);
         if (before == OnLeaseLoss.Maintenance && Interlocked.Exchange(ref _owesLook, false))
         {
-            _running.Add(Task.Run(LookAsync));
+            _running.Add(Task.Run(LookAfterMaintenanceAsync));
         }
 
         foreach (ServiceActor actor in before == OnLeaseLoss.Maintenance ? _actors.Values : [])

@@ -24,6 +24,9 @@ internal sealed record SessionParts
     /// <summary>Outlives every incarnation: a new one is a witness of what the last was told.</summary>
     public ArbiterMemory Arbiter { get; } = new();
 
+    /// <summary>Outlives every incarnation, like the unmanaged services that it lists.</summary>
+    public JoinAdoption Adoption => LazyInitializer.EnsureInitialized(ref field, () => new(Settings.StateDirectory, Logger));
+
     public required NodeHealth Health { get; init; }
 
     public required ConfigurationCache Configurations { get; init; }

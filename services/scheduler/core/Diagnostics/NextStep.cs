@@ -45,6 +45,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         },
         { State: ServiceState.Failed } =>
             new("Nothing until an operator acts.", Remedy($"disable {name}", "clear the failure, then enable the service")),
+        { Pending.Search: not null } => new("Waiting for the online nodes to report whether the service already runs."),
         { Pending: { Action: not NodeAction.Probe } pending } => new(
             $"Waiting for the {pending.Action.ToString().ToLowerInvariant()} operation on {pending.Node}.",
             Remedy($"status {name} --watch", "follow each resource")),
@@ -63,7 +64,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
             new("Nothing until the service is enabled.", Remedy($"enable {name}", "start it")),
         { AwaitsTransition: true } => new("The service starts when a node joins or leaves.", Remedy($"enable {name}", "start it now")),
         { RetryAt: { } at } => new(
-            "The start will be retried.",
+            record.OwedSearch is null ? "The start will be retried." : "The search for running copies will be repeated.",
             Remedy($"enable {name}", "retry now, after fixing the cause"),
             Remedy($"disable {name}", "stop retrying"))
         {

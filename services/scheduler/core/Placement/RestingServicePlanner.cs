@@ -29,7 +29,7 @@ internal static class RestingServicePlanner
                 record.Journey is null ? @case.LeaveAlone(incomplete) : @case.GaveUp(ResultCode.Invalid, incomplete),
             // Named by one it is tied to, it need not wait less: two that nobody can start would wake each other for ever (rule S13).
             { Journey: null } when @case.IsAskedAgain && @case.MustRest =>
-                @case.LeaveAlone("the last start did not succeed on any node; retrying later"),
+                @case.LeaveAlone(record.OwedSearch?.Obstacle ?? "the last start did not succeed on any node; retrying later"),
             { Hold: { } hold } when !@case.Board.IsVoid(record, hold) && !IsOnlineAs(@case.Board, hold) =>
                 @case.With(PlacementAction.AwaitFencing, null, $"it may still run on {hold.Node}, which is not fenced yet"),
             _ => null,
@@ -38,7 +38,10 @@ internal static class RestingServicePlanner
 
     private static bool IsOnlineAs(Board board, Hold hold) => board.Situation.Membership.OnlineIncarnation(hold.Node) == hold.Incarnation;
 
-    public static ServicePlan Placed(Case @case, PlacementAction action)
+    public static ServicePlan Placed(Case @case, PlacementAction action) =>
+        Choose(@case, action) with { IsChangedSinceLastRun = @case.Change is { Up.IsEmpty: false } };
+
+    private static ServicePlan Choose(Case @case, PlacementAction action)
     {
         ServiceRecord record = @case.Record;
         Journey? journey = record.Journey;

@@ -39,6 +39,9 @@ public sealed record ServicePlan
     /// </summary>
     public bool StopsFirst { get; init; }
 
+    /// <summary>True for the start of a service that has gained or changed a resource since it last ran.</summary>
+    public bool IsChangedSinceLastRun { get; init; }
+
     /// <summary>For <see cref="PlacementAction.GiveUp"/>: what the waiting commands are told.</summary>
     public ResultCode Result { get; init; } = ResultCode.Fail;
 

@@ -19,10 +19,36 @@ internal sealed class InventoryComparison(
     /// <returns>False for an outdated or duplicate inventory.</returns>
     public async Task<bool> CompareAsync(ISchedulerTransaction work, NodeInventory inventory)
     {
-        if (!await work.OfferInventoryAsync(inventory, time.GetUtcNow()))
+        bool isNewest = await work.OfferInventoryAsync(inventory, time.GetUtcNow());
+        List<(ServiceName Service, ServiceEvent Event)> reports = isNewest ? await FindDifferencesAsync(work, inventory) : [];
+
+        // A finding names its search, so it counts even if a later inventory has overtaken it.
+        reports.AddRange((inventory.Findings ?? []).Select(finding =>
+            (finding.Service, (ServiceEvent)new ServiceEvent.CopySearched(inventory.Node, inventory.Incarnation, finding))));
+        ILookup<ServiceName, ServiceEvent> events = reports.ToLookup(report => report.Service, report => report.Event);
+        if (events.Count > 0 && await work.LockAsync(events.Select(group => group.Key)) is { Count: > 0 } rows)
         {
-            return false;
+            MembershipView membership = await looks.ReadVerifiedAsync(work);
+            List<ServiceSaga> sagas = [.. rows.Select(row => transitions.Open(row, membership))];
+            foreach (ServiceSaga saga in sagas)
+            {
+                foreach (ServiceEvent report in events[saga.Record.Name])
+                {
+                    string cause = report is ServiceEvent.CopySearched ? $"search of {inventory.Node}" : $"inventory of {inventory.Node}";
+                    await transitions.RaiseAsync(saga, new SagaInput(cause, report));
+                }
+            }
+            await transitions.SaveAsync(work, sagas);
         }
+        foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
+        {
+            logger.InventorySkips(broken.Service, broken.Message);
+        }
+        return isNewest;
+    }
+
+    private async Task<List<(ServiceName, ServiceEvent)>> FindDifferencesAsync(ISchedulerTransaction work, NodeInventory inventory)
+    {
         progress.Note(inventory);
         Dictionary<ServiceName, InventoryEntry> entries = inventory.Services.ToDictionary(entry => entry.Service);
         List<ServiceRecord> here = [.. (await work.ReadOnNodeAsync(inventory.Node)).Select(service => service.Record)];
@@ -40,23 +66,13 @@ internal sealed class InventoryComparison(
             // They are probably queued. Resending them with every inventory would fill the outbox faster than it drains.
             concerned.ExceptWith(missed);
         }
-        if (concerned.Count > 0 && await work.LockAsync(concerned) is { Count: > 0 } rows)
-        {
-            MembershipView membership = await looks.ReadVerifiedAsync(work);
-            List<ServiceSaga> sagas = [.. rows.Select(row => transitions.Open(row, membership))];
-            foreach (ServiceSaga saga in sagas)
-            {
-                ServiceEvent.InventoryReported report = new(
-                    inventory.Node, inventory.Incarnation, entries.GetValueOrDefault(saga.Record.Name), inventory.Sequence);
-                await transitions.RaiseAsync(saga, new SagaInput($"inventory of {inventory.Node}", report));
-            }
-            await transitions.SaveAsync(work, sagas);
-        }
-        foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
-        {
-            logger.InventorySkips(broken.Service, broken.Message);
-        }
-        return true;
+        (NodeName node, Incarnation incarnation) = (inventory.Node, inventory.Incarnation);
+        return
+        [
+            .. concerned.Select(name => (name, (ServiceEvent)new ServiceEvent.InventoryReported(
+                node, incarnation, entries.GetValueOrDefault(name), inventory.Sequence))),
+            .. (inventory.Unmanaged ?? []).Select(name => (name, (ServiceEvent)new ServiceEvent.CopyReported(node, incarnation))),
+        ];
     }
 
     private static bool AwaitsInventory(ServiceRecord record) =>
@@ -70,7 +86,7 @@ internal sealed class InventoryComparison(
 
     /// <summary>True when something was ordered of the node and it is not at work on that.</summary>
     private static bool MayBeMissed(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory) =>
-        record.Pending is { } pending && pending.Node == inventory.Node && pending.Incarnation == inventory.Incarnation
+        record.Pending is { Search: null } pending && pending.Node == inventory.Node && pending.Incarnation == inventory.Incarnation
         && !(entries.GetValueOrDefault(record.Name) is { IsBusy: true } entry && entry.Epoch == record.PendingEpoch);
 
     private static bool Disagree(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory)

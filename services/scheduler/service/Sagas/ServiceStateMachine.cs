@@ -127,7 +127,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
             { Plan: not null } => PlanMade,
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,
             { Event: ServiceEvent.DeadlineDue } => DeadlineDue,
-            { Event: ServiceEvent.InventoryReported } => InventoryReported,
+            { Event: ServiceEvent.InventoryReported or ServiceEvent.CopySearched or ServiceEvent.CopyReported } => InventoryReported,
             _ => throw new ArgumentOutOfRangeException(nameof(input), input.Cause, "this event arrives on the bus"),
         });
     }

@@ -6,6 +6,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Events;
@@ -92,6 +93,8 @@ internal sealed class DecisionWriter(
                 }
             }
         }
+        messages.AddRange(SearchBatches.Of(sagas).Select(batch => new OutgoingMessage(
+            batch.Query, QueueNames.ToExecutor(batch.Node, batch.Incarnation), $"search of {batch.Node}", Traces.Here)));
         return messages;
     }
 
@@ -102,7 +105,7 @@ internal sealed class DecisionWriter(
             uow.Outbox.PublishAsync(command with { Reason = SchedulerJson.Storable(command.Reason) }, record.Name.Value),
         Effect.Answer answer => AnswerAsync(uow, record.Name, answer, ct),
         Effect.Raise raise => RaiseAsync(uow, record, raise),
-        Effect.Operate or Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
+        Effect.Operate or Effect.Search or Effect.StopStray or Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
         _ => throw new InvariantViolation($"unhandled effect: {effect.GetType().Name}"),
     };
 

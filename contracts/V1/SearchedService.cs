@@ -1,0 +1,10 @@
+namespace Quorate.Contracts.V1;
+
+/// <summary>One service in <see cref="SearchRequest"/>.</summary>
+public sealed record SearchedService
+{
+    public required ServiceName Service { get; init; }
+
+    /// <summary>The epoch of the start that waits for the search. The node only repeats it in its finding.</summary>
+    public required long Epoch { get; init; }
+}

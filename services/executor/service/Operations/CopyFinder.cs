@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Core.Trees;
+using Quorate.Model.Resources;
+
+namespace Quorate.Executor.Service.Operations;
+
+/// <summary>Probes this node for a copy of one service that the cluster has not started. For one caller at a time.</summary>
+internal sealed class CopyFinder(ServiceName service, ActorContext context)
+{
+    private ImmutableHashSet<string> _survivors = [];
+
+    public async Task<CopyProbe> ProbeAsync(ResourceNode tree, CancellationToken cancellation)
+    {
+        ImmutableArray<AgentInvocation> monitors = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, context.Node))];
+        List<(AgentInvocation Run, AgentResult Result)> answers = [];
+        foreach (AgentInvocation monitor in monitors.Where(run => !IsShared(run)))
+        {
+            answers.Add((monitor, await context.Runner.MonitorAsync(service, monitor, cancellation)));
+        }
+
+        // Another service may have started a shared resource meanwhile.
+        answers.RemoveAll(answer => IsShared(answer.Run));
+        CopyProbe probe = CopyProbe.Of(answers);
+
+        // A shared resource is no sign of a copy, but a complete copy needs it.
+        ImmutableArray<AgentInvocation> shared = [.. monitors.Where(run => IsShared(run) && !StopRules.IsTrusted(run))];
+        return probe with
+        {
+            Running = [.. probe.Running.Select(found => found with { SurvivedStop = _survivors.Contains(found.Resource) })],
+            IsComplete = probe.IsComplete && (await context.Runner.ProbeAsync(service, shared, cancellation)).IsWhole,
+        };
+    }
+
+    /// <summary>Remembers what still reports "running" after the stop of a stray.</summary>
+    public async Task NoteSurvivorsAsync(ResourceNode tree, CancellationToken cancellation) =>
+        _survivors = [.. (await ProbeAsync(tree, cancellation)).Running.Select(found => found.Resource)];
+
+    private bool IsShared(AgentInvocation run) => SharedFileSystem.Is(run) || context.IsUsedByOthers(service, run.Resource);
+}

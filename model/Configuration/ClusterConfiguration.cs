@@ -57,7 +57,7 @@ public sealed record ClusterConfiguration
     public ImmutableArray<ServiceName> TiedTo(ServiceName name) => Lookup.Ties.GetValueOrDefault(name, []);
 
     /// <summary>A digest that changes only when a service's placement rules change in meaning; null if it is not configured.</summary>
-    public string? PlacementRulesOf(ServiceName name) => (Lookup.Rules ??= PlacementRules.Of(this)).GetValueOrDefault(name);
+    public string? PlacementRulesOf(ServiceName name) => (Lookup.Rules ??= PlacementRules.Of(this)).GetValueOrDefault(name)?.Value;
 
     /// <summary>The services by name.</summary>
     public FrozenDictionary<ServiceName, ServiceDefinition> ServicesByName => Lookup.Services;
@@ -79,7 +79,7 @@ public sealed record ClusterConfiguration
         private readonly ImmutableArray<ClusterNode> _nodes = configuration.Nodes;
         private readonly ImmutableSortedDictionary<string, FailoverDomain> _domains = configuration.FailoverDomains;
 
-        public FrozenDictionary<ServiceName, string>? Rules { get; set; }
+        public FrozenDictionary<ServiceName, Lazy<string>>? Rules { get; set; }
 
         public FrozenDictionary<ServiceName, ServiceDefinition> Services { get; } =
             configuration.Services.ToFrozenDictionary(service => service.Name);

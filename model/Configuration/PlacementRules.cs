@@ -16,16 +16,17 @@ internal static class PlacementRules
 {
     private const int DigestBytes = 8;
 
-    public static FrozenDictionary<ServiceName, string> Of(ClusterConfiguration configuration)
+    /// <summary>Each digest is computed on first use, so that an error concerns only the services that ask for it (rule S13).</summary>
+    public static FrozenDictionary<ServiceName, Lazy<string>> Of(ClusterConfiguration configuration)
     {
-        Dictionary<string, string> domains = configuration.FailoverDomains
-            .ToDictionary(pair => pair.Key, pair => Digest(Meaning(pair.Value)), StringComparer.OrdinalIgnoreCase);
-        return configuration.Services.ToFrozenDictionary(service => service.Name, service => Digest(string.Join(
+        Dictionary<string, Lazy<string>> domains = configuration.FailoverDomains
+            .ToDictionary(pair => pair.Key, pair => new Lazy<string>(() => Digest(Meaning(pair.Value))), StringComparer.OrdinalIgnoreCase);
+        return configuration.Services.ToFrozenDictionary(service => service.Name, service => new Lazy<string>(() => Digest(string.Join(
             '\n',
-            domains.GetValueOrDefault(service.Domain ?? "", ""),
+            domains.GetValueOrDefault(service.Domain ?? "")?.Value ?? "",
             service.Exclusive > 0,
             service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Always),
-            service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Never))));
+            service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Never)))));
     }
 
     private static string Meaning(FailoverDomain domain)

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Http.Json;
 using Quorate.Contracts;
+using Quorate.Contracts.Views;
 using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
@@ -10,6 +12,22 @@ public sealed class When_an_operator_has_relocated_a_service() : A_scheduler(nul
     private const string Web = """<service name="web" domain="order"/>""";
     private const string Added = """<service name="added" domain="order"/>""";
     private const string HasRules = """SELECT COUNT(*) FROM scheduler_service WHERE document ->> 'placedBy' IS NOT NULL""";
+
+    [Theory]
+    [InlineData("order", "n2")]
+    [InlineData("one", "n1")]
+    public async Task It_ends_where_the_preview_of_an_edit_says(string domain, string node)
+    {
+        await RelocateAsync();
+        string text = Configurations.Text(2, $"""<service name="web" domain="{domain}"/>""", Added);
+
+        using HttpResponseMessage response = await Cluster.First.Http.PostAsJsonAsync("/api/config/preview", new { baseVersion = 1, text });
+        ConfigurationPreview? preview = await response.Content.ReadFromJsonAsync<ConfigurationPreview>();
+        await ApplyAsync(text);
+
+        Assert.Equal(node, preview?.Simulation?.Services.Single(service => service.Name.Name == "web").Node?.Value);
+        await Cluster.UntilAsync("web", ServiceState.Started, node);
+    }
 
     [Fact]
     public async Task A_row_of_an_older_release_is_not_moved_by_a_later_edit()

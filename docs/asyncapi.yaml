@@ -804,6 +804,7 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
           text: <cluster name="alpha" config_version="42">...</cluster>
           baseVersion: 3
+          isForced: true
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
       summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
@@ -1678,6 +1679,11 @@ components:
           - integer
           - "null"
           description: The version that was edited. If set, the scheduler sets config_version to the next number, and refuses the command with code -6 if another version is active.
+        isForced:
+          type:
+          - boolean
+          - "null"
+          description: True to skip the check of added and changed resources on the nodes, which can refuse the command.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).

@@ -406,6 +406,12 @@ public enum CatalogueMessage
     /// <summary>#1085: A quorumd heuristic or min_score cannot work.</summary>
     HeuristicUnusable = 1085,
 
+    /// <summary>#1090: A node reports that an added or changed resource cannot start there.</summary>
+    ResourceNotInstalled = 1090,
+
+    /// <summary>#1091: A node did not check the added or changed resources.</summary>
+    ResourceNotChecked = 1091,
+
     /// <summary>#1120: A node was fenced by its devices.</summary>
     NodeFenced = 1120,
 

@@ -281,5 +281,15 @@ internal static class ConfigurationMessages
             "a quorumd heuristic cannot work as configured", [],
             "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",
             "Add the program, combine heuristics, or lower min_score."),
+
+        new(CatalogueMessage.ResourceNotInstalled, Warning, Configuration,
+            "an added or changed resource cannot start on a node", [],
+            "The node lacks the script, unit, agent or program, or the agent rejects the attributes. The service would fail there.",
+            "Correct the resource, install the software, or exclude the node with a restricted failover domain."),
+
+        new(CatalogueMessage.ResourceNotChecked, Warning, Configuration,
+            "the new resources were not checked on a node", [],
+            "The node did not respond within 5 s, or runs an older release. The edit is not refused for that.",
+            "Run `quorate doctor` after the edit."),
     ];
 }

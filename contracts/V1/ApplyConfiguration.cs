@@ -20,4 +20,7 @@ public sealed record ApplyConfiguration : ICommand
     /// code -6 if another version is active.
     /// </summary>
     public int? BaseVersion { get; init; }
+
+    /// <summary>True to skip the check of added and changed resources on the nodes, which can refuse the command.</summary>
+    public bool? IsForced { get; init; }
 }

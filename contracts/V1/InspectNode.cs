@@ -20,4 +20,10 @@ public sealed record InspectNode
 
     /// <summary>The services in <see cref="NodeInventory.Unmanaged"/> that the node is to stop. There is no response.</summary>
     public IReadOnlyList<ServiceName>? Strays { get; init; }
+
+    /// <summary>A configuration that is not active yet. Requests the installation check for its <see cref="Resources"/>.</summary>
+    public string? ConfigurationText { get; init; }
+
+    /// <summary>The resources of <see cref="ConfigurationText"/> to check.</summary>
+    public IReadOnlyList<ResourceCheck>? Resources { get; init; }
 }

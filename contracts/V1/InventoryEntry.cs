@@ -10,8 +10,11 @@ public sealed record InventoryEntry
 
     public required bool IsRunning { get; init; }
 
-    /// <summary>True while something non-critical of it is left stopped.</summary>
+    /// <summary>True while a non-critical or newly added resource is left stopped.</summary>
     public bool IsPartial { get; init; }
+
+    /// <summary>The subtrees that a partial service runs without, as <c>type:name</c>; null from an older executor.</summary>
+    public IReadOnlyList<string>? LeftStopped { get; init; }
 
     /// <summary>The resources, comma-separated, that an earlier release skipped when it started the service; null for none.</summary>
     public string? NotStarted { get; init; }

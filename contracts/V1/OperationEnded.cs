@@ -40,4 +40,7 @@ public sealed record OperationEnded
 
     /// <summary>True for a failed stop of a resource with <c>self_fence</c>. The scheduler fences the node if it has a device.</summary>
     public bool RequestsFencing { get; init; }
+
+    /// <summary>After a successful condstart: the subtrees that the service runs without, as <c>type:name</c>; null for none.</summary>
+    public IReadOnlyList<string>? LeftStopped { get; init; }
 }

@@ -15,9 +15,13 @@ public sealed record ConfigurationPreview
     /// <summary>Why the edit would be refused; null if it would be applied.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>Why the edit would be refused unless it is forced; otherwise null.</summary>
+    public string? ForceReason { get; init; }
+
     /// <summary>At most 500, errors first.</summary>
     public IReadOnlyList<ConfigurationFindingView> Findings { get; init; } = [];
 
+    /// <summary>The operations of all services in <see cref="Simulation"/>.</summary>
     public IReadOnlyList<ResourceOperationView> Operations { get; init; } = [];
 
     /// <summary>Null if the edit would be refused, or no membership is known yet.</summary>

@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>The effect of a configuration change on one resource, if its service is running.</summary>
+/// <summary>One operation that a configuration change would perform on a resource.</summary>
 public sealed record ResourceOperationView
 {
     public required ServiceName Service { get; init; }
@@ -8,8 +8,11 @@ public sealed record ResourceOperationView
     /// <summary><c>TYPE:NAME</c>.</summary>
     public required string Resource { get; init; }
 
-    /// <summary><c>stop</c>, <c>start</c> or <c>reconfigure</c>.</summary>
+    /// <summary><c>stop</c>, <c>start</c>, <c>reconfigure</c> or <c>migrate</c>.</summary>
     public required string Action { get; init; }
 
     public required string Reason { get; init; }
+
+    /// <summary>The node that would perform it; null from an older scheduler.</summary>
+    public NodeName? Node { get; init; }
 }

@@ -28,4 +28,10 @@ public sealed record SimulatedServiceView
 
     /// <summary>The score and objection of each node, in configuration order.</summary>
     public required IReadOnlyList<NodeScoreView> Nodes { get; init; }
+
+    /// <summary>The operations on its resources, in order; null unless a configuration was submitted.</summary>
+    public IReadOnlyList<ResourceOperationView>? Operations { get; init; }
+
+    /// <summary>Why the running service would not follow the configuration yet, for example because it is frozen; otherwise null.</summary>
+    public string? WaitReason { get; init; }
 }

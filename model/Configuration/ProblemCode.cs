@@ -66,4 +66,7 @@ public static class ProblemCode
     public const string BadValue = "Q1064";
     public const string SharedHolding = "Q1065";
     public const string HeuristicUnusable = "Q1085";
+
+    public const string ResourceNotInstalled = "Q1090";
+    public const string ResourceNotChecked = "Q1091";
 }

@@ -26,13 +26,18 @@ internal static class ConfigCommand
     /// <returns>0 when the new one means the same, 1 when it differs, 3 when one of them gave no configuration.</returns>
     public static int Diff(string old, string present, bool asJson, TextWriter output, TextWriter error)
     {
-        return Read(old, error) is { } before && Read(present, error) is { } after ? Print(before, after, asJson, output) : Unreadable;
+        return Read(old, error) is { } before && Read(present, error) is { } after
+            ? Print(before, after, null, asJson, output)
+            : Unreadable;
     }
 
-    private static int Print(ClusterConfiguration before, ClusterConfiguration after, bool asJson, TextWriter output)
+    private static int Print(
+        ClusterConfiguration before, ClusterConfiguration after, SimulationView? simulation, bool asJson, TextWriter output)
     {
         ConfigurationDelta delta = ConfigurationDelta.Between(before, after);
-        output.WriteLine(asJson ? ConfigDiffOutput.Json(before, after, delta) : ConfigDiffOutput.Text(before, after, delta));
+        output.WriteLine(asJson
+            ? ConfigDiffOutput.Json(before, after, delta, simulation?.Services)
+            : ConfigDiffOutput.Text(before, after, delta, simulation?.Services));
         return delta.IsEmpty ? NoDifference : Differs;
     }
 
@@ -62,8 +67,10 @@ internal static class ConfigCommand
 
     private static async Task<int> DiffWithLiveAsync(string file, bool asJson, TextWriter output, CancellationToken cancellation)
     {
-        if (Read(file, Console.Error) is not { } after)
+        if (ConfigurationFile.ReadText(file, Console.Error) is not { } edited
+            || ConfigurationFile.Usable(file, edited, ResourceTypeCatalog.BuiltIn, Console.Error) is not { } after)
         {
+            await Console.Error.WriteLineAsync($"quorate: cannot load {file}; nothing to compare");
             return Unreadable;
         }
 
@@ -76,7 +83,18 @@ internal static class ConfigCommand
             return Unreadable;
         }
 
-        return Print(before, after, asJson, output);
+        ConfigurationPreview? preview = await PreviewRequest.SendAsync(api, edited, live.Version, cancellation);
+        foreach (ConfigProblem finding in PreviewRequest.NodeFindings(preview))
+        {
+            await Console.Error.WriteLineAsync(ConfigurationFile.Format(file, finding));
+        }
+
+        if ((preview?.Refusal ?? preview?.ForceReason) is { } refusal)
+        {
+            await Console.Error.WriteLineAsync(EditText.Join([$"quorate: config apply would refuse this file: {refusal}"]));
+        }
+
+        return Print(before, after, preview?.Simulation, asJson, output);
     }
 
     private static ClusterConfiguration? Read(string file, TextWriter error)

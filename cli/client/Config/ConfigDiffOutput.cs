@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 
@@ -13,17 +14,12 @@ internal static class ConfigDiffOutput
     private static readonly JsonWriterOptions Readable = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Services first, each with its operations in order, then all that stops and starts nothing.</summary>
-    public static string Text(ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta)
+    public static string Text(
+        ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, IReadOnlyList<SimulatedServiceView>? outcomes)
     {
         List<string> lines = [string.Create(CultureInfo.InvariantCulture, $"version {before.Version} to {after.Version}{Advice(before, after)}")];
-        foreach (ServiceDelta service in delta.Services)
-        {
-            lines.Add($"{service.Name} {Words(service)}: {service.Reason}");
-            lines.AddRange(service.Down.Concat(Up(service)).Select(operation => $"  {Word(operation.Kind)} {operation.Node.Label}: {operation.Reason}"));
-        }
-
-        lines.AddRange(delta.Elements.Select(element => $"{element.Element} is {Word(element.Kind)}: {element.Reason}"));
-        if (delta.IsEmpty)
+        lines.AddRange(ChangeReport.Lines(delta, outcomes));
+        if (lines.Count == 1)
         {
             lines.Add("nothing would stop, start or be reconfigured");
         }
@@ -33,9 +29,11 @@ internal static class ConfigDiffOutput
 
     /// <summary>
     /// <c>{"oldVersion", "newVersion", "services": [{"name", "change", "reason", "leftRunning", "down": [{"resource", "action", "reason"}],
-    /// "up": [...]}], "elements": [{"element", "change", "reason"}]}</c>.
+    /// "up": [...]}], "elements": [{"element", "change", "reason"}]}</c>. <c>affected</c> lists, like <c>services</c>, those
+    /// whose definition is unchanged. Against a cluster, a service may have <c>waitReason</c>, and an operation has <c>node</c>.
     /// </summary>
-    public static string Json(ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta)
+    public static string Json(
+        ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, IReadOnlyList<SimulatedServiceView>? outcomes)
     {
         using MemoryStream bytes = new();
         using (Utf8JsonWriter writer = new(bytes, Readable))
@@ -43,20 +41,9 @@ internal static class ConfigDiffOutput
             writer.WriteStartObject();
             writer.WriteNumber("oldVersion", before.Version);
             writer.WriteNumber("newVersion", after.Version);
-            writer.WriteStartArray("services");
-            foreach (ServiceDelta service in delta.Services)
-            {
-                writer.WriteStartObject();
-                writer.WriteString("name", service.Name.Value);
-                writer.WriteString("change", service.Kind.ToString().ToLowerInvariant());
-                writer.WriteString("reason", service.Reason);
-                writer.WriteBoolean("leftRunning", service is { IsLeftRunning: true, Down.IsEmpty: true });
-                Write(writer, "down", service.Down);
-                Write(writer, "up", Up(service));
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
+            ILookup<bool, ServiceEffect> byDifference = ChangeReport.Of(delta, outcomes).ToLookup(effect => effect.Delta is not null);
+            Write(writer, "services", byDifference[true]);
+            Write(writer, "affected", byDifference[false]);
             writer.WriteStartArray("elements");
             foreach (ElementDelta element in delta.Elements)
             {
@@ -78,15 +65,43 @@ internal static class ConfigDiffOutput
     private static string Advice(ClusterConfiguration before, ClusterConfiguration after) =>
         after.Digest != before.Digest && after.Version <= before.Version ? ": raise config_version, or the new configuration cannot be applied" : "";
 
-    private static void Write(Utf8JsonWriter writer, string phase, IEnumerable<ResourceOperation> operations)
+    private static void Write(Utf8JsonWriter writer, string name, IEnumerable<ServiceEffect> effects)
     {
-        writer.WriteStartArray(phase);
-        foreach (ResourceOperation operation in operations)
+        writer.WriteStartArray(name);
+        foreach (ServiceEffect effect in effects)
         {
             writer.WriteStartObject();
-            writer.WriteString("resource", operation.Node.Label);
-            writer.WriteString("action", Word(operation.Kind));
+            writer.WriteString("name", effect.Name.Value);
+            writer.WriteString("change", effect.Delta?.Kind.ToString().ToLowerInvariant() ?? effect.Outcome?.Action);
+            writer.WriteString("reason", effect.Reason);
+            writer.WriteBoolean("leftRunning", effect.Delta is { IsLeftRunning: true, Down.IsEmpty: true });
+            if (effect.Outcome?.WaitReason is { } wait)
+            {
+                writer.WriteString("waitReason", wait);
+            }
+
+            Write(writer, "down", effect.Operations.Where(operation => operation.Action == "stop"));
+            Write(writer, "up", effect.Operations.Where(operation => operation.Action != "stop"));
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static void Write(Utf8JsonWriter writer, string phase, IEnumerable<ResourceOperationView> operations)
+    {
+        writer.WriteStartArray(phase);
+        foreach (ResourceOperationView operation in operations)
+        {
+            writer.WriteStartObject();
+            writer.WriteString("resource", operation.Resource);
+            writer.WriteString("action", operation.Action);
             writer.WriteString("reason", operation.Reason);
+            if (operation.Node is { } node)
+            {
+                writer.WriteString("node", node.Value);
+            }
+
             writer.WriteEndObject();
         }
 
@@ -94,21 +109,6 @@ internal static class ConfigDiffOutput
     }
 
     private static string OnOneLine(string line) => string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
-
-    /// <summary>What starts because of the change; what starts only when somebody enables it would promise an outage of another kind.</summary>
-    private static IEnumerable<ResourceOperation> Up(ServiceDelta service) => service.WaitsForEnable ? [] : service.Up;
-
-    private static string Words(ServiceDelta service) => service switch
-    {
-        { WaitsForEnable: true } => "is added, not started",
-        { Kind: ServiceDeltaKind.Added } => "is added",
-        { Kind: ServiceDeltaKind.Removed } => "is removed",
-        { Kind: ServiceDeltaKind.Replaced, Down.IsEmpty: true } => "is changed",
-        { Kind: ServiceDeltaKind.Replaced } => "stops and is placed again",
-        _ => "is adjusted",
-    };
-
-    private static string Word(OperationKind kind) => kind.ToString().ToLowerInvariant();
 
     private static string Word(DeltaKind kind) => kind.ToString().ToLowerInvariant();
 }

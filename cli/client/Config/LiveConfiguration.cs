@@ -26,11 +26,12 @@ internal static class LiveConfiguration
         {
             Description = "Idempotency key: a repeated request with the same key runs only once.",
         };
+        Option<bool> force = new("--force") { Description = "Do not check added and changed resources on the nodes." };
         Option<bool> json = Json("the result");
         Command apply = new("apply",
             "Validate and apply a cluster.conf. Services may restart or move; preview with quorate config diff FILE.")
         {
-            file, requestId, json,
+            file, requestId, force, json,
         };
         apply.SetAction(async (parsed, cancellation) =>
         {
@@ -48,7 +49,12 @@ internal static class LiveConfiguration
             }
 
             using ClusterApi api = ClusterApi.FromEnvironment();
-            ApplyConfiguration request = new() { RequestId = parsed.GetValue(requestId) ?? Guid.NewGuid().ToString("N"), Text = text };
+            ApplyConfiguration request = new()
+            {
+                RequestId = parsed.GetValue(requestId) ?? Guid.NewGuid().ToString("N"),
+                Text = text,
+                IsForced = parsed.GetValue(force),
+            };
             CommandReply reply = await api.ApplyConfigurationAsync(request, cancellation);
             Outcome outcome = Outcome.Of($"config apply {path}", reply, wait: null);
             if (!parsed.GetValue(json))

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using Quorate.Cli.Agents;
 using Quorate.Cli.Api;
@@ -16,8 +15,6 @@ namespace Quorate.Cli.Editing;
 /// <summary>Checks an edit of one configuration version, and then previews or applies it. Methods return exit codes.</summary>
 internal sealed record EditSession(ClusterApi Api, int Version, string Text)
 {
-    private static readonly TimeSpan PreviewTimeout = TimeSpan.FromSeconds(60);
-
     public bool IsDryRun { get; init; }
 
     public bool IsForced { get; init; }
@@ -49,15 +46,29 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             return Refuse(refusal);
         }
 
+        ConfigurationPreview? preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
+        await PrintAsync(PreviewRequest.NodeFindings(preview));
+        if (!IsForced && preview?.ForceReason is { } doubt)
+        {
+            return Refuse($"{doubt}; correct it, or use --force");
+        }
+
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
-            ? [.. EditText.Changes(ConfigurationDelta.Between(old, next))]
+            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services)]
             : [];
         if (IsDryRun)
         {
-            return await PreviewAsync(edited, changes, cancellation);
+            return await ShowAsync(preview, changes);
         }
 
-        ApplyConfiguration command = new() { RequestId = Guid.NewGuid().ToString("N"), Text = edited, BaseVersion = Version };
+        // The nodes have just been asked.
+        ApplyConfiguration command = new()
+        {
+            RequestId = Guid.NewGuid().ToString("N"),
+            Text = edited,
+            BaseVersion = Version,
+            IsForced = IsForced || preview is { Refusal: null },
+        };
         CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
         return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
     }
@@ -79,29 +90,23 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         }
 
         ConfigProblem[] findings = [.. EditFindings.Between(before, after, agents)];
-        foreach (ConfigProblem finding in findings)
-        {
-            await Console.Error.WriteLineAsync(EditedFile is null ? EditText.Of(finding) : ConfigurationFile.Format(EditedFile, finding));
-        }
-
+        await PrintAsync(findings);
         return findings.Any(finding => finding.Severity == ConfigSeverity.Error) ? "the new configuration has errors"
             : IsForced || (!isAgentMissing && findings.All(EditFindings.IsAdvice)) ? null
             : "the change causes new warnings; correct it, or use --force";
     }
 
-    private async Task<int> PreviewAsync(string edited, string[] changes, CancellationToken cancellation)
+    private async Task PrintAsync(IEnumerable<ConfigProblem> findings)
     {
-        byte[] request = JsonSerializer.SerializeToUtf8Bytes(
-            new ConfigurationEditRequest { Text = edited, BaseVersion = Version }, EditingJson.Default.ConfigurationEditRequest);
-        using HttpResponseMessage response =
-            await Api.SendAsync(HttpMethod.Post, "api/config/preview", request, PreviewTimeout, cancellation);
-        string body = await response.Content.ReadAsStringAsync(cancellation);
-        ConfigurationPreview preview = response.StatusCode switch
+        foreach (ConfigProblem finding in findings)
         {
-            HttpStatusCode.OK => ClusterApi.Read(body, EditingJson.Default.ConfigurationPreview, response),
-            HttpStatusCode.NotFound => new() { Version = Version, Refusal = "this scheduler does not support --dry-run; upgrade it" },
-            _ => throw ClusterApi.Unexpected(response, body),
-        };
+            await Console.Error.WriteLineAsync(EditedFile is null ? EditText.Of(finding) : ConfigurationFile.Format(EditedFile, finding));
+        }
+    }
+
+    private async Task<int> ShowAsync(ConfigurationPreview? preview, string[] changes)
+    {
+        preview ??= new() { Version = Version, Refusal = "this scheduler does not support --dry-run; upgrade it" };
         if (preview.Refusal is { } refusal)
         {
             return Refuse(refusal, preview.IsConflict ? ResultCode.Again : ResultCode.Invalid);

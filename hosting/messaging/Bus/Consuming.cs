@@ -17,6 +17,8 @@ internal static class Consuming
         await using AsyncServiceScope scope = services.CreateAsyncScope();
         UnitOfWork unit = scope.ServiceProvider.GetRequiredService<UnitOfWork>();
         Delivery delivery = Begin(unit, context, services);
+        TConsumer consumer = scope.ServiceProvider.GetRequiredService<TConsumer>();
+        await consumer.PrepareAsync(context.Message, delivery, context.CancellationToken);
         await unit.RunAsync(
             async (work, token) =>
             {
@@ -24,7 +26,6 @@ internal static class Consuming
                 {
                     return;
                 }
-                TConsumer consumer = scope.ServiceProvider.GetRequiredService<TConsumer>();
                 await consumer.HandleAsync(context.Message, delivery, work, token);
             },
             context.CancellationToken);

@@ -9,6 +9,9 @@ namespace Quorate.Hosting.Bus;
 /// </summary>
 public abstract class InboxConsumer<T> where T : class
 {
+    /// <summary>Runs before the transaction, on the same instance, for work that must not hold one open. It must change nothing.</summary>
+    public virtual Task PrepareAsync(T message, Delivery delivery, CancellationToken cancellationToken) => Task.CompletedTask;
+
     /// <summary>Handles one message, inside the transaction of <paramref name="work"/>; not called for an event consumed before.</summary>
     public abstract Task HandleAsync(T message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken);
 }

@@ -149,12 +149,12 @@ internal static partial class Log
     public static partial void SubtreeRestarted(this ILogger logger, string service, string subtree, int count, int max);
 
     [LoggerMessage(EventId = 1346, Level = LogLevel.Error,
-        Message = "{Service}: non-critical {Subtree} is left stopped; the rest keeps running. "
+        Message = "{Service}: {Subtree} is left stopped; the rest keeps running. "
             + "Restart it with `quorate convalesce {Service}`")]
     public static partial void SubtreeLeftStopped(this ILogger logger, string service, string subtree);
 
     [LoggerMessage(EventId = 1362, Level = LogLevel.Error,
-        Message = "{Service}: cannot stop the failed non-critical {Subtree}: {Reason}. "
+        Message = "{Service}: cannot stop the failed {Subtree}: {Reason}. "
             + "The service keeps running; the stop is retried when the service stops")]
     public static partial void SubtreeNotStopped(this ILogger logger, string service, string subtree, string reason);
 

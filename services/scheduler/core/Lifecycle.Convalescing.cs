@@ -22,7 +22,7 @@ public static partial class Lifecycle
             case { State: ServiceState.Started, IsPartial: false }:
                 return Refuse(draft, command, ResultCode.AlreadyRunning, $"all resources are running on {service.Owner}");
             case { State: ServiceState.Started, Owner: { } owner, OwnerIncarnation: { } incarnation }:
-                string reason = $"an operator asked for it; starting the failed non-critical resources on {owner}";
+                string reason = $"an operator asked for it; starting the failed resources on {owner}";
                 draft.Next = service with { Journey = new(Intent.Convalesce) { Target = owner, RequestIds = [command.RequestId] } };
                 draft.Become(ServiceState.Started, reason);
                 draft.Order(NodeAction.Convalesce, owner, incarnation, reason);
@@ -41,7 +41,7 @@ public static partial class Lifecycle
         draft.Next = draft.Next with { Pending = null, IsPartial = draft.Next.IsPartial && !isWhole };
         draft.Become(ServiceState.Started, isWhole
             ? $"all resources are running on {report.Node} again"
-            : $"{report.Node} could not start the failed non-critical resources{Culprit(report)}");
+            : $"{report.Node} could not start the failed resources{Culprit(report)}");
         draft.EndJourney(isWhole ? ResultCode.Success : ResultCode.Fail, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty)
         {
@@ -52,13 +52,16 @@ public static partial class Lifecycle
     /// <summary>What its owner says about the run that the row knows.</summary>
     private static bool IsPartialNews(ServiceRecord service, InventoryEntry? entry) =>
         service is { State: ServiceState.Started, Pending: null } && entry is { IsRunning: true, IsBusy: false }
-        && entry.Epoch == service.Epoch && (entry.IsPartial != service.IsPartial || IncompleteServices.IsNews(service, entry));
+        && entry.Epoch == service.Epoch
+        && (entry.IsPartial != service.IsPartial || IncompleteServices.IsNews(service, entry) || PartialServices.IsNews(service, entry));
 
     private static Decision TakePartial(Draft draft, InventoryEntry entry)
     {
         string? notStarted = IncompleteServices.IsNews(draft.Next, entry) ? entry.NotStarted : draft.Next.NotStarted;
-        draft.Next = draft.Next with { IsPartial = entry.IsPartial, NotStarted = notStarted };
-        draft.Become(ServiceState.Started, entry.IsPartial
+        draft.Next = draft.Next with { IsPartial = entry.IsPartial, LeftStopped = [.. entry.LeftStopped ?? []], NotStarted = notStarted };
+        draft.Become(ServiceState.Started, !draft.Next.LeftStopped.IsEmpty
+            ? $"runs on {draft.Next.Owner} {PartialServices.Without(draft.Next, cause: "")}"
+            : entry.IsPartial
             ? $"runs on {draft.Next.Owner} without a failed non-critical resource; restart the resource with quorate convalesce"
             : entry.NotStarted is not null ? $"runs on {draft.Next.Owner}"
             : $"all resources are running on {draft.Next.Owner}");

@@ -114,6 +114,7 @@ public static partial class Lifecycle
                 draft.Next = draft.Next with { RunsByVersion = order.ConfigurationVersion };
                 draft.Next = draft.Next with { Pending = null, Journey = null, RunsBy = order.ConfigurationDigest, PrunedFor = null, RefusedFor = null, StartFailures = 0, RetryAt = null };
                 draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
+                PartialServices.Note(draft, report);
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)
                 {
                     draft.SeekPlacement();

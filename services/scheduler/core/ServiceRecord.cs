@@ -39,6 +39,9 @@ public sealed record ServiceRecord
 
     public bool IsPartial { get; init; }
 
+    /// <summary>The owner's latest <see cref="InventoryEntry.LeftStopped"/>; meaningful only while <see cref="IsPartial"/>.</summary>
+    public ImmutableArray<string> LeftStopped { get; init; } = [];
+
     /// <summary>The resources that its definition lacked at the last evaluation, as status shows them; null if it was complete.</summary>
     public string? IncompleteReason { get; init; }
 

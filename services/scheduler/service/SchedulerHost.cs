@@ -101,6 +101,7 @@ public static class SchedulerHost
         services.AddSingleton<ConfigurationHolder>();
         services.AddSingleton<ConfigurationLoader>();
         services.AddSingleton<ConfigurationChange>();
+        services.AddSingleton<EditPreview>();
         services.AddSingleton<ConfigurationDifferences>();
         services.AddSingleton<EvaluationSignals>();
         services.AddSingleton<ArbiterLooks>();

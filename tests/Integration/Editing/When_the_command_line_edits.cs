@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Tests.Integration.Cli;
+using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
 
 namespace Quorate.Tests.Integration.Editing;
@@ -20,11 +21,32 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
         await Cluster.UntilAsync("shop", ServiceState.Started, "n3");
         await ExpectAsync(0, "Applied version 4", "resource add --shared script name=s file=/s");
         await ExpectAsync(0, "start script:s", "resource add shop script ref=s");
+        await FollowedAsync(5);
         await ExpectAsync(0, "stop script:s", "resource remove shop s");
+        await FollowedAsync(6);
         await ExpectAsync(0, "start script:s", "config rollback");
         await ExpectAsync(0, "\"code\": 0", "config rollback 1 --json");
 
         Assert.Equal(Configurations.Text(8, Web), (await Cluster.First.ConfigurationAsync()).Text);
+    }
+
+    [Fact]
+    public async Task Every_preview_knows_that_a_service_is_frozen_or_disabled()
+    {
+        await StartAsync(Web, "<service name='off' autostart='0'/>");
+        await Cluster.FormAsync();
+        await Cluster.UntilAsync("web", ServiceState.Started);
+        await Cluster.UntilAsync("off", ServiceState.Disabled);
+        await ExpectAsync(0, "freeze", "freeze web");
+
+        string[] printed =
+        [
+            await ExpectAsync(0, "service:web waits: frozen", "resource add web script name=a file=/a --dry-run"),
+            await ExpectAsync(0, "service:web waits: frozen", "resource add web script name=a file=/a"),
+            await ExpectAsync(0, "it is not running, so nothing stops or starts", "resource add off script name=b file=/b --dry-run"),
+        ];
+
+        Assert.All(printed, text => Assert.DoesNotContain("start script:", text, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -78,6 +100,10 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
         Assert.Contains("concurrent change", end.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("Edit again", end.Output, StringComparison.Ordinal);
     }
+
+    private Task FollowedAsync(int version) => Eventually.HoldsAsync(
+        $"shop runs by version {version}",
+        async () => (await Cluster.GetAsync("shop")).Reason.EndsWith($"version {version}", StringComparison.Ordinal));
 
     private async Task<string> ExpectAsync(int code, string expected, string command, string editor = "false")
     {

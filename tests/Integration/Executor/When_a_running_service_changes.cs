@@ -8,8 +8,9 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
 {
     private const string EverySecond = """<action name="status" depth="*" interval="1"/>""";
 
-    private static readonly string Before = $"""{Part("first", "1")}{Part("outer", "1", Part("inner", "1"))}{Part("last", "1")}""";
-    private static readonly string After = $"""{Part("first", "1")}{Part("outer", "2", Part("inner", "1"))}{Part("last", "1")}{Part("new", "1")}""";
+    private static readonly string Before = $"""{Part("first", "1")}{Part("second", "1")}{Part("outer", "1", Part("inner", "1"))}""";
+    private static readonly string After =
+        $"""{Part("first", "1")}{Part("second", "1")}{Part("outer", "2", Part("inner", "1"))}{Part("new", "1")}""";
 
     private readonly ExecutingNode _node = new() { IsGuardParent = true };
     private int _read;
@@ -52,7 +53,7 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         Assert.True(up is { Outcome: OperationOutcome.Succeeded, IsRunning: true }, up.Detail);
         Assert.Equal(["start outer 2", "start inner 1", "start new 1"], started);
         Assert.True(all is { Outcome: OperationOutcome.Succeeded, IsRunning: false }, all.Detail);
-        Assert.Equal(["stop new 1", "stop last 1", "stop inner 1", "stop outer 2", "stop first 1"], Since());
+        Assert.Equal(["stop new 1", "stop inner 1", "stop outer 2", "stop second 1", "stop first 1"], Since());
         Assert.Empty(_node.Failures);
     }
 
@@ -115,7 +116,7 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
 
         Assert.Equal((OperationOutcome.Failed, "ocf:outer"), (failed.Outcome, failed.Resource));
         Assert.True(stopped is { Outcome: OperationOutcome.Succeeded, IsRunning: false }, stopped.Detail);
-        Assert.Equal(["stop last 1", "stop inner 1", "stop outer 1", "stop first 1"], Since());
+        Assert.Equal(["stop inner 1", "stop outer 1", "stop second 1", "stop first 1"], Since());
     }
 
     [Fact]
@@ -144,9 +145,10 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         await StartedAsync(Before);
         string after = _node.Configure(After);
         await _node.OrderAsync(NodeAction.Condstop, 2, after);
-        int checks = Checks("last");
-        await _node.UntilAsync(() => Checks("last") > checks + 2, "what runs on is checked");
+        int checks = Checks("second");
+        await _node.UntilAsync(() => Checks("second") > checks + 2, "what runs on is checked");
         await _node.OrderAsync(NodeAction.Condstart, 3, after);
+        await _node.UntilAsync(() => Checks("new") > 1, "what is new has passed a check");
         int failures = _node.Failures.Count;
 
         File.Delete(StateOf("new"));
@@ -187,8 +189,8 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         OperationEnded down = await _node.OrderAsync(NodeAction.Condstop, 2, after);
 
         await _node.KillExecutorAsync();
-        int checks = Checks("last");
-        await _node.UntilAsync(() => Checks("last") > checks + 2, "what still runs is checked");
+        int checks = Checks("second");
+        await _node.UntilAsync(() => Checks("second") > checks + 2, "what still runs is checked");
         OperationEnded downAgain = await _node.OrderAsync(NodeAction.Condstop, 2, after, attempt: 2);
         Since();
         OperationEnded up = await _node.OrderAsync(NodeAction.Condstart, 3, after);
@@ -198,7 +200,7 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         Assert.Equal(down, downAgain);
         Assert.True(up is { Outcome: OperationOutcome.Succeeded }, up.Detail);
         Assert.Equal(["start outer 2", "start inner 1", "start new 1"], started);
-        Assert.Equal(["stop new 1", "stop last 1", "stop inner 1", "stop outer 2", "stop first 1"], Since());
+        Assert.Equal(["stop new 1", "stop inner 1", "stop outer 2", "stop second 1", "stop first 1"], Since());
         Assert.Empty(_node.Failures);
     }
 
@@ -215,7 +217,7 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         OperationEnded stopped = await _node.OrderAsync(NodeAction.Stop, 3, after);
 
         Assert.True(stopped is { Outcome: OperationOutcome.Succeeded, IsRunning: false }, stopped.Detail);
-        Assert.Equal(["stop last 1", "stop first 1"], Since());
+        Assert.Equal(["stop second 1", "stop first 1"], Since());
     }
 
     /// <summary>What a condstart had done when its executor died is not known: it failed, and the stop of recovery stops whatever there is.</summary>
@@ -239,6 +241,66 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         Assert.Empty(Directory.EnumerateFiles(_node.Root, "*.runs"));
     }
 
+    [Fact]
+    public async Task What_may_use_a_changed_resource_is_restarted_around_it()
+    {
+        await StartedAsync(Part("first", "1") + Part("second", "1"));
+        string after = _node.Configure(Part("first", "2") + Part("second", "1"));
+
+        await _node.OrderAsync(NodeAction.Condstop, 2, after);
+        await _node.OrderAsync(NodeAction.Condstart, 3, after);
+
+        Assert.Equal(["stop second 1", "stop first 1", "start first 2", "start second 1"], Since());
+    }
+
+    [Fact]
+    public async Task An_addition_that_does_not_start_fails_alone_even_after_a_restart_of_the_executor()
+    {
+        string before = await StartedAsync(Part("first", "1"));
+        Break("new");
+
+        OperationEnded added = await _node.OrderAsync(NodeAction.Condstart, 2, _node.Configure(Part("new", "1") + Part("first", "1")));
+        await _node.KillExecutorAsync();
+        int checks = Checks("first");
+        await _node.UntilAsync(() => Checks("first") > checks + 2, "the healthy resource is checked");
+        await _node.OrderAsync(NodeAction.Condstop, 3, before);
+        OperationEnded removed = await _node.OrderAsync(NodeAction.Condstart, 4, before);
+
+        Assert.True(added is { Outcome: OperationOutcome.Succeeded, LeftStopped: ["ocf:new"] }, added.Detail);
+        Assert.True(removed is { Outcome: OperationOutcome.Succeeded, LeftStopped: null }, removed.Detail);
+        Assert.Equal(["start new 1", "stop new 1", "stop new 1"], Since());
+        Assert.Empty(_node.Failures);
+    }
+
+    [Fact]
+    public async Task An_addition_that_fails_its_first_check_fails_alone()
+    {
+        _node.Agent("dies", "[ $1 != monitor ] || exit 7");
+        await StartedAsync(Part("first", "1"));
+        string after = _node.Configure($"""{Part("first", "1")}<ocf name="new" agent="test:dies">{EverySecond}</ocf>""");
+
+        await _node.OrderAsync(NodeAction.Condstart, 2, after);
+        await _node.UntilAsync(
+            () => _node.Inventories.Any(inventory => inventory.Services is [{ IsPartial: true, LeftStopped: ["ocf:new"] }]),
+            "the inventory names the addition");
+
+        Assert.Empty(Since());
+        Assert.Empty(_node.Failures);
+    }
+
+    [Fact]
+    public async Task A_failed_addition_that_cannot_be_verified_stopped_refuses_its_removal_and_fails_nothing()
+    {
+        _node.Agent("broken", "exit 1");
+        string before = await StartedAsync(Part("first", "1"));
+        await _node.OrderAsync(NodeAction.Condstart, 2, _node.Configure(Part("first", "1") + """<ocf name="new" agent="test:broken"/>"""));
+
+        OperationEnded removal = await _node.OrderAsync(NodeAction.Condstop, 3, before);
+
+        Assert.Equal(OperationOutcome.Refused, removal.Outcome);
+        Assert.Empty(Since());
+    }
+
     private async Task<string> StartedAsync(string resources)
     {
         string digest = _node.Configure(resources);
@@ -257,7 +319,8 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
         return since;
     }
 
-    private int Checks(string name) => File.ReadAllLines(Path.Combine(_node.Root, "checked")).Count(line => line == name);
+    private int Checks(string name) =>
+        Path.Combine(_node.Root, "checked") is var file && File.Exists(file) ? File.ReadAllLines(file).Count(line => line == name) : 0;
 
     private static string Part(string name, string value, string below = "") =>
         $"""<ocf name="{name}" agent="test:part" value="{value}">{EverySecond}{below}</ocf>""";

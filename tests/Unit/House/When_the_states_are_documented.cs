@@ -43,7 +43,8 @@ public sealed class When_the_states_are_documented
     private static readonly (string Flag, string Meaning, string End)[] Flags =
     [
         ("frozen", "an operator froze it: nothing is started, stopped or moved, whatever fails", "`quorate unfreeze SERVICE`"),
-        ("partial", "it runs without a non-critical resource that failed", "`quorate convalesce SERVICE`, after fixing the cause"),
+        ("partial", "it runs without a non-critical or newly added resource that failed",
+            "correct or remove the resource, or fix the cause and run `quorate convalesce SERVICE`"),
         ("incomplete", "it [lacks a configured resource](cluster-conf.md#incomplete-services)", "correct `cluster.conf` and apply it"),
         ("held", "a stop was not verified: it may still run on its last node, and starts nowhere else",
             "a verified stop, fencing of the node, or `quorate disable SERVICE --confirm-stopped NODE`"),

@@ -4,6 +4,7 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
@@ -15,9 +16,7 @@ internal sealed partial class Cluster
 
     /// <summary>What the configuration in force wants of what runs, or ran last, by an older one, as the scheduler derives it.</summary>
     public ImmutableDictionary<ServiceName, ServiceChange> Changes => Records.Values
-        .Where(record => record.RunsBy is { } digest && digest != Configuration.Digest && _versions.ContainsKey(digest))
-        .Select(record => (record.Name, Change: ServiceChange.Of(
-            record, _versions[record.RunsBy!], Configuration, ConfigurationDelta.Between(_versions[record.RunsBy!], Configuration)))) // there: asked above
+        .Select(record => (record.Name, Change: ChangeOf(record)))
         .Where(pair => pair.Change is not null)
         .ToImmutableDictionary(pair => pair.Name, pair => pair.Change!); // there: asked above
 
@@ -36,4 +35,18 @@ internal sealed partial class Cluster
 
         return this;
     }
+
+    /// <summary>The preview of the last <see cref="InForce"/>, with each service's resource operations. Changes nothing.</summary>
+    public ForecastOutcome Preview() => Forecast.Of(new ForecastInquiry
+    {
+        Situation = Placement,
+        Causes = [new PlacementEvent.ConfigurationChanged()],
+        ChangeOf = ChangeOf,
+        Configurations = [.. _versions.Values],
+    });
+
+    private ServiceChange? ChangeOf(ServiceRecord record) =>
+        record.RunsBy is { } digest && digest != Configuration.Digest && _versions.TryGetValue(digest, out ClusterConfiguration? before)
+            ? ServiceChange.Of(record, before, Configuration, ConfigurationDelta.Between(before, Configuration))
+            : null;
 }

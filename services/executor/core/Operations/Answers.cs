@@ -21,6 +21,7 @@ public static class Answers
         IsRunning = result.IsRunning,
         IsVerificationTimedOut = result.IsVerificationTimedOut,
         RequestsFencing = result.RequestsFencing,
+        LeftStopped = result.LeftStopped,
         Resource = result.Resource,
         ExitCode = result.ExitCode,
         Detail = result.Detail.Length <= DetailMax ? result.Detail : result.Detail[..DetailMax],

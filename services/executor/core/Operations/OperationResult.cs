@@ -24,4 +24,7 @@ public sealed record OperationResult
 
     /// <summary>True for a failed stop of a resource with <c>self_fence</c>. The scheduler fences the node if it has a device.</summary>
     public bool RequestsFencing { get; init; }
+
+    /// <inheritdoc cref="OperationEnded.LeftStopped"/>
+    public IReadOnlyList<string>? LeftStopped { get; init; }
 }

@@ -46,6 +46,14 @@ public sealed record InlineRecovery
         Quiesced = [.. Places(new Place(_tree, Root)).Where(place => place.Node.Independence == Independence.NonCritical && labels.Contains(place.Node.Label)).Select(place => place.Path)],
     };
 
+    /// <summary>The same with these subtrees left stopped too, even if they are critical, as an added resource that failed is.</summary>
+    /// <param name="labels">Their roots, as <c>type:name</c>.</param>
+    public InlineRecovery LeavingOut(IReadOnlyCollection<string> labels) => this with
+    {
+        Quiesced = Quiesced.Union(
+            Places(new Place(_tree, Root)).Where(place => labels.Contains(place.Node.Label)).Select(place => place.Path)),
+    };
+
     /// <summary>True when the resource at a step belongs to a subtree that was left stopped: it is not checked.</summary>
     /// <param name="step">Its place in start order, from 0.</param>
     public bool IsQuiesced(int step) => Quiesced.Count > 0 && WayTo(step).Any(place => Quiesced.Contains(place.Path));

@@ -68,6 +68,12 @@ internal sealed class NodeInspector(
             response = await AgentInventory.AddAsync(response, agent, paths, run => parts.Guard.RunAsync(CheckGroup, run, cancellation));
         }
 
+        if (query.ConfigurationText is not null)
+        {
+            return await CandidateCheck.AddAsync(
+                response, query, greeting, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), cancellation);
+        }
+
         return query.ConfigurationDigest is { } digest ? await CheckAsync(response, digest, cancellation) : response;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
@@ -20,6 +21,7 @@ internal sealed partial class ServiceActor
             return Unchanged("the service itself changed: it has to be stopped as a whole");
         }
 
+        (ImmutableHashSet<string> unproven, ImmutableHashSet<string> idle) = (_checks?.Unproven ?? [], _checks?.NotExpected ?? []);
         _checks = null;
         LocalTree left = local.With(kept, local.ConfigurationDigest, local.ConfigurationVersion, order.Node);
         OperationResult result = await context.Runner.CondstopAsync(order, delta.Down, left, LetGo, cancellation);
@@ -30,7 +32,11 @@ internal sealed partial class ServiceActor
 
         // One that failed is about to be stopped as a whole; until then it is checked as it was, so that nothing depends on that order's arrival.
         BeginChecks();
-        return result;
+        _checks?.Unproven = unproven;
+
+        // If only resources that were left stopped cannot be verified, stopping the healthy ones would gain nothing.
+        bool isHarmless = !delta.Down.IsEmpty && delta.Down.All(operation => idle.Contains(operation.Node.Label));
+        return result.Outcome == OperationOutcome.Failed && isHarmless ? Unchanged(result.Detail) : result;
     }
 
     private async Task<OperationResult> CondstartAsync(OperateService order, CancellationToken cancellation)
@@ -41,7 +47,7 @@ internal sealed partial class ServiceActor
         }
 
         (ChangeLookup change, LocalTree? local) = await ChangeAsync(order, cancellation);
-        if (change is not { Delta: { } delta, Tree: { } tree } || local is null)
+        if (change is not { Delta: { } delta, Tree: { } tree, Additions: { } additions } || local is null)
         {
             return Unchanged(change.Problem);
         }
@@ -53,10 +59,18 @@ internal sealed partial class ServiceActor
             return Unchanged($"{delta.Down[0].Node.Label} has to be stopped first: {obstacle}");
         }
 
+        ImmutableHashSet<string> unproven = _checks?.Unproven ?? [];
         _checks = null;
         OperationResult result =
-            await context.Runner.CondstartAsync(order, isRename ? [] : delta.Up, wanted, () => _local = wanted, cancellation);
+            await context.Runner.CondstartAsync(order, isRename ? [] : delta.Up, additions, wanted, () => _local = wanted, cancellation);
+        if (result.Outcome == OperationOutcome.Succeeded && !isRename)
+        {
+            context.LeftStopped(service, [.. result.LeftStopped ?? []]);
+            unproven = unproven.Union(additions.Dispensable);
+        }
+
         BeginChecks();
+        _checks?.Unproven = unproven;
         if (result.Outcome == OperationOutcome.Succeeded)
         {
             await context.Exports.RecoverReleasedLocksAsync(service, cancellation);
@@ -118,7 +132,7 @@ internal sealed partial class ServiceActor
     }
 
     private async Task<(ChangeLookup Change, LocalTree? Local)> ChangeAsync(OperateService order, CancellationToken cancellation) => MayRun && _local is { } local
-        ? (await context.Trees.FindChangeAsync(order, local, cancellation), local)
+        ? (await context.Trees.FindChangeAsync(order, local, context.WasLeftStopped(service), cancellation), local)
         : (new ChangeLookup(null, null, "it does not run here"), null);
 
     private static OperationResult Unchanged(string problem) => new() { Outcome = OperationOutcome.Refused, Detail = problem };

@@ -28,7 +28,7 @@ internal sealed class ServiceChecks
         _steps = ResourceOrder.Start(tree);
         _runs = StatusPlan.Of(tree).DistinctBy(row => row.Check).ToImmutableDictionary(row => row.Check, row => OnNode.Named(row.Run, context.Node));
         _schedule = StatusSchedule.Begin(_runs.Keys, BootClock.Milliseconds);
-        _recovery = InlineRecovery.Of(tree).Without(context.WasLeftStopped(service));
+        _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
     }
 
     /// <summary>When something is due; null when nothing ever is.</summary>
@@ -39,6 +39,9 @@ internal sealed class ServiceChecks
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
     public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
+
+    /// <summary>The added resources that have not passed a check yet. One that fails is left stopped, and fails nothing else.</summary>
+    public ImmutableHashSet<string> Unproven { get; set; } = [];
 
     /// <summary>Runs what is due; a failure that is not repaired here ends the round and is told each time it is seen again.</summary>
     public async Task RunDueAsync(CancellationToken cancellation)
@@ -65,6 +68,7 @@ internal sealed class ServiceChecks
             }
 
             _recovery = next;
+            Unproven = Unproven.Union(ResourceOrder.Start(subtree).Select(node => node.Label));
             _context.LeftStopped(_service, _recovery.LeftStopped);
             BeginAnew(subtree);
             await _context.Exports.RecoverReleasedLocksAsync(_service, cancellation);
@@ -93,6 +97,7 @@ internal sealed class ServiceChecks
 
         if (result.End == AgentEnd.Cancelled || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running)
         {
+            Unproven = result.End == AgentEnd.Cancelled ? Unproven : Unproven.Remove(check.Resource);
             return result.End != AgentEnd.Cancelled;
         }
 
@@ -112,7 +117,14 @@ internal sealed class ServiceChecks
         try
         {
             // What an operation cut short has not failed.
-            return await RepairAsync(check.Step, step, next, cancellation) is not { } why || (!cancellation.IsCancellationRequested && Fail(run, result, $"{detail}; {why}"));
+            string? why = await RepairAsync(check.Step, step, next, cancellation);
+            if (why is not null && !cancellation.IsCancellationRequested && Unproven.Contains(check.Resource))
+            {
+                InlineStep.Quiesce leaveOut = new(_steps[check.Step]);
+                why = await RepairAsync(check.Step, leaveOut, _recovery.LeavingOut([check.Resource]), cancellation);
+            }
+
+            return why is null || (!cancellation.IsCancellationRequested && Fail(run, result, $"{detail}; {why}"));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

@@ -43,15 +43,17 @@ internal sealed partial class TreeRunner
         return await TryBeginAsync(order, kept, cancellation) ?? await FinishAsync(order, kept, done, isStopProven: false, cancellation);
     }
 
-    /// <summary>Starts some resources of a running service, and has others take over new values; journalled first (rule S9). The first failure ends it.</summary>
+    /// <summary>Starts some resources of a running service, and has others take over new values; journalled first (rule S9).</summary>
     /// <param name="order">The condstart.</param>
     /// <param name="up">What starts or is reconfigured, in start order.</param>
+    /// <param name="additions">Which failures the service survives. Any other ends the operation.</param>
     /// <param name="wanted">The service as it runs from then on.</param>
     /// <param name="begun">Called once the guard has it on disk, before anything runs.</param>
     /// <param name="cancellation">The end of the incarnation.</param>
     /// <exception cref="IOException">The guard is gone.</exception>
     public async Task<OperationResult> CondstartAsync(
-        OperateService order, ImmutableArray<ResourceOperation> up, LocalTree wanted, Action begun, CancellationToken cancellation)
+        OperateService order, ImmutableArray<ResourceOperation> up, Additions additions, LocalTree wanted, Action begun,
+        CancellationToken cancellation)
     {
         if (await TryBeginAsync(order, wanted, cancellation) is { } refused)
         {
@@ -59,19 +61,59 @@ internal sealed partial class TreeRunner
         }
 
         begun();
-        OperationResult result = new() { Outcome = OperationOutcome.Succeeded, IsRunning = true, Detail =
-            "the running resources match the configuration" };
-        foreach (AgentInvocation run in up.Select(RunOf).OfType<AgentInvocation>().Select(run => OnNode.Named(run, order.Node)))
+        OperationResult result = await StartChangedAsync(order, up, additions, cancellation);
+        return await FinishAsync(order, wanted, result, isStopProven: false, cancellation);
+    }
+
+    private async Task<OperationResult> StartChangedAsync(
+        OperateService order, ImmutableArray<ResourceOperation> up, Additions additions, CancellationToken cancellation)
+    {
+        HashSet<ResourceNode> leftOut = new(ReferenceEqualityComparer.Instance);
+        List<(ResourceNode Resource, string Detail)> failures = [];
+        foreach (ResourceOperation operation in up)
         {
-            AgentResult ended = await StartAsync(order.Service, run, cancellation);
-            if (!AgentMeaning.IsStarted(run.Class, ended))
+            if (leftOut.Contains(operation.Node) || RunOf(operation) is not { } planned)
             {
-                result = new OperationResult { Outcome = OperationOutcome.Failed, Resource = run.Resource, ExitCode = ended.ExitCode, Detail = Told(order.Service, run, ended) };
-                break;
+                continue;
+            }
+
+            AgentInvocation run = OnNode.Named(planned, order.Node);
+            AgentResult ended = await StartAsync(order.Service, run, cancellation);
+            if (AgentMeaning.IsStarted(run.Class, ended))
+            {
+                continue;
+            }
+
+            string detail = Told(order.Service, run, ended);
+            if (additions.LeftOutWith(operation.Node) is not { IsEmpty: false } dispensable)
+            {
+                return new() { Outcome = OperationOutcome.Failed, Resource = run.Resource, ExitCode = ended.ExitCode, Detail = detail };
+            }
+
+            leftOut.UnionWith(dispensable);
+            failures.Add((operation.Node, detail));
+        }
+
+        // After all starts, so that no healthy resource waits for it. The journal keeps the failed ones, so a later stop verifies them.
+        foreach ((ResourceNode failed, _) in failures)
+        {
+            logger.SubtreeLeftStopped(order.Service.Value, failed.Label);
+            if (await StopSubtreeAsync(order.Service, failed with { Children = [] }, order.Node, cancellation) is { } problem)
+            {
+                logger.SubtreeNotStopped(order.Service.Value, failed.Label, problem);
             }
         }
 
-        return await FinishAsync(order, wanted, result, isStopProven: false, cancellation);
+        ImmutableArray<string> leftStopped = additions.LeftStopped(leftOut);
+        return new OperationResult
+        {
+            Outcome = OperationOutcome.Succeeded,
+            IsRunning = true,
+            LeftStopped = leftStopped.IsEmpty ? null : leftStopped,
+            Detail = leftStopped.IsEmpty
+                ? "the running resources match the configuration"
+                : string.Join("; ", failures.Select(failure => failure.Detail)),
+        };
     }
 
     /// <summary>

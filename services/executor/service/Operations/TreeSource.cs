@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Configuration;
 using Quorate.Executor.Service.Fencing;
@@ -63,7 +64,8 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
     }
 
     /// <summary>What lies between a service's tree as it runs here and the one an order names.</summary>
-    public async Task<ChangeLookup> FindChangeAsync(OperateService order, LocalTree local, CancellationToken cancellation)
+    public async Task<ChangeLookup> FindChangeAsync(
+        OperateService order, LocalTree local, IReadOnlyCollection<string> leftStopped, CancellationToken cancellation)
     {
         if (local.Tree is not { } running)
         {
@@ -87,7 +89,8 @@ internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus
             return new ChangeLookup(null, null, "the cached configuration is no longer available and will be fetched again");
         }
 
-        return new ChangeLookup(ConfigurationDelta.Between(old, wanted).Compare(running, tree), tree, "");
+        TreeDelta plan = ChangePlan.Of(ConfigurationDelta.Between(old, wanted), running, tree, leftStopped);
+        return new ChangeLookup(plan, tree, "") { Additions = new Additions(before.Tree, tree, plan, leftStopped) };
     }
 
     /// <summary>The resources that a running tree lacks because the release that started it did not know their types.</summary>

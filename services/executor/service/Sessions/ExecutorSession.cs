@@ -246,7 +246,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         OperationEnded answer = Answers.To(order, new OperationResult { Outcome = OperationOutcome.Refused, Detail = reason });
         if (takesEpoch)
         {
-            Keep(new TakenOperation(order, answer));
+            Keep(new TakenOperation(order, answer) { LeftStopped = _store.Find(order.Service)?.LeftStopped ?? [] });
         }
 
         _parts.Bus.Publish(answer);

@@ -18,6 +18,7 @@ internal static class InventoryOf
         IsBusy = taken.IsBusy,
         StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
         IsPartial = actor is { IsPartial: true },
+        LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,
         NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
     };
 }

@@ -49,6 +49,10 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         { Pending: { Action: not NodeAction.Probe } pending } => new(
             $"Waiting for the {pending.Action.ToString().ToLowerInvariant()} operation on {pending.Node}.",
             Remedy($"status {name} --watch", "follow each resource")),
+        { State: ServiceState.Started, IsPartial: true, LeftStopped.IsEmpty: false } => new(
+            $"The service keeps running without {string.Join(", ", record.LeftStopped)}. However, {PartialServices.NextStart}.",
+            Remedy($"convalesce {name}", "start it again, after fixing the cause on the node"),
+            Remedy("config edit", "correct or remove the resource")),
         { State: ServiceState.Started, IsPartial: true } =>
             new("The service keeps running without its failed non-critical resources.", Remedy($"convalesce {name}", "start them again")),
         { State: ServiceState.Started } => new($"The service keeps running on {record.Owner}."),

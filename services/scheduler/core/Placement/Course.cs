@@ -17,10 +17,11 @@ internal sealed class Course
     public Course(ForecastInquiry inquiry)
     {
         _inquiry = inquiry;
+        ForecastConfigurations? configurations = inquiry.Configurations.IsEmpty ? null : new(inquiry.Configurations);
         foreach (ServiceRecord record in inquiry.Situation.Services)
         {
             _records[record.Name] = record;
-            _courses[record.Name] = new CourseOfService(record);
+            _courses[record.Name] = new CourseOfService(record, configurations is null ? null : new ForecastTree(record, configurations));
         }
     }
 
@@ -97,7 +98,11 @@ internal sealed class Course
     {
         PlacementPlan word = SturdyPlanner.Plan(Situation, new PlacementEvent.ServicesNeedPlacement([.. _records.Keys]));
         Dictionary<ServiceName, ServicePlan> words = word.Services.ToDictionary(plan => plan.Service);
-        return [.. _records.Values.Select(after => _courses[after.Name].End(after, words.GetValueOrDefault(after.Name), Membership))];
+        return
+        [
+            .. _records.Values.Select(after =>
+                _courses[after.Name].End(after, words.GetValueOrDefault(after.Name), Membership, _inquiry.ChangeOf(after) is not null)),
+        ];
     }
 
     private static string RequestOf(int index) => string.Create(CultureInfo.InvariantCulture, $"forecast {index}");
@@ -156,7 +161,7 @@ internal sealed class Course
             if (record.Pending is { AwaitsFencing: false, Action: not NodeAction.Probe } order && Membership.OnlineIncarnation(order.Node) == order.Incarnation)
             {
                 hasMoved = true;
-                _courses[record.Name].Does(order);
+                _courses[record.Name].Does(record, order);
                 See(record.Name, () => Lifecycle.Decide(SituationOf(record.Name), new ServiceEvent.OperationEnded(Done(record, order))));
             }
         }

@@ -6,7 +6,8 @@ namespace Quorate.Scheduler.Core.Placement;
 
 /// <summary>What happens to one service in the course of a forecast.</summary>
 /// <param name="before">Its record as it is.</param>
-internal sealed class CourseOfService(ServiceRecord before)
+/// <param name="resources">Null if no resource operations are listed.</param>
+internal sealed class CourseOfService(ServiceRecord before, ForecastTree? resources)
 {
     private readonly List<string> _reasons = [];
     private readonly HashSet<NodeAction> _done = [];
@@ -34,13 +35,18 @@ internal sealed class CourseOfService(ServiceRecord before)
     }
 
     /// <summary>A node carries an order out.</summary>
-    public void Does(PendingOperation order) => _done.Add(order.Action);
+    public void Does(ServiceRecord record, PendingOperation order)
+    {
+        _done.Add(order.Action);
+        resources?.Perform(record, order);
+    }
 
     /// <summary>What has become of it.</summary>
     /// <param name="after">Its record at rest.</param>
     /// <param name="word">What the planner says of that; null for one that is set aside.</param>
     /// <param name="membership">The membership under which all of it happened.</param>
-    public ServiceForecast End(ServiceRecord after, ServicePlan? word, MembershipView membership)
+    /// <param name="isBehind">True if its record at rest differs from the configuration.</param>
+    public ServiceForecast End(ServiceRecord after, ServicePlan? word, MembershipView membership, bool isBehind)
     {
         OwnerStanding? standing = after is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? membership.Of(owner, incarnation, after.Generation) : null;
         bool runs = after.State == ServiceState.Started && standing == OwnerStanding.Online;
@@ -62,6 +68,8 @@ internal sealed class CourseOfService(ServiceRecord before)
             Action = action,
             Node = node,
             Reason = reason,
+            Operations = resources?.Operations ?? [],
+            WaitReason = isBehind && node is not null ? word?.Reason ?? "it is parked (quarantined) after an internal error" : null,
             Scores = _scores.IsEmpty ? word?.Scores ?? [] : _scores,
         };
     }

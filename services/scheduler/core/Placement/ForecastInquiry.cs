@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -20,4 +21,7 @@ public sealed record ForecastInquiry
 
     /// <summary>The node that <see cref="Commands"/> name; null lets the planner choose.</summary>
     public NodeName? Target { get; init; }
+
+    /// <summary>The configurations that the records name by digest. If empty, no resource operations are listed.</summary>
+    public ImmutableArray<ClusterConfiguration> Configurations { get; init; } = [];
 }

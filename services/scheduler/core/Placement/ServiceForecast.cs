@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Contracts.Views;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -22,4 +23,10 @@ public sealed record ServiceForecast
 
     /// <summary>Every configured node as the planner would see it, in the configured order; empty for one that is not planned.</summary>
     public required ImmutableArray<NodeScore> Scores { get; init; }
+
+    /// <summary>The operations on its resources, in order, except those that are already in progress.</summary>
+    public ImmutableArray<ResourceOperationView> Operations { get; init; } = [];
+
+    /// <summary>Why it would go on running by an older configuration; null if it would not.</summary>
+    public string? WaitReason { get; init; }
 }

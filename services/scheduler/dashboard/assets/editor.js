@@ -73,7 +73,7 @@ on("click", "#discard", async () => {
 on("click", "#apply", async button => {
     const [address, applied, area] = [location.hash, editor(), text()];
     area.readOnly = true;
-    if (await send(button, find("#review output", HTMLOutputElement), edit())) {
+    if (await send(button, find("#review output", HTMLOutputElement), { ...edit(), isForced: "forced" in button.dataset })) {
         drafts.delete(address);
         applied.dataset.keep = "";
         if (location.hash === address) location.hash = "#/configuration";

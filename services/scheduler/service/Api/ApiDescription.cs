@@ -16,6 +16,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["before"] = "Only rows older than this id. The Link header with rel=\"next\" gives the next page.",
         ["command"] = "The service command, such as enable or relocate.",
         ["domain"] = "Only services of this failover domain.",
+        ["isForced"] = "true skips the check of added and changed resources on the nodes.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",
         ["name"] = "The service or node. A service name without ':' means service:NAME; slashes are percent-encoded.",
         ["node"] = "Only the services, commands or fencing attempts of this node.",

@@ -24,7 +24,8 @@ internal static class ConfigurationApi
             .RequireAuthorization(ApiRole.Operator);
         api.MapGet("/config/history", GetHistoryAsync).WithSummary("All applied configurations, newest first; ?last=N.");
         api.MapPost("/config", PostAsync)
-            .WithSummary("Apply a cluster.conf synchronously. The body is the file (?requestId=ID), or JSON {\"requestId\", \"text\"}.")
+            .WithSummary("Apply a cluster.conf synchronously. The body is the file (?requestId=ID, ?isForced=true), "
+                + "or JSON {\"requestId\", \"text\", \"isForced\"}.")
             .AnswersCommand().HasBody<ConfigurationRequest>("The file itself, or this JSON object.");
         ConfigurationPreviewApi.Map(api);
         AgentsApi.Map(api);
@@ -74,7 +75,8 @@ internal static class ConfigurationApi
     }
 
     private static async Task<IResult> PostAsync(
-        HttpRequest http, UnitOfWorkFactory units, ConfigurationChange change, CancellationToken ct, string? requestId = null)
+        HttpRequest http, UnitOfWorkFactory units, EditPreview preview, ConfigurationChange change, CancellationToken ct,
+        string? requestId = null, string? isForced = null)
     {
         if (await ReadAsync(http, requestId, ct) is not { } command)
         {
@@ -85,7 +87,9 @@ internal static class ConfigurationApi
         {
             return ApiInput.BadRequest(fault);
         }
-        (OperationRow row, _) = await units.Create().RunAsync((work, token) => change.ApplyAsync(work, command, token), ct);
+        bool asksNodes = command.IsForced != true && isForced != "true";
+        EditReview review = await preview.RunAsync(command.Text, command.BaseVersion, asksNodes, ct);
+        (OperationRow row, _) = await units.Create().RunAsync((work, token) => change.ApplyAsync(work, command, review, token), ct);
         return row.Command != ConfigurationChange.Command
             ? TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(row)]))
             : OperationStore.AnswerIn(row) switch
@@ -109,6 +113,7 @@ internal static class ConfigurationApi
                         RequestId = body.RequestId ?? requestId ?? CommandIntake.NewRequestId(),
                         Text = given,
                         BaseVersion = body.BaseVersion,
+                        IsForced = body.IsForced,
                     }
                     : null;
             }
@@ -124,5 +129,6 @@ internal static class ConfigurationApi
     }
 
     private sealed record ConfigurationRequest(
-        string? RequestId, string? Text, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null, int? BaseVersion = null);
+        string? RequestId, string? Text, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null, int? BaseVersion = null,
+        bool? IsForced = null);
 }

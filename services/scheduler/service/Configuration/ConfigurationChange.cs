@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
@@ -35,17 +36,18 @@ internal sealed class ConfigurationChange(
     public const int FindingsMax = 500;
 
     /// <summary>Carries out one command, once for each request id.</summary>
+    /// <param name="work">The transaction.</param>
+    /// <param name="command">The command.</param>
+    /// <param name="review">Its preview; null if none was made.</param>
+    /// <param name="ct">Ends it.</param>
     /// <returns>The operation with its answer, or that of another command that had the same id; and whether it was there before.</returns>
-    public async Task<(OperationRow Row, bool IsRepeated)> ApplyAsync(UnitOfWork work, ApplyConfiguration command, CancellationToken ct)
+    public async Task<(OperationRow Row, bool IsRepeated)> ApplyAsync(
+        UnitOfWork work, ApplyConfiguration command, EditReview? review, CancellationToken ct)
     {
         // First of all: a copy that comes meanwhile waits here, and then finds the answer.
         await ConfigurationStore.TakeTurnAsync(work, ct);
         DateTimeOffset now = time.GetUtcNow();
-        command = command with { Text = ConfigurationText.Normalize(command.Text) };
-        if (command.BaseVersion is { } edited)
-        {
-            command = command with { Text = ConfigurationVersion.Set(command.Text, edited + 1L) };
-        }
+        command = command with { Text = Numbered(command.Text, command.BaseVersion) };
         ConfigurationResult read = ClusterConfigurationReader.Read(command.Text, ResourceTypeCatalog.BuiltIn);
         OperationRow wanted = new()
         {
@@ -61,13 +63,18 @@ internal sealed class ConfigurationChange(
         {
             return (stored, IsRepeated: true);
         }
-        (ResultCode result, ImmutableArray<string> reasons) = await DecideAsync(work, read, command, now, ct);
+        (ResultCode result, ImmutableArray<string> reasons) = await DecideAsync(work, read, command, review, now, ct);
         logger.ConfigurationApplied(command.RequestId, result, reasons[0]);
         bool isRefused = result != ResultCode.Success;
         await writer.AnswerConfigurationAsync(
             work, new Effect.Answer(command.RequestId, result, null, reasons) { IsRefused = isRefused }, ct);
         return (await OperationStore.ReadAsync(work.Connection, command.RequestId, ct) ?? stored, IsRepeated: false);
     }
+
+    /// <summary>The text as it would be stored. An edit gets the version after its base.</summary>
+    public static string Numbered(string text, int? baseVersion) => baseVersion is { } edited
+        ? ConfigurationVersion.Set(ConfigurationText.Normalize(text), edited + 1L)
+        : ConfigurationText.Normalize(text);
 
     /// <summary>Every service of a configuration has a row; those that were there stay as they are.</summary>
     public static async Task AddServicesAsync(UnitOfWork work, ClusterConfiguration configuration, DateTimeOffset now, CancellationToken ct)
@@ -111,7 +118,7 @@ internal sealed class ConfigurationChange(
         : await ObjectionAsync(work, current, offered, ct);
 
     private async Task<(ResultCode Result, ImmutableArray<string> Reasons)> DecideAsync(
-        UnitOfWork work, ConfigurationResult read, ApplyConfiguration command, DateTimeOffset now, CancellationToken ct)
+        UnitOfWork work, ConfigurationResult read, ApplyConfiguration command, EditReview? review, DateTimeOffset now, CancellationToken ct)
     {
         if (read.Configuration is not { } offered || read.Problems.Any(problem => problem.Severity == ConfigSeverity.Error))
         {
@@ -133,6 +140,11 @@ internal sealed class ConfigurationChange(
         {
             return (ResultCode.Invalid, [objection]);
         }
+        string[] nodeFindings = [.. Bounded([.. (review?.NodeFindings ?? []).Select(TextOf)], ReasonsMax)];
+        if (review?.View.ForceReason is { } doubt)
+        {
+            return (ResultCode.Invalid, [$"{doubt}; correct it, or use --force (isForced in the API)", .. nodeFindings]);
+        }
         await StoreAsync(work, offered, command.Text, command.RequestId, now, ct);
         await AddServicesAsync(work, offered, now, ct);
         work.OnCommitted(() =>
@@ -141,7 +153,10 @@ internal sealed class ConfigurationChange(
             signals.NeedSweep();
         });
         string applied = $"version {offered.Version} is active, replacing version {current.Version}";
-        return (ResultCode.Success, [.. Bounded([applied, .. ChangesOf(current, offered)], ReasonsMax), .. FindingsOf(read)]);
+        SimulationView? future =
+            review is { View.IsUnchanged: false } && review.BaseDigest == current.Digest ? review.View.Simulation : null;
+        IEnumerable<string> changes = future?.Changes ?? ChangesOf(current, offered, outcomes: null);
+        return (ResultCode.Success, [.. Bounded([applied, .. changes], ReasonsMax), .. nodeFindings, .. FindingsOf(read)]);
     }
 
     /// <summary>The refusal of an edit whose base version is not active; otherwise null.</summary>
@@ -150,13 +165,9 @@ internal sealed class ConfigurationChange(
             : $"concurrent change: this edit is based on version {baseVersion}, but version {current.Version} is active; repeat the edit";
 
     /// <summary>What lies between two configurations, a sentence each.</summary>
-    public static IEnumerable<string> ChangesOf(ClusterConfiguration current, ClusterConfiguration offered)
-    {
-        ConfigurationDelta delta = ConfigurationDelta.Between(current, offered);
-        return delta.Services.Select(service => $"{service.Name} {WordOf(service)}: {service.Reason}")
-            .Concat(delta.Elements.Select(element => $"{element.Element} is {element.Kind.ToString().ToLowerInvariant()}: {element.Reason}"))
-            .Concat(LaterOf(current, offered));
-    }
+    public static IEnumerable<string> ChangesOf(
+        ClusterConfiguration current, ClusterConfiguration offered, IReadOnlyList<SimulatedServiceView>? outcomes) =>
+        ChangeReport.Headings(ConfigurationDelta.Between(current, offered), outcomes).Concat(LaterOf(current, offered));
 
     private static async Task<string?> ObjectionAsync(UnitOfWork work, ClusterConfiguration current, ClusterConfiguration offered, CancellationToken ct)
     {
@@ -203,15 +214,6 @@ internal sealed class ConfigurationChange(
         current.Quorum.Token == offered.Quorum.Token ? []
             : ["totem/@token: the lease time is read from the local file at startup. Update the file of each quorum replica and scheduler, "
                 + "restart them one at a time, then restart the nodes"];
-
-    private static string WordOf(ServiceDelta service) => service switch
-    {
-        { WaitsForEnable: true } => "is added, not started",
-        { Kind: ServiceDeltaKind.Added } => "is added",
-        { Kind: ServiceDeltaKind.Removed } => "is removed",
-        { Kind: ServiceDeltaKind.Replaced } => "is replaced",
-        _ => "is adjusted",
-    };
 
     /// <summary>A finding of the reader, with its line.</summary>
     public static string TextOf(ConfigProblem problem) =>

@@ -9,8 +9,18 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Consumers;
 
 /// <summary>Puts a configuration into force that came over the bus.</summary>
-internal sealed class ApplyConfigurationConsumer(ConfigurationChange change) : InboxConsumer<ApplyConfiguration>
+internal sealed class ApplyConfigurationConsumer(EditPreview preview, ConfigurationChange change) : InboxConsumer<ApplyConfiguration>
 {
+    private EditReview? _review;
+
+    public override async Task PrepareAsync(ApplyConfiguration message, Delivery delivery, CancellationToken cancellationToken)
+    {
+        if (ConfigurationApi.FaultOf(message) is null && !delivery.IsExpired)
+        {
+            _review = await preview.RunAsync(message.Text, message.BaseVersion, asksNodes: message.IsForced != true, cancellationToken);
+        }
+    }
+
     public override async Task HandleAsync(ApplyConfiguration message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
     {
         if (ConfigurationApi.FaultOf(message) is { } fault)
@@ -23,7 +33,7 @@ internal sealed class ApplyConfigurationConsumer(ConfigurationChange change) : I
             await work.Outbox.PublishAsync(Refusal.Expired(message, null), CommandIntake.Cluster);
             return;
         }
-        (OperationRow row, bool isRepeated) = await change.ApplyAsync(work, message, cancellationToken);
+        (OperationRow row, bool isRepeated) = await change.ApplyAsync(work, message, _review, cancellationToken);
         if (row.Command != ConfigurationChange.Command)
         {
             await work.Outbox.PublishAsync(Refused(message, CommandIntake.UsedForAnother(row)), CommandIntake.Cluster);

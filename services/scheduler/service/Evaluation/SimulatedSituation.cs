@@ -17,6 +17,9 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
     /// <summary>Why the assumed configuration would be refused; null when it would not be, or is the one in force.</summary>
     public string? Objection { get; init; }
 
+    /// <summary>The assumed configuration and those that the services run by; empty unless a configuration was submitted.</summary>
+    public ImmutableArray<ClusterConfiguration> Configurations { get; init; } = [];
+
     /// <summary>The rows that cannot be read.</summary>
     public ImmutableArray<RowUnreadableException> Unreadable { get; init; } = [];
 
@@ -61,6 +64,7 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
         Causes = [.. Assumed.Causes(new EvaluationRequest([], IsMembershipNew: true, IsSweep: false))],
         ChangeOf = ChangeOf,
         Commands = commands,
+        Configurations = Configurations,
     };
 
     private static bool IsOnline(MemberNode node) => node.State == NodeState.Online;

@@ -22,9 +22,14 @@ internal sealed class Simulation(
 {
     /// <summary>Finds what would happen.</summary>
     /// <returns>The answer; or why there is none, and whether that is because of a name that is not known.</returns>
-    public async Task<(SimulationView? View, string Problem, bool IsUnknownName)> RunAsync(SimulationRequest request, CancellationToken ct)
+    public Task<(SimulationView? View, string Problem, bool IsUnknownName)> RunAsync(SimulationRequest request, CancellationToken ct) =>
+        RunAsync(
+            request, request.Configuration is { } text ? ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn) : null, ct);
+
+    /// <summary>The same with a configuration that has been read, in place of the request's.</summary>
+    public async Task<(SimulationView? View, string Problem, bool IsUnknownName)> RunAsync(
+        SimulationRequest request, ConfigurationResult? offered, CancellationToken ct)
     {
-        ConfigurationResult? offered = request.Configuration is { } text ? ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn) : null;
         if (offered is not null && (offered.Configuration is null || offered.Problems.Any(problem => problem.Severity == ConfigSeverity.Error)))
         {
             string first = offered.Problems.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error) is { } error
@@ -68,7 +73,26 @@ internal sealed class Simulation(
         {
             Objection = offered is null || configuration.Digest == live.Configuration.Digest ? null : await ConfigurationChange.ObjectionAsync(work, live.Configuration, offered, ct),
             Unreadable = [.. unreadable],
+            Configurations = offered is null ? [] : [configuration, live.Configuration, .. await OlderAsync(work, live, ct)],
         };
+    }
+
+    /// <summary>The configurations other than the active one that a node may still run a service by, or is changing it to.</summary>
+    private static async Task<List<ClusterConfiguration>> OlderAsync(UnitOfWork work, EvaluationInput live, CancellationToken ct)
+    {
+        IEnumerable<string> digests = live.Services.Select(service => service.Record)
+            .Where(record => record.Owner is not null || record.Hold is not null)
+            .SelectMany(record => new[] { record.RunsBy, record.PrunedFor, record.Pending?.RanBy, record.Pending?.ConfigurationDigest })
+            .OfType<string>().Except([live.Configuration.Digest]);
+        List<ClusterConfiguration> older = [];
+        foreach (string digest in digests)
+        {
+            if ((await ConfigurationStore.FindAsync(work, digest, ct))?.Read() is { } configuration)
+            {
+                older.Add(configuration);
+            }
+        }
+        return older;
     }
 
     private static IEnumerable<(CommandKind Command, ServiceName Service)> Commands(SimulationRequest request) =>
@@ -95,6 +119,11 @@ internal sealed class Simulation(
     {
         EvaluationInput assumed = situation.Assumed;
         MembershipView membership = MembershipView.From(assumed.Newest);
+        SimulatedServiceView[] services =
+        [
+            .. outcome.Services.Where(service => IsShown(situation, service.Before))
+                .Select(service => View(service, outcome, membership) with { Operations = offered is null ? null : service.Operations }),
+        ];
         return new SimulationView
         {
             IsQuorate = assumed.Newest.IsQuorate,
@@ -102,7 +131,8 @@ internal sealed class Simulation(
             VotesNeeded = assumed.Newest.VotesNeeded,
             ConfigurationVersion = assumed.Configuration.Version,
             Warnings = [.. SimulationWarnings.Of(situation, outcome, offered, down)],
-            Changes = offered is null ? [] : [.. ConfigurationChange.ChangesOf(situation.Live.Configuration, assumed.Configuration)],
+            Changes = offered is null ? []
+                : [.. ConfigurationChange.ChangesOf(situation.Live.Configuration, assumed.Configuration, services)],
             Answers = [.. outcome.Answers.Select(answer => new SimulatedAnswerView
             {
                 Command = answer.Command.ToString().ToLowerInvariant(),
@@ -111,7 +141,7 @@ internal sealed class Simulation(
                 IsRefused = answer.IsRefused,
                 Reasons = answer.Reasons,
             })],
-            Services = [.. outcome.Services.Where(service => IsShown(situation, service.Before)).Select(service => View(service, outcome, membership))],
+            Services = services,
         };
     }
 
@@ -127,6 +157,7 @@ internal sealed class Simulation(
         Owner = forecast.Before.Owner,
         Action = forecast.Action.ToString().ToLowerInvariant(),
         Node = forecast.Node,
+        WaitReason = forecast.WaitReason,
         Score = forecast.Scores.Where(score => score.Node == forecast.Node).Select(score => score.Score.ToString().ToLowerInvariant()).FirstOrDefault(),
         Reason = outcome.SetAside.GetValueOrDefault(forecast.Before.Name) is { } broken
             ? $"an internal error would prevent placement: {broken}"

@@ -1,0 +1,111 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Deltas;
+using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Placement;
+
+namespace Quorate.Scheduler.Core.Diagnostics;
+
+/// <summary>Decides which resources the nodes check before an edit is applied, and what their responses mean.</summary>
+public sealed class EditCheck
+{
+    private readonly ClusterConfiguration _offered;
+    private readonly Dictionary<ServiceName, SimulatedServiceView> _outcomes;
+    private readonly ILookup<ServiceName, ResourceNode> _changed;
+
+    /// <summary>Finds the resources that an edit adds to a service or changes.</summary>
+    /// <param name="current">The active configuration.</param>
+    /// <param name="offered">The edited one.</param>
+    /// <param name="outcomes">From the simulation of the edit.</param>
+    public EditCheck(ClusterConfiguration current, ClusterConfiguration offered, IEnumerable<SimulatedServiceView> outcomes)
+    {
+        (_offered, _outcomes) = (offered, outcomes.ToDictionary(outcome => outcome.Name));
+        _changed = (
+            from service in offered.Services
+            where !service.IsPlaceholder
+            let old = ResourcesOf(current, service.Name).ToLookup(node => node.Label)
+            from node in ResourceOrder.Start(service.Tree)
+            where node.Type.Agent?.Class != AgentClass.Group && !old[node.Label].Any(same => same.Attributes.SequenceEqual(node.Attributes))
+            select (service.Name, node)).ToLookup(pair => pair.Name, pair => pair.node);
+    }
+
+    /// <summary>The resources that a node checks: those of the services that its failover domains permit.</summary>
+    public ImmutableArray<ResourceCheck> For(NodeName node) =>
+    [
+        .. from service in _offered.Services
+           where _changed.Contains(service.Name) && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(service, _offered), node)
+           let isMounted = IsStorageMounted(service.Name, node)
+           from label in _changed[service.Name].Select(resource => resource.Label).Distinct()
+           select new ResourceCheck { Service = service.Name, Resource = label, IsStorageMounted = isMounted },
+    ];
+
+    /// <summary>The warnings.</summary>
+    /// <param name="responses">Of each node that was asked; null if it did not respond.</param>
+    public IEnumerable<ConfigProblem> Findings(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses)
+    {
+        IEnumerable<ConfigProblem> problems =
+            from found in ProblemsIn(responses)
+            group found.Node by found.Problem into same
+            let line = Find(same.Key)?.Line ?? 0
+            orderby line, same.Key.Resource
+            select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotInstalled, line,
+                $"{same.Key.Resource} of {same.Key.Service} {(same.Key.IsCertain ? "cannot" : "may not")} start on "
+                + $"{string.Join(", ", same)}: {same.Key.Reason.TrimEnd('.')}; a start or failover of the service there would fail");
+        IEnumerable<ConfigProblem> gaps =
+            from asked in responses
+            let reason = asked.Response?.Incomplete
+                ?? (asked.Response?.Problems is null ? "the node does not respond or runs an older release" : null)
+            where reason is not null
+            group asked.Node by reason into same
+            select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotChecked, 0,
+                $"the new resources were not checked on {string.Join(", ", same)}: {same.Key}");
+        return problems.Concat(gaps);
+    }
+
+    /// <summary>Why the edit needs force: it is certain to fail in a service that is running. Otherwise null.</summary>
+    /// <param name="responses">As for <see cref="Findings"/>.</param>
+    public string? Objection(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        ProblemsIn(responses).Where(found => found.Problem.IsCertain && WouldFail(found.Node, found.Problem))
+            .Select(found => $"{found.Problem.Resource} cannot start on {found.Node}, where {found.Problem.Service} would run: "
+                + found.Problem.Reason.TrimEnd('.'))
+            .FirstOrDefault();
+
+    private static ImmutableArray<ResourceNode> ResourcesOf(ClusterConfiguration configuration, ServiceName service) =>
+        configuration.FindService(service) is { } found ? ResourceOrder.Start(found.Tree) : [];
+
+    private static IEnumerable<(NodeName Node, InstallationProblem Problem)> ProblemsIn(
+        IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        responses.SelectMany(asked => (asked.Response?.Problems ?? []).Select(problem => (asked.Node, problem)));
+
+    private static bool IsStorage(ResourceNode node) => ResourceUse.RoleOf(node) is ResourceRole.Mount or ResourceRole.Volume;
+
+    private ResourceNode? Find(InstallationProblem problem) =>
+        _changed[problem.Service].FirstOrDefault(node => node.Label == problem.Resource);
+
+    private bool IsStorageMounted(ServiceName service, NodeName node) =>
+        _outcomes.GetValueOrDefault(service) is { State: ServiceState.Started } outcome && outcome.Owner == node
+        && !_changed[service].Any(IsStorage);
+
+    /// <summary>False if a resource that starts earlier, such as a file system, may provide what is missing now.</summary>
+    private bool WouldFail(NodeName node, InstallationProblem problem)
+    {
+        if (_outcomes.GetValueOrDefault(problem.Service) is not { Owner: not null, Operations: { } operations })
+        {
+            return false;
+        }
+
+        List<string> starts =
+            [.. operations.Where(step => step.Action == "start" && step.Node == node).Select(step => step.Resource)];
+        HashSet<string> earlier = [.. starts.TakeWhile(label => label != problem.Resource)];
+
+        // What the owner already runs unchanged has provided all that it will.
+        IEnumerable<ResourceNode> providers = IsStorageMounted(problem.Service, node)
+            ? _changed[problem.Service]
+            : ResourcesOf(_offered, problem.Service);
+        return starts.Contains(problem.Resource) && !providers.Any(provider =>
+            earlier.Contains(provider.Label) && (IsStorage(provider) || ResourceUse.RoleOf(provider) == ResourceRole.Program));
+    }
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using Quorate.Contracts.V1;
+
+namespace Quorate.Scheduler.Core;
+
+/// <summary>The rules for a service that runs without some of its resources, such as an added one that failed.</summary>
+public static class PartialServices
+{
+    /// <summary>What an operator must know about the next start of such a service.</summary>
+    internal const string NextStart =
+        "a restart, relocation or failover starts every resource, and the whole service fails on a node where one does not start";
+
+    /// <summary>The labels of the subtrees that the service runs without. Empty if its owner is of an older release.</summary>
+    public static ImmutableArray<string> LeftStopped(ServiceRecord record) => record.IsPartial ? record.LeftStopped : [];
+
+    /// <summary>True if the owner names other subtrees than the record.</summary>
+    public static bool IsNews(ServiceRecord record, InventoryEntry entry) =>
+        entry is { IsPartial: true, LeftStopped: { } labels } && !labels.ToHashSet().SetEquals(LeftStopped(record));
+
+    /// <summary>Records which resources a successful condstart left stopped.</summary>
+    internal static void Note(Draft draft, OperationEnded report)
+    {
+        ImmutableArray<string> labels = [.. report.LeftStopped ?? []];
+
+        // An older executor names none. Its inventory tells when the service is whole again.
+        bool isPartial = !labels.IsEmpty || draft.Next is { IsPartial: true, LeftStopped.IsEmpty: true };
+        draft.Next = draft.Next with { IsPartial = isPartial, LeftStopped = labels };
+        if (!labels.IsEmpty)
+        {
+            draft.Become(draft.Next.State, $"{draft.Next.Reason} {Without(draft.Next, report.Detail)}");
+        }
+    }
+
+    /// <summary>Continues "runs on NODE".</summary>
+    internal static string Without(ServiceRecord record, string cause) =>
+        $"without {string.Join(", ", record.LeftStopped)}{(cause.Length > 0 ? $" ({cause})" : "")}; "
+        + $"correct or remove the resource, or run quorate convalesce: {NextStart}";
+}

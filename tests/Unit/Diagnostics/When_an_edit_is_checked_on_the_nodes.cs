@@ -1,0 +1,101 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Diagnostics;
+using Quorate.Tests.Unit.Model;
+
+namespace Quorate.Tests.Unit.Diagnostics;
+
+public sealed class When_an_edit_is_checked_on_the_nodes
+{
+    private const string Application = """<script name="app" file="/app"/>""";
+    private const string Report = """<script name="report" file="/d/report"/>""";
+    private const string Disk = """<fs name="d" mountpoint="/d" device="/dev/d"/>""";
+
+    private static readonly ServiceName Service = new("service:s");
+    private static readonly NodeName Owner = new("n1");
+    private static readonly NodeName Standby = new("n2");
+
+    [Fact]
+    public void Only_eligible_nodes_check_and_only_what_is_new()
+    {
+        EditCheck check = Check(Disk + Application, Disk + Application + Report, "script:report");
+
+        Assert.True(Assert.Single(check.For(Owner)) is { Resource: "script:report", IsStorageMounted: true });
+        Assert.False(Assert.Single(check.For(Standby)).IsStorageMounted);
+        Assert.Empty(check.For(new("n3")));
+    }
+
+    [Fact, Trait("Message", "1090")]
+    public void Software_that_the_owner_lacks_needs_force()
+    {
+        EditCheck check = Check(Application, Application + Report, "script:report");
+        (NodeName, NodeInspection?)[] responses = [(Owner, Missing()), (Standby, Missing())];
+
+        ConfigProblem finding = Assert.Single(check.Findings(responses));
+
+        Assert.Equal("script:report cannot start on n1, where service:s would run: no such file", check.Objection(responses));
+        Assert.Equal(ProblemCode.ResourceNotInstalled, finding.Code);
+        Assert.Contains("cannot start on n1, n2: no such file", finding.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_start_that_is_not_certain_to_fail_only_warns()
+    {
+        EditCheck running = Check(Application, Application + Report, "script:report");
+        EditCheck mounting = Check(Application, Disk + Application + Report, "fs:d", "script:report");
+        EditCheck frozen = Check(Application, Application + Report);
+
+        Assert.Null(running.Objection([(Standby, Missing())]));
+        Assert.Null(running.Objection([(Owner, Missing(isCertain: false))]));
+        Assert.Null(mounting.Objection([(Owner, Missing())]));
+        Assert.Null(frozen.Objection([(Owner, Missing())]));
+        Assert.Single(frozen.Findings([(Owner, Missing())]));
+    }
+
+    [Fact, Trait("Message", "1091")]
+    public void A_silent_or_older_node_is_named_and_refuses_nothing()
+    {
+        EditCheck check = Check(Application, Application + Report, "script:report");
+        (NodeName, NodeInspection?)[] responses = [(Owner, null), (Standby, new NodeInspection { Id = "1" })];
+
+        ConfigProblem finding = Assert.Single(check.Findings(responses));
+
+        Assert.Null(check.Objection(responses));
+        Assert.Equal(ProblemCode.ResourceNotChecked, finding.Code);
+        Assert.Contains("n1, n2", finding.Text, StringComparison.Ordinal);
+    }
+
+    private static NodeInspection Missing(bool isCertain = true) => new()
+    {
+        Id = "1",
+        Problems = [new() { Service = Service, Resource = "script:report", Reason = "no such file", IsCertain = isCertain }],
+    };
+
+    private static EditCheck Check(string before, string after, params string[] started)
+    {
+        SimulatedServiceView outcome = new()
+        {
+            Name = Service,
+            State = ServiceState.Started,
+            Owner = Owner,
+            Action = "adjust",
+            Reason = "",
+            Nodes = [],
+            Operations =
+            [
+                .. started.Select(label =>
+                    new ResourceOperationView { Service = Service, Resource = label, Action = "start", Reason = "", Node = Owner }),
+            ],
+        };
+        return new EditCheck(Read(before), Read(after), [outcome]);
+    }
+
+    private static ClusterConfiguration Read(string resources) => Conf.ReadRm($"""
+        <failoverdomains>
+          <failoverdomain name="two" restricted="1"><failoverdomainnode name="n1"/><failoverdomainnode name="n2"/></failoverdomain>
+        </failoverdomains>
+        <service name="s" domain="two">{resources}</service>
+        """).Configuration!; // It is well-formed.
+}

@@ -28,7 +28,7 @@ public sealed record ServiceDelta
     /// <summary>What stops, in stop order, if the service runs.</summary>
     public required ImmutableArray<ResourceOperation> Down { get; init; }
 
-    /// <summary>Set if only names and spellings differ. <see cref="Down"/> and <see cref="Up"/> then apply only if the rename fails.</summary>
+    /// <summary>Set if only names and spellings differ. The operations then apply only if the rename is impossible.</summary>
     public PureRename? Rename { get; init; }
 
     /// <summary>True for a new service that nobody starts before it is enabled.</summary>

@@ -23,7 +23,7 @@ public sealed class HoldingIndex
     /// <summary>What a service holds; empty for one that is not configured.</summary>
     public ImmutableArray<Holding> Of(ServiceName service) => _held.GetValueOrDefault(service, []);
 
-    /// <summary>The provable overlaps of a service with other services. References to one script or daemon are intended, and left out.</summary>
+    /// <summary>The provable overlaps of a service with others, except references to one script or daemon.</summary>
     public IEnumerable<SharedHolding> SharedBy(ServiceName service) => _shared[service];
 
     /// <summary>The services with which a service shares a device, an address or a guest.</summary>

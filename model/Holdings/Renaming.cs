@@ -9,7 +9,7 @@ public static class Renaming
     /// <summary>True if the trees have the same resources with the same values. Actions and recovery settings are not compared.</summary>
     public static bool IsPure(ResourceNode before, ResourceNode after) => SignatureOf(before) == SignatureOf(after);
 
-    /// <summary>Why a tree cannot keep running under the names of another; null if it can. The trees must be <see cref="IsPure"/>.</summary>
+    /// <summary>Why a tree cannot keep running through a pure rename; null if it can.</summary>
     public static string? Obstacle(ResourceNode before, ResourceNode after) => ResourceOrder.Start(before).Zip(ResourceOrder.Start(after))
         .Where(pair => !IsFoundWithoutName(pair.First)
             && (pair.First.Name != pair.Second.Name || !ServiceParametersOf(pair.First).SequenceEqual(ServiceParametersOf(pair.Second))))

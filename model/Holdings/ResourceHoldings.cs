@@ -83,7 +83,7 @@ public static class ResourceHoldings
         let key = $"{client.ToUpperInvariant()}:{Spelling.OfPath(directory)}"
         select new Holding(HoldingKind.Export, key, $"{client}:{directory}", node.Label);
 
-    /// <summary>A guest is identified by its definition. With <c>xmlfile</c>, the resource's name is probably the guest's name too.</summary>
+    /// <summary>A guest is identified by its definition. With <c>xmlfile</c>, the resource's name is probably the guest's too.</summary>
     private static IEnumerable<Holding> OfGuest(ResourceNode node, string definition)
     {
         if (node.Type.AcceptsAnyAttribute)

@@ -223,7 +223,9 @@ internal sealed partial class Guard
         refusal ??= _runs.TryBegin(session, begin.Id, async cancellation =>
         {
             await before;
-            await (begin.RenamedFrom is { } old ? RenameAsync(session, begin, old, cancellation) : BeginAsync(session, begin, cancellation));
+            await (begin.RenamedFrom is { } old
+                ? RenameAsync(session, begin, old, cancellation)
+                : BeginAsync(session, begin, cancellation));
             begun.SetResult();
         });
         if (refusal is not null)
@@ -309,7 +311,8 @@ internal sealed partial class Guard
         }
 
         bool isEmpty = !finish.IsStopProven
-            || await _containment.KillAsync(_runner.Groups.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
+            || await _containment.KillAsync(
+                _runner.Groups.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
         string? refusal = isEmpty ? null : "the service is not stopped: one of its processes cannot be killed";
         lock (_gate)
         {

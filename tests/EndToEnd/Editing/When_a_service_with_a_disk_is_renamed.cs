@@ -52,12 +52,14 @@ public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
         await UntilAsync("shop", service => service is { State: ServiceState.Started, Owner.Value: "n3" });
         await RunAsync("freeze", "shop");
         await RunAsync("config", "apply", Write("store", PathOf("lun")));
-        await UntilAsync("store", service => service is { State: ServiceState.Started, Owner.Value: "n3" } && service.Flags.Contains("frozen"));
+        await UntilAsync(
+            "store", service => service is { State: ServiceState.Started, Owner.Value: "n3" } && service.Flags.Contains("frozen"));
         string[] renamed = Record;
 
         // The scheduler cannot know that the link and the device are one disk, so this is a removal and an addition.
         await RunAsync("config", "apply", Write("market", _device));
-        await UntilAsync("market", service => service.Reason.Contains("until service:store has stopped fs:store", StringComparison.Ordinal));
+        await UntilAsync(
+            "market", service => service.Reason.Contains("until service:store has stopped fs:store", StringComparison.Ordinal));
         await RunAsync("unfreeze", "store");
         await UntilAsync("market", service => service.State == ServiceState.Started);
 

@@ -101,6 +101,19 @@ public sealed class When_a_running_service_is_renamed : IAsyncLifetime, IAsyncDi
         Assert.Equal(["start web", "stop app"], Done);
     }
 
+    [Fact]
+    public async Task What_the_old_name_runs_is_no_stray_copy_of_the_new_name()
+    {
+        await _node.OrderAsync(NodeAction.Start, 1, Configure("web", "web"));
+        SearchRequest search = new() { ConfigurationDigest = Configure("shop", "shop"), Services = [new() { Service = Shop, Epoch = 1 }] };
+
+        await _node.SendAsync(new InspectNode { Id = "search", Search = search });
+        await _node.UntilAsync(() => _node.Inventories.Any(inventory => inventory.Findings is not null), "the search is answered");
+        await _node.OrderAsync(NodeAction.Stop, 2, search.ConfigurationDigest);
+
+        Assert.Empty(_node.Inventories.SelectMany(inventory => inventory.Findings ?? []).Single().Running);
+    }
+
     private string PathOf(string name) => Path.Combine(_node.Root, name);
 
     private string Configure(string service, string resource) => _node.ConfigureServices($"""

@@ -46,9 +46,12 @@ public sealed class When_holdings_are_compared
     [InlineData("<nfsclient name='a' target='*' path='/x'/>", "<nfsclient name='b' target='*' path='/x/'/>", Overlap.Same)]
     [InlineData("<nfsclient name='a' target='*' path='/x'/>", "<nfsclient name='a' target='*' path='/y'/>", Overlap.None)]
     [InlineData("<fs name='a' device='/dev/sdb' mountpoint='/m'/>", "<fs name='b' device='/dev/sdc' mountpoint='/m/n'/>", Overlap.Nested)]
-    [InlineData("<clusterfs name='a' device='/dev/sdb' mountpoint='/m'/>", "<fs name='b' device='/dev/sdb' mountpoint='/n'/>", Overlap.Same)]
-    [InlineData("<netfs name='a' host='h' export='/x' mountpoint='/m'/>", "<netfs name='a' host='h' export='/x' mountpoint='/m'/>", Overlap.None)]
-    [InlineData("<netfs name='a' host='h' export='/x' mountpoint='/m'/>", "<netfs name='b' host='h' export='/y' mountpoint='/m'/>", Overlap.Same)]
+    [InlineData("<clusterfs name='a' device='/dev/sdb' mountpoint='/m'/>",
+        "<fs name='b' device='/dev/sdb' mountpoint='/n'/>", Overlap.Same)]
+    [InlineData("<netfs name='a' host='h' export='/x' mountpoint='/m'/>",
+        "<netfs name='a' host='h' export='/x' mountpoint='/m'/>", Overlap.None)]
+    [InlineData("<netfs name='a' host='h' export='/x' mountpoint='/m'/>",
+        "<netfs name='b' host='h' export='/y' mountpoint='/m'/>", Overlap.Same)]
     public void Types_and_names_do_not_matter(string one, string other, Overlap expected)
     {
         Assert.Equal(expected, Between(one, other));
@@ -59,7 +62,8 @@ public sealed class When_holdings_are_compared
     [Trait("Message", "1065")]
     [InlineData("<ip address='10.0.0.1'/>", "<ip address='10.0.0.1/24'/>", "is the same as 10.0.0.1 of service:a")]
     [InlineData("<fs name='a' device='/dev/g/v' mountpoint='/a'/>", "<lvm name='b' vg_name='g'/>", "contains /dev/g/v of service:a")]
-    [InlineData("<fs name='a' device='/dev/sdb' mountpoint='/m'/>", "<fs name='b' device='/dev/sdc' mountpoint='/m/n'/>", "lies within /m of")]
+    [InlineData("<fs name='a' device='/dev/sdb' mountpoint='/m'/>",
+        "<fs name='b' device='/dev/sdc' mountpoint='/m/n'/>", "lies within /m of")]
     public void Validation_warns_about_two_services_that_overlap(string one, string other, string expected)
     {
         ConfigurationResult result = Conf.ReadRm($"<service name='a'>{one}</service><service name='b'>{other}</service>");

@@ -29,7 +29,8 @@ public sealed class When_a_service_is_renamed
         Assert.All([before, during, after], decision => Assert.Null(decision.Ordered()));
         Assert.Equal("n2", during.Next.Owner?.Value);
         Assert.True(cluster["web"] is { Owner: null, IsRemoved: true, IsFrozen: false });
-        Assert.Equal((ServiceState.Started, "n2", isFrozen), (cluster["shop"].State, cluster["shop"].Owner?.Value, cluster["shop"].IsFrozen));
+        Assert.Equal(
+            (ServiceState.Started, "n2", isFrozen), (cluster["shop"].State, cluster["shop"].Owner?.Value, cluster["shop"].IsFrozen));
     }
 
     [Fact]

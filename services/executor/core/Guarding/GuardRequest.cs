@@ -52,7 +52,7 @@ public abstract record GuardRequest
         /// <summary>As <see cref="Tree"/>: the monitors.</summary>
         public ImmutableArray<AgentInvocation> Monitor { get; init; } = [];
 
-        /// <summary>As <see cref="OperateService.RenamedFrom"/>. A rename needs no <see cref="Finish"/>; an older guard refuses it.</summary>
+        /// <summary>The old name of a renamed service. A rename needs no <see cref="Finish"/>; an older guard refuses it.</summary>
         public ServiceName? RenamedFrom { get; init; }
 
         /// <inheritdoc cref="OperateService.RenamedBelowEpoch"/>

@@ -38,5 +38,6 @@ public static class RenameRules
     };
 
     /// <summary>The entry of the old name afterwards. It lists no resource, so that a late stop of that name stops nothing.</summary>
-    public static JournalEntry OldEntry(JournalEntry old) => old with { IsStopProven = true, Tree = null, Stop = [], Monitor = [], Missing = [] };
+    public static JournalEntry OldEntry(JournalEntry old) =>
+        old with { IsStopProven = true, Tree = null, Stop = [], Monitor = [], Missing = [] };
 }

@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Exports;
+using Quorate.Model.Holdings;
+using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
@@ -63,9 +65,17 @@ internal sealed record ActorContext
     /// <summary>False while a restart of the executor would lose the service's newest operation.</summary>
     public Func<ServiceName, bool> IsRecorded { get; init; } = static _ => true;
 
-    /// <summary>True while another service that may run here has a resource (<c>type:name</c>) too.</summary>
-    public bool IsUsedByOthers(ServiceName service, string resource) =>
-        Actors.Any(other => other.Key != service && other.Value.Holds(resource));
+    /// <summary>True while another service that may run here has a resource of a tree too, by its name or by what it holds.</summary>
+    /// <param name="service">The service of the tree.</param>
+    /// <param name="tree">Its resources.</param>
+    /// <param name="resource">One of them, as <c>type:name</c>.</param>
+    public bool IsUsedByOthers(ServiceName service, ResourceNode tree, string resource)
+    {
+        Holding[] held = [.. ResourceHoldings.OfTree(tree).Where(holding => holding.Resource == resource)];
+        return Actors.Any(other => other.Key != service && other.Value.Running is { } running
+            && (running.Monitor.Any(run => run.Resource == resource)
+                || running.Holdings.Any(own => held.Any(holding => holding.OverlapWith(own) == Overlap.Same))));
+    }
 
     /// <summary>Tells that a running service is not well.</summary>
     public delegate void StatusFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail);

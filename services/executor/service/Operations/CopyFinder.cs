@@ -16,17 +16,17 @@ internal sealed class CopyFinder(ServiceName service, ActorContext context)
     {
         ImmutableArray<AgentInvocation> monitors = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, context.Node))];
         List<(AgentInvocation Run, AgentResult Result)> answers = [];
-        foreach (AgentInvocation monitor in monitors.Where(run => !IsShared(run)))
+        foreach (AgentInvocation monitor in monitors.Where(run => !IsShared(tree, run)))
         {
             answers.Add((monitor, await context.Runner.MonitorAsync(service, monitor, cancellation)));
         }
 
         // Another service may have started a shared resource meanwhile.
-        answers.RemoveAll(answer => IsShared(answer.Run));
+        answers.RemoveAll(answer => IsShared(tree, answer.Run));
         CopyProbe probe = CopyProbe.Of(answers);
 
         // A shared resource is no sign of a copy, but a complete copy needs it.
-        ImmutableArray<AgentInvocation> shared = [.. monitors.Where(run => IsShared(run) && !StopRules.IsTrusted(run))];
+        ImmutableArray<AgentInvocation> shared = [.. monitors.Where(run => IsShared(tree, run) && !StopRules.IsTrusted(run))];
         return probe with
         {
             Running = [.. probe.Running.Select(found => found with { SurvivedStop = _survivors.Contains(found.Resource) })],
@@ -38,5 +38,6 @@ internal sealed class CopyFinder(ServiceName service, ActorContext context)
     public async Task NoteSurvivorsAsync(ResourceNode tree, CancellationToken cancellation) =>
         _survivors = [.. (await ProbeAsync(tree, cancellation)).Running.Select(found => found.Resource)];
 
-    private bool IsShared(AgentInvocation run) => SharedFileSystem.Is(run) || context.IsUsedByOthers(service, run.Resource);
+    private bool IsShared(ResourceNode tree, AgentInvocation run) =>
+        SharedFileSystem.Is(run) || context.IsUsedByOthers(service, tree, run.Resource);
 }

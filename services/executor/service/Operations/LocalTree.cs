@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Trees;
+using Quorate.Model.Holdings;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
@@ -28,6 +29,9 @@ internal sealed record LocalTree
     /// <summary>Where its shared file systems are mounted, those included that a stop leaves mounted.</summary>
     public required ImmutableHashSet<string> MountPoints { get; init; }
 
+    /// <summary>What its resources hold.</summary>
+    public required ImmutableArray<Holding> Holdings { get; init; }
+
     /// <summary>The tree of the configuration that the order names.</summary>
     public static LocalTree Of(ResourceNode tree, OperateService order) => new()
     {
@@ -38,6 +42,7 @@ internal sealed record LocalTree
         Stop = [.. StopPlan.Of(tree).Select(run => OnNode.Named(run, order.Node))],
         Monitor = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, order.Node))],
         MountPoints = SharedFileSystem.MountPointsOf(tree),
+        Holdings = ResourceHoldings.OfTree(tree),
     };
 
     /// <summary>The same run of the service, by another tree.</summary>
@@ -53,6 +58,7 @@ internal sealed record LocalTree
         Stop = [.. StopPlan.Of(tree).Select(run => OnNode.Named(run, node))],
         Monitor = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, node))],
         MountPoints = SharedFileSystem.MountPointsOf(tree),
+        Holdings = ResourceHoldings.OfTree(tree),
     };
 
     /// <summary>The journalled tree; null where only a stop of an unknown service was journalled.</summary>
@@ -67,5 +73,6 @@ internal sealed record LocalTree
             Stop = entry.Stop,
             Monitor = entry.Monitor,
             MountPoints = entry.Tree is { } tree ? SharedFileSystem.MountPointsOf(tree) : [],
+            Holdings = entry.Tree is null ? [] : ResourceHoldings.OfTree(entry.Tree),
         };
 }

@@ -111,7 +111,8 @@ internal sealed partial class ServiceActor
     }
 
     /// <summary>Returns the reason for a refusal, or null. Afterwards this name has no resources, and a stop of it runs no agent.</summary>
-    private async Task<string?> HandOverAsync(OperateService order, LocalTree wanted, ServiceActor successor, CancellationToken cancellation)
+    private async Task<string?> HandOverAsync(
+        OperateService order, LocalTree wanted, ServiceActor successor, CancellationToken cancellation)
     {
         if (!MayRun || _local is not { } local)
         {

@@ -78,7 +78,7 @@ internal sealed partial class ServiceActor
 
     private async Task<bool> TryStopStrayAsync(ResourceNode tree, CancellationToken cancellation)
     {
-        ImmutableArray<AgentInvocation> monitors = Own(ProbePlan.Of(tree));
+        ImmutableArray<AgentInvocation> monitors = Own(tree, ProbePlan.Of(tree));
         TreeProbe probe = await context.Runner.ProbeAsync(service, monitors, cancellation);
         if (probe.IsRunning != true && !probe.HasLeftover)
         {
@@ -86,7 +86,7 @@ internal sealed partial class ServiceActor
         }
 
         context.Messages.Raise(CatalogueMessage.RanWithoutOrder, service, service, context.Node);
-        if (await context.Runner.StopStrayAsync(service, Own(StopPlan.Of(tree)), monitors, cancellation) is { } problem)
+        if (await context.Runner.StopStrayAsync(service, Own(tree, StopPlan.Of(tree)), monitors, cancellation) is { } problem)
         {
             context.Logger.StrayNotStopped(service.Value, context.Node.Value, problem);
             await Copies.NoteSurvivorsAsync(tree, cancellation);
@@ -98,6 +98,9 @@ internal sealed partial class ServiceActor
     /// <summary>
     /// Without the file systems that many nodes may mount at once, and without what another service runs here by an order: neither says anything about this one.
     /// </summary>
-    private ImmutableArray<AgentInvocation> Own(ImmutableArray<AgentInvocation> runs) =>
-        [.. runs.Where(run => !SharedFileSystem.Is(run) && !context.IsUsedByOthers(service, run.Resource)).Select(run => OnNode.Named(run, context.Node))];
+    private ImmutableArray<AgentInvocation> Own(ResourceNode tree, ImmutableArray<AgentInvocation> runs) =>
+    [
+        .. runs.Where(run => !SharedFileSystem.Is(run) && !context.IsUsedByOthers(service, tree, run.Resource))
+            .Select(run => OnNode.Named(run, context.Node)),
+    ];
 }

@@ -44,9 +44,8 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     /// <summary>The latest stop operation, which may still be in progress.</summary>
     public StopProgress? LastStop { get; private set; }
 
-    /// <summary>True while the service may run here, and that resource with it.</summary>
-    /// <param name="resource">As <c>type:name</c>.</param>
-    public bool Holds(string resource) => MayRun && Volatile.Read(ref _local) is { } local && local.Monitor.Any(run => run.Resource == resource);
+    /// <summary>The tree that may be running here; null if none may.</summary>
+    public LocalTree? Running => MayRun ? Volatile.Read(ref _local) : null;
 
     /// <summary>True while the service may run here and uses the shared file system there. What it lets go of to stop is not used, unless that stop is not proven.</summary>
     /// <param name="mountPoint">Without a slash at the end.</param>

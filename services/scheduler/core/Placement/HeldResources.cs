@@ -98,7 +98,7 @@ internal sealed class HeldResources(Board board)
         _ => board.Aside(holder.Name),
     };
 
-    /// <summary>True while only time stands between a service and its verified stop. An unlikely overlap waits no longer than that.</summary>
+    /// <summary>True while only time stands between a service and its verified stop. An unlikely overlap waits only then.</summary>
     private bool IsStopping(ServiceRecord holder, ServiceChange change) =>
         change.Kind is not (ServiceChangeKind.Release or ServiceChangeKind.Defer) && !board.IsParked(holder.Name)
         && holder is { IsFrozen: false, RefusedFor: null, Pending: null or { AwaitsFencing: false }, Owner: { } owner }
@@ -129,7 +129,7 @@ internal sealed class HeldResources(Board board)
         return null;
     }
 
-    /// <summary>One service may activate a volume group and another mount a volume of it. So may two that are configured to be together.</summary>
+    /// <summary>One service may activate a volume group and another mount its volume. Related services may share a device.</summary>
     private bool MayShareNode(ServiceRecord record, SharedHolding shared) => shared.Overlap == Overlap.Nested
         || (shared.Own.Kind == HoldingKind.Device && board.BondsOf(record.Name).Any(bond => bond.Other == shared.Service));
 

@@ -3,7 +3,7 @@ using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Placement;
 
-/// <summary>Plans for the old and the new name of a renamed service. The new name's first evaluation decides whether it keeps running.</summary>
+/// <summary>Plans for both names of a renamed service. The new name's first evaluation decides whether it keeps running.</summary>
 internal sealed class RenamePlanner(Board board)
 {
     private Dictionary<ServiceName, ServiceRecord>? _oldByNew;

@@ -33,6 +33,7 @@
   <attribute name="max_restarts" is="reconfigurable" default="0" />
   <attribute name="restart_expire_time" is="reconfigurable" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />
+  <attribute name="priority" is="reconfigurable" />
   <attribute name="status_program" is="reconfigurable" default="" />
   <attribute name="hypervisor" default="auto" />
   <attribute name="hypervisor_uri" default="auto" />

@@ -52,4 +52,7 @@ public sealed record OperateService
 
     /// <summary>On a start: take over the running copy and run no start action. Refused unless the copy is complete.</summary>
     public bool Adopts { get; init; }
+
+    /// <summary>The service's <c>priority</c>. Of the operations that wait for a slot on the node, the lowest number runs first.</summary>
+    public int Priority { get; init; }
 }

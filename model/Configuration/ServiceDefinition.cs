@@ -29,7 +29,7 @@ public sealed record ServiceDefinition
 
     public StopFailurePolicy OnStopFailure { get; init; }
 
-    /// <summary>From 0: lower ones are placed first, and win where not all can run.</summary>
+    /// <summary>From 0: lower ones are placed and started first, and win where not all can run.</summary>
     public int Priority { get; init; }
 
     /// <summary>What it asks of other services, in document order: <c>@depend</c> first, then <c>dependencies</c>.</summary>

@@ -138,6 +138,7 @@ internal sealed class Draft(ServiceSituation situation)
             Adopts = order.Adopts,
             IsConfirmedStopped = isConfirmed,
             TrustsScripts = order.TrustsScripts,
+            Priority = situation.Definition?.Priority ?? 0,
             Generation = situation.Membership.Generation,
             Reason = reason,
         }));

@@ -38,17 +38,18 @@ public sealed class When_many_agents_hang
     [Fact]
     public async Task Slow_work_frees_its_slot_only_while_slow_slots_are_left()
     {
-        using SemaphoreSlim limit = new(2), slow = new(1), begun = new(0);
+        SlotPool limit = new(2), slow = new(1);
+        using SemaphoreSlim begun = new(0);
         TaskCompletionSource end = new();
 
-        Task[] all = [.. Enumerable.Range(0, 5).Select(_ => OperationSlots.RunAsync(limit, slow, Hang, CancellationToken.None))];
+        Task[] all = [.. Enumerable.Range(0, 5).Select(_ => OperationSlots.RunAsync(limit, slow, Hang, 0, CancellationToken.None))];
         await Task.WhenAll(begun.WaitAsync(), begun.WaitAsync(), begun.WaitAsync()).WaitAsync(ExecutingNode.Patience);
-        (int, int, int) whileHung = (limit.CurrentCount, slow.CurrentCount, begun.CurrentCount);
+        (int, int, int) whileHung = (limit.Free, slow.Free, begun.CurrentCount);
         end.SetResult();
         await Task.WhenAll(all);
 
         Assert.Equal((0, 0, 0), whileHung);
-        Assert.Equal((2, 1, 2), (limit.CurrentCount, slow.CurrentCount, begun.CurrentCount));
+        Assert.Equal((2, 1, 2), (limit.Free, slow.Free, begun.CurrentCount));
 
         Task Hang()
         {

@@ -7,13 +7,11 @@ namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>An internal error concerns the service it happened at, and is answered; the process would take all others with it. Source: DESIGN 3, S13.</summary>
 [Trait("Rule", "S13")]
-public sealed class When_our_own_code_fails : IDisposable
+public sealed class When_our_own_code_fails
 {
     private static readonly ServiceName Web = new("service:web");
 
-    private readonly SemaphoreSlim _room = new(1);
-
-    public void Dispose() => _room.Dispose();
+    private readonly SlotPool _room = new(1);
 
     [Fact]
     public async Task The_order_is_answered_as_failed_and_the_next_one_is_taken()

@@ -22,22 +22,22 @@ internal sealed record ActorContext
     public required TreeSource Trees { get; init; }
 
     /// <summary>How many starts run at a time on this node.</summary>
-    public required SemaphoreSlim Starts { get; init; }
+    public required SlotPool Starts { get; init; }
 
     /// <summary>How many stops and probes run at a time on this node.</summary>
-    public required SemaphoreSlim Stops { get; init; }
+    public required SlotPool Stops { get; init; }
 
     /// <summary>How many status checks run at a time on this node.</summary>
-    public required SemaphoreSlim Checks { get; init; }
+    public required SlotPool Checks { get; init; }
 
     /// <summary>How many services are looked at together as the node starts.</summary>
-    public required SemaphoreSlim Looks { get; init; }
+    public required SlotPool Looks { get; init; }
 
     /// <summary>Limits live migrations; null counts them as stops.</summary>
-    public SemaphoreSlim? Migrations { get; init; }
+    public SlotPool? Migrations { get; init; }
 
     /// <summary>The slots for slow work; see <see cref="OperationSlots"/>.</summary>
-    public SemaphoreSlim? Slow { get; init; }
+    public SlotPool? Slow { get; init; }
 
     /// <summary>Where numbered messages are raised.</summary>
     public required MessageRaiser Messages { get; init; }

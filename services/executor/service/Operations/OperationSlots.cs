@@ -6,17 +6,17 @@ internal static class OperationSlots
     private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs work in a slot of <paramref name="limit"/>. Slow work moves to <paramref name="slow"/> if that has room.</summary>
-    public static async Task RunAsync(SemaphoreSlim limit, SemaphoreSlim? slow, Func<Task> work, CancellationToken cancellation)
+    public static async Task RunAsync(SlotPool limit, SlotPool? slow, Func<Task> work, int priority, CancellationToken cancellation)
     {
-        await limit.WaitAsync(cancellation);
-        SemaphoreSlim held = limit;
+        await limit.TakeAsync(priority, cancellation);
+        SlotPool held = limit;
         try
         {
             Task running = work();
             while (slow is not null && held != slow && !running.IsCompleted)
             {
                 await running.WaitAsync(SlowAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (!running.IsCompleted && await slow.WaitAsync(0, CancellationToken.None))
+                if (!running.IsCompleted && slow.TryTake())
                 {
                     held = slow;
                     limit.Release();

@@ -81,10 +81,10 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             if (await NextAsync(cancellation) is { } work)
             {
                 using Activity? span = SpanOf(work);
-                SemaphoreSlim? slow = work.Limit == context.Migrations ? null : context.Slow;
+                SlotPool? slow = work.Limit == context.Migrations ? null : context.Slow;
                 try
                 {
-                    await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation), cancellation);
+                    await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation), work.Order?.Priority ?? 0, cancellation);
                 }
                 catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
                 {
@@ -129,14 +129,14 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     }
 
     /// <summary>Whatever starts that hang have taken, a stop finds room: what another node waits for is a stop.</summary>
-    private SemaphoreSlim LimitOf(OperateService order) => order.Action switch
+    private SlotPool LimitOf(OperateService order) => order.Action switch
     {
         NodeAction.Start or NodeAction.Condstart => context.Starts,
         NodeAction.Migrate => context.Migrations ?? context.Stops,
         _ => context.Stops,
     };
 
-    private bool TryAdd(SemaphoreSlim limit, Func<CancellationToken, Task> run, OperateService? order = null, string? trace = null)
+    private bool TryAdd(SlotPool limit, Func<CancellationToken, Task> run, OperateService? order = null, string? trace = null)
     {
         bool isAdded = _work.Writer.TryWrite(new Work(limit, run, order, trace));
         lock (_gate)
@@ -392,5 +392,5 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     }
 
     /// <summary>An operation, what it takes a place of while it runs, the order that waits for its answer, and where the trace stands that it came with.</summary>
-    private sealed record Work(SemaphoreSlim Limit, Func<CancellationToken, Task> RunAsync, OperateService? Order, string? Trace);
+    private sealed record Work(SlotPool Limit, Func<CancellationToken, Task> RunAsync, OperateService? Order, string? Trace);
 }

@@ -62,12 +62,12 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Runner = new TreeRunner(parts.Guard, agents, IsMountedForOthers, _logger),
             Exports = exports,
             Trees = new TreeSource(parts.Configurations, parts.Bus, parts.Messages, _unfencing),
-            Starts = new SemaphoreSlim(parts.Settings.Concurrency.Starts),
-            Stops = new SemaphoreSlim(parts.Settings.Concurrency.Stops),
-            Checks = new SemaphoreSlim(parts.Settings.Concurrency.Checks),
-            Looks = new SemaphoreSlim(parts.Settings.Concurrency.Checks),
-            Migrations = new SemaphoreSlim(parts.Settings.Concurrency.Migrations),
-            Slow = new SemaphoreSlim(parts.Settings.Concurrency.Slow),
+            Starts = new SlotPool(parts.Settings.Concurrency.Starts),
+            Stops = new SlotPool(parts.Settings.Concurrency.Stops),
+            Checks = new SlotPool(parts.Settings.Concurrency.Checks),
+            Looks = new SlotPool(parts.Settings.Concurrency.Checks),
+            Migrations = new SlotPool(parts.Settings.Concurrency.Migrations),
+            Slow = new SlotPool(parts.Settings.Concurrency.Slow),
             Messages = parts.Messages,
             Logger = _logger,
             Ended = End,
@@ -153,12 +153,6 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _store.Close();
         _heartbeats.Dispose();
         _worked.Dispose();
-        _context.Starts.Dispose();
-        _context.Stops.Dispose();
-        _context.Checks.Dispose();
-        _context.Looks.Dispose();
-        _context.Migrations?.Dispose();
-        _context.Slow?.Dispose();
     }
 
     private void Take(OperateService order, bool mayWait)

@@ -29,7 +29,8 @@ internal sealed class DecisionWriter(
     {
         List<HistoryEntry> history = [];
         SqlBatch batch = new(uow);
-        foreach (ServiceSaga[] some in sagas.Chunk(RowsPerStatementMax))
+        // The outbox sends in the order of writing, and the first operations to reach a node take its free slots.
+        foreach (ServiceSaga[] some in sagas.OrderBy(saga => saga.Situation.Definition?.Priority ?? 0).Chunk(RowsPerStatementMax))
         {
             List<HistoryEntry> entries = [.. some.SelectMany(HistoryEntry.Of)];
             history.AddRange(entries);

@@ -852,6 +852,7 @@ components:
           requestId: relocate-web-1
           expiresAt: 2026-01-31T12:01:00+00:00
           node: n2
+          allowsRestart: true
     EnableService:
       name: EnableService
       summary: Start the service on Node or on the best node, like clusvcadm -e. The response is CommandAnswered.
@@ -1470,6 +1471,8 @@ components:
               since: 2026-01-31T12:00:00+00:00
               reason: started on n2 (best)
               isDrained: true
+              drainRequestId: drainRequestId in words
+              allowsRestart: true
               isHandingOver: true
               onLeaseLoss: maintenance
               problems:
@@ -1794,6 +1797,11 @@ components:
           type: string
           minLength: 1
           description: The name of the node, as in clusternode/@name.
+        allowsRestart:
+          type:
+          - boolean
+          - "null"
+          description: True to restart a guest on another node if its migration fails. By default it keeps running where it is.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -3508,6 +3516,14 @@ components:
               isDrained:
                 type: boolean
                 description: True if an operator drained the node, or if it is shutting down.
+              drainRequestId:
+                type:
+                - string
+                - "null"
+                description: The request id of the latest drain command while an operator has drained the node; otherwise null.
+              allowsRestart:
+                type: boolean
+                description: True if that command allows restarting a guest whose migration fails.
               isHandingOver:
                 type: boolean
                 description: True while the node is shutting down and handing over its services.

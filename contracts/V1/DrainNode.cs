@@ -14,4 +14,7 @@ public sealed record DrainNode : ICommand
 
     /// <summary>The name of the node, as in <c>clusternode/@name</c>.</summary>
     public required NodeName Node { get; init; }
+
+    /// <summary>True to restart a guest on another node if its migration fails. By default it keeps running where it is.</summary>
+    public bool? AllowsRestart { get; init; }
 }

@@ -23,6 +23,12 @@ public sealed record MemberNode
     /// <summary>True if an operator drained the node, or if it is shutting down.</summary>
     public bool IsDrained { get; init; }
 
+    /// <summary>The request id of the latest drain command while an operator has drained the node; otherwise null.</summary>
+    public string? DrainRequestId { get; init; }
+
+    /// <summary>True if that command allows restarting a guest whose migration fails.</summary>
+    public bool AllowsRestart { get; init; }
+
     /// <summary>True while the node is shutting down and handing over its services.</summary>
     public bool IsHandingOver { get; init; }
 

@@ -55,4 +55,7 @@ public sealed record OperateService
 
     /// <summary>The service's <c>priority</c>. Of the operations that wait for a slot on the node, the lowest number runs first.</summary>
     public int Priority { get; init; }
+
+    /// <summary>True for a probe that only announces a stop, which follows once the service's dependents have stopped.</summary>
+    public bool AnnouncesStop { get; init; }
 }

@@ -11,4 +11,7 @@ internal sealed record CommandRequest
 
     /// <summary>For an acknowledgement: the incarnation it is about; null means the one that is lost now.</summary>
     public string? Incarnation { get; init; }
+
+    /// <summary>For a drain: true to restart a guest on another node if its migration fails.</summary>
+    public bool? AllowsRestart { get; init; }
 }

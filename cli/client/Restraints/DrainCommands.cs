@@ -27,30 +27,49 @@ internal static class DrainCommands
     public static IReadOnlyList<ServiceView> HeldOn(ClusterView cluster, NodeName node) =>
         [.. cluster.Services.Where(service => service.Owner is null && service.LastOwner == node && service.Flags.Contains("held"))];
 
+    /// <summary>The guests that could not migrate off a node since <paramref name="before"/>; with null, at any time.</summary>
+    public static IReadOnlyList<ServiceView> StuckOn(ClusterView cluster, NodeName node, ClusterView? before) =>
+    [
+        .. On(cluster, node).Where(guest => guest.State == ServiceState.Started && guest.Flags.Contains("migration-failed")
+            && before?.Services.Any(earlier => earlier.Name == guest.Name && earlier.Epoch == guest.Epoch) != true),
+    ];
+
     private static Command Create(string word, bool isOn, string description)
     {
         Argument<string> node = new("NODE") { Description = "The node." };
         WaitOptions waiting = new();
         Command command = new(word, description) { node };
+        Option<bool> restart = new("--allow-restart")
+        {
+            Description = "Restart a guest on another node if its migration fails. By default it keeps running, and the command fails.",
+        };
+        if (isOn)
+        {
+            command.Add(restart);
+        }
+
         waiting.AddTo(command);
         command.SetAction(async (parsed, cancellation) =>
         {
             NodeName name = new(parsed.GetRequiredValue(node));
             TimeSpan? wait = waiting.Wait(parsed);
             long began = Stopwatch.GetTimestamp();
-            CommandRequest request = new() { RequestId = waiting.RequestId(parsed) };
+            CommandRequest request =
+                new() { RequestId = waiting.RequestId(parsed), AllowsRestart = isOn && parsed.GetValue(restart) ? true : null };
             using ClusterApi api = ClusterApi.FromEnvironment();
+            // A failure from an earlier drain must not end this one before its own attempt.
+            ClusterView? before = isOn && wait is not null ? await api.GetClusterAsync(cancellation) : null;
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
             return isOn && wait is { } patience && reply.Result == ResultCode.Success
-                ? await UntilEmptyAsync(api, name, outcome, began, patience, cancellation)
+                ? await UntilEmptyAsync(api, name, before, outcome, began, patience, cancellation)
                 : outcome.Print();
         });
         return command;
     }
 
     private static async Task<int> UntilEmptyAsync(
-        ClusterApi api, NodeName node, Outcome accepted, long began, TimeSpan patience, CancellationToken cancellation)
+        ClusterApi api, NodeName node, ClusterView? before, Outcome accepted, long began, TimeSpan patience, CancellationToken cancellation)
     {
         accepted.Print();
         IReadOnlyList<ServiceView> left = [];
@@ -58,7 +77,7 @@ internal static class DrainCommands
         if (left.Count > 0)
         {
             await Console.Error.WriteLineAsync($"still on {node}: {Named(left)}");
-            return ExitCode.NoAnswer;
+            return StuckOn(cluster, node, before: null).Count > 0 ? ExitCode.Refused : ExitCode.NoAnswer;
         }
 
         if (HeldOn(cluster, node) is { Count: > 0 } held)
@@ -76,7 +95,7 @@ internal static class DrainCommands
         {
             ClusterView view;
             while ((left = On(view = await api.GetClusterAsync(cancellation), node)).Count > 0
-                && Stopwatch.GetElapsedTime(began) <= patience)
+                && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= patience)
             {
                 await Task.Delay(LookAgainAfter, cancellation);
             }

@@ -36,6 +36,9 @@ public sealed record ArbiterState
     /// <summary>The nodes an operator has taken out of use, by name.</summary>
     public ImmutableArray<NodeName> Drained { get; init; } = [];
 
+    /// <summary>The latest command for each of <see cref="Drained"/>; none for a node that an older release drained.</summary>
+    public ImmutableArray<Restraints.DrainRequest> DrainRequests { get; init; } = [];
+
     /// <summary>True while leases may be given at all.</summary>
     public bool MayGrant => IsQuorate && IsTrusted;
 

@@ -97,6 +97,8 @@ public static class Membership
     {
         bool mustComeAnew = row?.MustComeAnew(arbiter) == true;
         bool isHandingOver = row is { State: LeaseState.Live, IsHandingOver: true };
+        Restraints.DrainRequest? drain =
+            arbiter.Drained.Contains(node.Name) ? arbiter.DrainRequests.FirstOrDefault(request => request.Node == node.Name) : null;
         return new MemberNode
         {
             Name = node.Name,
@@ -106,6 +108,8 @@ public static class Membership
             Since = default,
             OnLeaseLoss = row?.ConfirmedOnLeaseLoss ?? OnLeaseLoss.Stop,
             IsDrained = isHandingOver || arbiter.Drained.Contains(node.Name),
+            DrainRequestId = drain?.RequestId,
+            AllowsRestart = drain?.AllowsRestart ?? false,
             IsHandingOver = isHandingOver,
             CanSearch = row is { CanSearch: true },
             IsAdopting = row is { IsAdopting: true },

@@ -79,5 +79,6 @@ internal static class QuorumTables
         "CREATE TABLE quorum_failsafe_report (subject TEXT NOT NULL, replica TEXT NOT NULL, PRIMARY KEY (subject, replica))",
         "ALTER TABLE quorum_lease ADD COLUMN can_search INTEGER NOT NULL DEFAULT 0",
         "ALTER TABLE quorum_lease ADD COLUMN is_adopting INTEGER NOT NULL DEFAULT 0",
+        "ALTER TABLE quorum_state ADD COLUMN drain_requests TEXT NOT NULL DEFAULT '[]'",
     ];
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Restraints;
 
 namespace Quorate.Quorum.Service;
 
@@ -10,7 +11,8 @@ namespace Quorate.Quorum.Service;
 internal sealed class StateRecord
 {
     public const string ColumnsWithoutMembership =
-        "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained";
+        "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained, "
+        + "drain_requests";
 
     public const string Columns = $"{ColumnsWithoutMembership}, membership";
 
@@ -34,6 +36,8 @@ internal sealed class StateRecord
 
     public string Drained { get; set; } = "[]";
 
+    public string DrainRequests { get; set; } = "[]";
+
     public string? Membership { get; set; }
 
     /// <summary>Names as the column holds them.</summary>
@@ -51,6 +55,7 @@ internal sealed class StateRecord
         MaintenanceChange = MaintenanceChange,
         IsLocked = IsLocked != 0,
         Drained = [.. (JsonSerializer.Deserialize<string[]>(Drained) ?? []).Select(name => new NodeName(name))],
+        DrainRequests = [.. JsonSerializer.Deserialize<DrainRequest[]>(DrainRequests, JsonSerializerOptions.Web) ?? []],
     };
 
     public MembershipChanged? ToMembership() =>

@@ -22,6 +22,9 @@ internal sealed class Draft(ServiceSituation situation)
 
     public ServiceRecord Next { get; set; } = situation.Service;
 
+    /// <summary>The plan that is being applied; null for an event.</summary>
+    public Placement.ServicePlan? Plan { get; set; }
+
     public bool IsChanged => !ReferenceEquals(Next, situation.Service);
 
     /// <summary>
@@ -107,6 +110,14 @@ internal sealed class Draft(ServiceSituation situation)
         Operate(PendingOn(NodeAction.Stop, node, incarnation, 1, situation.Now), Next.NewestEpoch, reason, isConfirmed);
     }
 
+    /// <summary>Tells the owner that a stop will follow, so that it waits for it if it shuts down. The response is ignored.</summary>
+    public void AnnounceStop(NodeName owner, Incarnation incarnation)
+    {
+        Next = Next with { NewestEpoch = Next.NextEpoch };
+        Operate(PendingOn(NodeAction.Probe, owner, incarnation, 1, situation.Now), Next.NewestEpoch,
+            "a stop follows when its dependents have stopped", announcesStop: true);
+    }
+
     /// <summary>Sends the pending order, for the first time or again.</summary>
     public void Send(string reason)
     {
@@ -121,7 +132,7 @@ internal sealed class Draft(ServiceSituation situation)
         Operate(pending, Next.PendingEpoch, reason);
     }
 
-    private void Operate(PendingOperation order, long epoch, string reason, bool isConfirmed = false) =>
+    private void Operate(PendingOperation order, long epoch, string reason, bool isConfirmed = false, bool announcesStop = false) =>
         _effects.Add(new Effect.Operate(new OperateService
         {
             Service = Next.Name,
@@ -137,6 +148,7 @@ internal sealed class Draft(ServiceSituation situation)
             RenamedBelowEpoch = order.RenamedFrom?.NextEpoch ?? 0,
             Adopts = order.Adopts,
             IsConfirmedStopped = isConfirmed,
+            AnnouncesStop = announcesStop,
             TrustsScripts = order.TrustsScripts,
             Priority = situation.Definition?.Priority ?? 0,
             Generation = situation.Membership.Generation,
@@ -171,6 +183,7 @@ internal sealed class Draft(ServiceSituation situation)
         {
             Receiver = null,
             AwaitsOperator = false,
+            StoppedFor = null,
             Owner = node,
             OwnerIncarnation = incarnation,
             IsPartial = false,
@@ -189,7 +202,7 @@ internal sealed class Draft(ServiceSituation situation)
         Order(NodeAction.Start, node, incarnation, reason, migratedFrom, search, adopts);
     }
 
-    /// <summary>Orders the owner to stop.</summary>
+    /// <summary>Orders the owner to stop. Outside a recovery, the hard dependents stop first.</summary>
     public void BeginStop(ServiceState state, string reason)
     {
         if (Next is not { Owner: { } owner, OwnerIncarnation: { } incarnation })
@@ -203,8 +216,14 @@ internal sealed class Draft(ServiceSituation situation)
             Next = Next with { RetryAt = null, StartFailures = 0 };
         }
 
+        bool isPlanned = state == ServiceState.Stopping
+            && Next.State is ServiceState.Started or ServiceState.Starting or ServiceState.Migrating;
+        Next = Next with { FailedMigration = null, StoppedFor = Plan?.StoppedFor };
         Become(state, reason);
-        Order(NodeAction.Stop, owner, incarnation, reason);
+        if (!isPlanned || !DeferredStop.TryBegin(this, owner, incarnation))
+        {
+            Order(NodeAction.Stop, owner, incarnation, reason);
+        }
     }
 
     /// <summary>The owner runs it no more: proven or ended. Newcomers are left over only if it is to start there again.</summary>
@@ -216,7 +235,8 @@ internal sealed class Draft(ServiceSituation situation)
         Pending = null,
         IsPartial = false,
         NotStarted = null,
-        Newcomers = Next.Journey?.Target == Next.Owner ? Next.Newcomers : [],
+        FailedMigration = null,
+        Newcomers = Next.Journey?.Target == Next.Owner || Next.StoppedFor is not null ? Next.Newcomers : [],
     };
 
     public void Add(Effect effect) => _effects.Add(effect);
@@ -279,7 +299,8 @@ internal sealed class Draft(ServiceSituation situation)
         }
 
         Next = Next with { Generation = Math.Max(Next.Generation, situation.Membership.Generation) };
-        ImmutableArray<ServiceName> concerned = [.. _seeks ? [Next.Name] : Array.Empty<ServiceName>(), .. Dependents()];
+        ImmutableArray<ServiceName> concerned =
+            [.. _seeks ? [Next.Name] : Array.Empty<ServiceName>(), .. Dependents().Union(DeferredStop.Concerned(situation, Next))];
         if (!concerned.IsEmpty)
         {
             _effects.Add(new Effect.NeedsPlacement(concerned));
@@ -304,8 +325,14 @@ internal sealed class Draft(ServiceSituation situation)
 
         // What it needs may wait to leave a drained node after it.
         bool isDraining = situation.Membership.Nodes.Any(node => node.IsDrained);
-        return isDraining && situation.Definition is { } definition
-            ? situation.Configuration.TiedTo(Next.Name).Concat(definition.Needs).Distinct()
-            : situation.Configuration.TiedTo(Next.Name);
+        if (!isDraining || situation.Definition is not { } definition)
+        {
+            return situation.Configuration.TiedTo(Next.Name);
+        }
+
+        // If only its colocated dependents kept it from moving, it can start elsewhere now that they have stopped.
+        bool mayMove = Next.State == ServiceState.Stopped && situation.Service.State == ServiceState.Stopping
+            && !new HardDependencies(situation.Configuration).Dependents(Next.Name).IsEmpty;
+        return situation.Configuration.TiedTo(Next.Name).Concat(definition.Needs).Concat(mayMove ? [Next.Name] : []).Distinct();
     }
 }

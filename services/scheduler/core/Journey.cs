@@ -31,8 +31,11 @@ public sealed record Journey(Intent Intent)
     /// <summary>True for a stop that an operator asked for and was answered about before it was proven: it lasts as if they still waited.</summary>
     public bool IsOperators { get; init; }
 
-    /// <summary>True for a migration because it may not stay where it is: refused, it is stopped and started elsewhere.</summary>
+    /// <summary>True for a migration because it may not stay where it is: if it fails, it is retried.</summary>
     public bool MustLeave { get; init; }
+
+    /// <summary>True for a migration that another node can be tried for at once if it fails.</summary>
+    public bool HasOtherTargets { get; init; }
 
     /// <summary>What went wrong so far, per node, for the answer.</summary>
     public ImmutableArray<string> Reasons { get; init; } = [];

@@ -21,6 +21,7 @@ public static partial class Lifecycle
 
         Settle(draft);
         draft.StopSeeking();
+        draft.Plan = plan;
         string? incomplete = IncompleteServices.Describe(situation.Definition);
         if (incomplete != draft.Next.IncompleteReason)
         {
@@ -34,6 +35,7 @@ public static partial class Lifecycle
             PlacementAction.Relocate => ApplyRelocate(draft, plan),
             PlacementAction.Migrate => ApplyMigrate(draft, plan),
             PlacementAction.Stay => ApplyStay(draft, plan),
+            PlacementAction.AwaitDependents or PlacementAction.ContinueStop => DeferredStop.Apply(draft, plan),
             PlacementAction.Stop => ApplyStop(draft, plan),
             PlacementAction.Condstop or PlacementAction.Condstart => ApplyAdjust(draft, plan),
             PlacementAction.Replace => ApplyReplace(draft, plan),

@@ -19,7 +19,7 @@ public static partial class Lifecycle
     private const int InvalidConfiguration = 6;
     private const int StillHere = 150;
 
-    /// <summary>So often in a row the cluster has a receiver prepare for what it wants to move; then it is moved the other way, if it must.</summary>
+    /// <summary>So often in a row the cluster has a receiver prepare for a failback; then that node is given up.</summary>
     private const int ReceiveAttemptsMax = 3;
 
     /// <summary>True for a service that can be moved while it runs: its agent migrates, and it has no resources below it.</summary>
@@ -73,7 +73,13 @@ public static partial class Lifecycle
         Incarnation incarnation = draft.Situation.Membership.OnlineIncarnation(target)!.Value; // online: no objection
         draft.Next = draft.Next with
         {
-            Journey = draft.Next.Journey ?? new Journey(Intent.Migrate) { Target = target, Origin = draft.Next.Owner, MustLeave = plan.MustLeave },
+            Journey = draft.Next.Journey ?? new Journey(Intent.Migrate)
+            {
+                Target = target,
+                Origin = draft.Next.Owner,
+                MustLeave = plan.MustLeave,
+                HasOtherTargets = !MigrationRetry.IsLastTarget(draft, plan),
+            },
             Receiver = new Hold(target, incarnation),
         };
         draft.Become(ServiceState.Migrating, plan.Reason);
@@ -144,44 +150,50 @@ public static partial class Lifecycle
     }
 
     /// <summary>
-    /// The receiver gives back what it was prepared for; its next inventory tells whether it has (as for any stray). What the cluster wanted by itself
-    /// is tried again, later each time (rule S13): only the agent's word, or a receiver that could not prepare again and again, ends that.
+    /// The migration failed and the guest still runs on its owner. The receiver gives back what it was prepared for; its next inventory
+    /// tells whether it has. The guest is stopped only if its node is shutting down, or was drained with permission to restart it.
     /// </summary>
     private static void StayAt(Draft draft, NodeName owner, ResultCode result, string reason, bool isAgentsWord)
     {
-        NodeName? target = draft.Next.Receiver?.Node;
         if (draft.Next.Receiver is { } receiver)
         {
             draft.StopBeside(receiver.Node, receiver.Incarnation, draft.Next.Epoch, $"{draft.Next.Name} stays on {owner}");
         }
 
-        bool wasAsked = draft.Next.Journey is { RequestIds.IsEmpty: false };
-        int refusals = draft.Next.StartFailures + 1;
-        bool isGivenUp = isAgentsWord || refusals >= ReceiveAttemptsMax;
-        bool mayStop = draft.Situation.Membership is { IsQuorate: true, IsMaintenance: false, IsLocked: false };
-        bool mustLeave = !wasAsked && isGivenUp && mayStop && (draft.Next.Journey is { MustLeave: true } || draft.Situation.Membership.IsDrained(owner));
+        ServiceSituation situation = draft.Situation;
+        Journey migration = draft.Next.Journey ?? new Journey(Intent.Migrate);
+        bool isAutomatic = migration.RequestIds.IsEmpty;
+        // A node that is shutting down has no time for another transfer.
+        bool isGivenUp = !migration.HasOtherTargets || (isAgentsWord && situation.Membership.IsHandingOver(owner));
         draft.Next = draft.Next with { Receiver = null, Pending = null };
-        if (mustLeave)
+        if (isAutomatic && isGivenUp && MigrationRetry.MayRestart(owner, situation.Membership)
+            && situation.Membership is { IsQuorate: true, IsMaintenance: false, IsLocked: false })
         {
-            // It would be tried again for ever (rule S13), and may not stay.
             draft.Next = draft.Next with { Journey = new(Intent.Failback) { Origin = owner } };
             draft.BeginStop(ServiceState.Stopping, $"{reason}; it may not stay on {owner}, so it is stopped there and started elsewhere");
             return;
         }
 
-        if (!wasAsked)
-        {
-            // Was it only to be better off there, the next node that comes up asks again.
-            draft.Next = draft.Next with
-            {
-                StartFailures = refusals,
-                RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(refusals),
-                Newcomers = isGivenUp && target is { } refused ? draft.Next.Newcomers.Remove(refused) : draft.Next.Newcomers,
-            };
-        }
-
-        draft.Become(ServiceState.Started, $"{reason}; it is still running on {owner}");
+        string next = !isAutomatic ? ""
+            : MigrationRetry.ShouldLeave(owner, situation.Definition, situation.Configuration, situation.Membership)
+                ? $"; {MigrationRetry.Record(draft, owner, migration)}"
+            : PostponeMigration(draft, migration, isAgentsWord);
+        draft.Become(ServiceState.Started, $"{reason}; it is still running on {owner}{next}");
         draft.EndJourney(result, draft.Next.Reason);
+    }
+
+    /// <summary>Backs off (rule S13). A failback that is given up waits for the next node that comes up.</summary>
+    private static string PostponeMigration(Draft draft, Journey migration, bool isAgentsWord)
+    {
+        int refusals = draft.Next.StartFailures + 1;
+        bool isGivenUp = isAgentsWord || refusals >= ReceiveAttemptsMax;
+        draft.Next = draft.Next with
+        {
+            StartFailures = refusals,
+            RetryAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(refusals),
+            Newcomers = isGivenUp && migration.Target is { } refused ? draft.Next.Newcomers.Remove(refused) : draft.Next.Newcomers,
+        };
+        return migration.MustLeave ? "; the migration will be retried" : "";
     }
 
     private static void Arrive(Draft draft, Hold receiver, NodeName source, string reason)

@@ -57,6 +57,7 @@ public static partial class Lifecycle
     /// </summary>
     private static void Settle(Draft draft)
     {
+        MigrationRetry.Expire(draft);
         ServiceRecord service = draft.Next;
         if (service.Hold is { } hold && HasEnded(draft, hold.Node, hold.Incarnation))
         {
@@ -162,6 +163,11 @@ public static partial class Lifecycle
         if (pending.Search is { } search)
         {
             return SearchBeforeStart.OnDeadline(draft, pending, search);
+        }
+
+        if (pending.AwaitedDependents is not null)
+        {
+            return DeferredStop.Expire(draft, pending);
         }
 
         int attempt = pending.Attempt + 1;

@@ -68,6 +68,8 @@ public sealed class MembershipView
     public Incarnation? OnlineIncarnation(NodeName node) =>
         _byName.GetValueOrDefault(node) is { State: NodeState.Online, Incarnation: { } incarnation } ? incarnation : null;
 
+    internal MemberNode? Find(NodeName node) => _byName.GetValueOrDefault(node);
+
     public bool IsOnline(NodeName node) => OnlineIncarnation(node) is not null;
 
     /// <summary>True while services are kept from the node: an operator drained it, or it was told to stop.</summary>

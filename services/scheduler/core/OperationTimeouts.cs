@@ -54,7 +54,8 @@ public sealed record OperationTimeouts(
 
     /// <summary>True once a deadline has passed, and for one that only a clock which was ahead can have set.</summary>
     public bool IsDue(PendingOperation pending, DateTimeOffset now) =>
-        pending.Deadline <= now || pending.Deadline - now > After(pending.Action, Math.Max(pending.Attempt, pending.Refusals));
+        pending.Deadline <= now || pending.Deadline - now
+            > (pending.AwaitedDependents is null ? After(pending.Action, Math.Max(pending.Attempt, pending.Refusals)) : ActionMax);
 
     /// <summary>The same for a service that nobody could start.</summary>
     public static bool IsRetryDue(DateTimeOffset retryAt, DateTimeOffset now) => retryAt <= now || retryAt - now > Default.RetryMax;

@@ -46,6 +46,9 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
     /// <summary>How often in a row its node refused it; each time it is asked again later than before (rule S13).</summary>
     public int Refusals { get; init; }
 
+    /// <summary>Set for a planned stop that is not sent until these dependents have stopped, or until its deadline.</summary>
+    public string? AwaitedDependents { get; init; }
+
     /// <summary>True when the node asked to be fenced for this stop (<c>self_fence</c>).</summary>
     public bool IsFencingRequested { get; init; }
 

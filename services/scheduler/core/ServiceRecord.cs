@@ -82,6 +82,12 @@ public sealed record ServiceRecord
     /// <summary>The target of a transfer until it is known where the guest runs. It outlasts the receiver's incarnation.</summary>
     public NodeName? UnverifiedTarget { get; init; }
 
+    /// <summary>Set while a guest that should leave its owner keeps running there because it could not be migrated.</summary>
+    public FailedMigration? FailedMigration { get; init; }
+
+    /// <summary>Set from a stop ahead of a hard dependency until the next start.</summary>
+    public DependencyStop? StoppedFor { get; init; }
+
     /// <summary>
     /// Not started by itself before this instant, and while it runs not asked again to follow a newer configuration (rule S13); null when it
     /// need not wait.

@@ -29,7 +29,8 @@ internal static class Display
     {
         "started" or "running" or "online" or "up" or "best" or "better" or "good" or "start" or "active" => "good",
         "starting" or "stopping" or "migrating" or "move" or "migrate" or "adjust" or "reconfigure" or "frozen" or "drained" => "busy",
-        "recovering" or "degraded" or "partial" or "flapping" or "incomplete" or "warning" or "restart" or "wait" or "silent" => "warn",
+        "recovering" or "degraded" or "partial" or "flapping" or "incomplete" or "warning" or "restart" or "wait" or "silent"
+            or "migration-failed" => "warn",
         "failed" or "recoverable" or "lost" or "unreachable" or "held" or "parked" or "unreadable" or "stop" or "unhealthy"
             or "error" or "critical" or "alert" or "emergency" => "bad",
         _ => "idle",

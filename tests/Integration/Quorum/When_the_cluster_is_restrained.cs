@@ -57,6 +57,20 @@ public sealed class When_the_cluster_is_restrained
     }
 
     [Fact]
+    public async Task The_latest_drain_decides_whether_guests_may_be_restarted()
+    {
+        await using QuorumReplica replica = await FormedAsync();
+
+        await replica.Bus.TryPublishAsync(
+            new DrainNode { RequestId = "r1", Node = new("n2"), AllowsRestart = true }, CancellationToken.None);
+        await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[1].AllowsRestart, Two);
+        await replica.Bus.TryPublishAsync(new DrainNode { RequestId = "r2", Node = new("n2") }, CancellationToken.None);
+        await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[1].DrainRequestId == "r2", Two);
+
+        Assert.True(replica.Heard<MembershipChanged>()[^1].Nodes[1] is { IsDrained: true, AllowsRestart: false });
+    }
+
+    [Fact]
     public async Task A_node_that_does_not_exist_is_refused()
     {
         await using QuorumReplica replica = await FormedAsync();

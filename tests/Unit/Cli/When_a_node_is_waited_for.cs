@@ -17,6 +17,15 @@ public sealed class When_a_node_is_waited_for
         Assert.Equal(["service:runs"], DrainCommands.On(cluster, new("n2")).Select(service => service.Name.Value));
     }
 
+    [Fact]
+    public void A_failed_migration_ends_the_wait_only_if_it_was_tried_since_the_command()
+    {
+        ServiceView guest = Service("vm:g", "n2", "n1", "migration-failed");
+
+        Assert.Empty(DrainCommands.StuckOn(Cluster(guest), new("n2"), before: Cluster(guest)));
+        Assert.Single(DrainCommands.StuckOn(Cluster(guest with { Epoch = 3 }), new("n2"), before: Cluster(guest)));
+    }
+
     private static ServiceView Service(string name, string? owner, string last, params string[] flags) => new()
     {
         Name = ServiceName.Parse(name),

@@ -58,6 +58,9 @@ internal sealed partial class Cluster
     /// <summary>When a node took its state, if not at <see cref="Start"/>.</summary>
     public Dictionary<string, DateTimeOffset> Since { get; } = [];
 
+    /// <summary>The latest drain command for each node of <see cref="Drained"/>.</summary>
+    public (string? Id, bool AllowsRestart) DrainRequest { get; set; }
+
     /// <summary>Told to stop, and drained by that.</summary>
     public HashSet<string> HandingOver { get; } = [];
 
@@ -91,6 +94,8 @@ internal sealed partial class Cluster
         CanSearch = Searching.Contains(node.Name.Value),
         IsAdopting = Adopting.Contains(node.Name.Value),
         IsDrained = Drained.Contains(node.Name.Value) || HandingOver.Contains(node.Name.Value),
+        DrainRequestId = Drained.Contains(node.Name.Value) ? DrainRequest.Id : null,
+        AllowsRestart = Drained.Contains(node.Name.Value) && DrainRequest.AllowsRestart,
         IsHandingOver = HandingOver.Contains(node.Name.Value),
     }), IsMaintenance, IsLocked);
 

@@ -6,7 +6,7 @@ using static Quorate.Tests.Unit.Scheduler.Guests;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
-/// <summary>What the cluster wanted to move by itself stays, or goes the other way. Source: rgmanager.md 2.6 (result 150) and 4.3; rule S13.</summary>
+/// <summary>The guest stays, unless a drain allows a restart. Source: rgmanager.md 2.6 (result 150) and 4.3; rule S13.</summary>
 public sealed class When_a_migration_is_refused
 {
     /// <summary>Rule S13: it only would be better off there. Asked again at each sweep, the agent would refuse for ever.</summary>
@@ -26,15 +26,15 @@ public sealed class When_a_migration_is_refused
         Assert.Equal(PlacementAction.Migrate, cluster.PlanOf(Vm, Cluster.Up("b")).Action);
     }
 
-    /// <summary>Nothing is stopped for a receiver that is not ready: it is asked again, later each time, and only then moved the other way.</summary>
+    /// <summary>Nothing is stopped for a receiver that is not ready: it is asked again, later each time.</summary>
     [Fact]
     [Trait("Rule", "S13")]
-    public void A_receiver_that_cannot_prepare_is_asked_again_before_anything_is_stopped()
+    public void A_receiver_that_cannot_prepare_is_asked_again_and_nothing_is_stopped()
     {
         Cluster cluster = Guest();
         cluster.Drained.Add("a");
         PlacementEvent sweep = new PlacementEvent.Sweep();
-        for (int attempt = 1; attempt < 3; attempt++)
+        for (int attempt = 1; attempt < 6; attempt++)
         {
             Assert.Equal((NodeAction.Receive, "b"), cluster.Place(Vm, sweep).Ordered());
             cluster.Ends(Vm, OperationOutcome.Failed);
@@ -42,12 +42,6 @@ public sealed class When_a_migration_is_refused
             Assert.Null(cluster.Place(Vm, sweep).Ordered());
             cluster.Now += OperationTimeouts.Default.BackOff(attempt);
         }
-
-        cluster.Place(Vm, sweep);
-        Decision last = cluster.Ends(Vm, OperationOutcome.Failed);
-
-        Assert.Contains(last.Effects.OfType<Effect.Operate>(), order => (order.Command.Action, order.Command.Node.Value) == (NodeAction.Stop, "a"));
-        Assert.Equal((0, null), (cluster[Vm].StartFailures, cluster[Vm].RetryAt));
     }
 
     /// <summary>It could not be started again before that is over.</summary>
@@ -58,6 +52,7 @@ public sealed class When_a_migration_is_refused
     {
         Cluster cluster = Guest();
         cluster.Drained.Add("a");
+        cluster.DrainRequest = ("r1", AllowsRestart: true);
         cluster.Place(Vm, new PlacementEvent.Sweep());
         cluster.Ends(Vm, OperationOutcome.Succeeded);
         (cluster.IsLocked, cluster.IsMaintenance) = (isLocked, !isLocked);
@@ -83,10 +78,10 @@ public sealed class When_a_migration_is_refused
         Assert.Equal((PlacementAction.Migrate, "c"), (cluster.PlanOf(Vm, new PlacementEvent.Sweep()) is var plan ? plan.Action : default, plan.Node?.Value));
     }
 
-    /// <summary>Rule S13: what may not stay is stopped and started elsewhere when it cannot be moved while it runs.</summary>
+    /// <summary>Rule S13: the migration is retried after a pause.</summary>
     [Fact]
     [Trait("Rule", "S13")]
-    public void What_must_not_be_beside_another_and_cannot_migrate_is_relocated()
+    public void What_must_not_be_beside_another_and_cannot_migrate_keeps_running()
     {
         Cluster cluster = Guest().Domain("here", "a", restricted: true).Service("other", "here").Running("other", "a").Ties(Vm, "other", colocate: Quorate.Model.Configuration.Colocation.Never);
         Assert.Equal((NodeAction.Receive, "b"), cluster.Place(Vm, new PlacementEvent.Sweep()).Ordered());
@@ -94,17 +89,19 @@ public sealed class When_a_migration_is_refused
 
         Decision ended = cluster.Ends(Vm, OperationOutcome.Failed, isRunning: true, exitCode: 150);
 
-        Assert.Contains(ended.Effects.OfType<Effect.Operate>(), order => (order.Command.Action, order.Command.Node.Value) == (NodeAction.Stop, "a"));
-        Assert.Null(cluster.Ends(Vm, OperationOutcome.Succeeded, isRunning: false).Ordered());
-        Assert.Equal((NodeAction.Start, "b"), cluster.Place(Vm).Ordered());
+        Assert.Equal((NodeAction.Stop, "b"), ended.Ordered());
+        Assert.Null(cluster.Place(Vm, new PlacementEvent.Sweep()).Ordered());
+        cluster.Now += OperationTimeouts.Default.BackOff(1);
+        Assert.Equal((NodeAction.Receive, "b"), cluster.Place(Vm, new PlacementEvent.Sweep()).Ordered());
     }
 
-    /// <summary>An operator who drains a node wants it empty: what cannot migrate is moved the other way.</summary>
+    /// <summary>With --allow-restart the operator wants the node empty: what cannot migrate is moved the other way.</summary>
     [Fact]
     public void What_has_to_leave_a_drained_node_and_cannot_migrate_is_relocated()
     {
         Cluster cluster = Guest();
         cluster.Drained.Add("a");
+        cluster.DrainRequest = ("r1", AllowsRestart: true);
         cluster.Keep(Vm, Lifecycle.Apply(cluster.Situation(Vm), cluster.PlanOf(Vm, new PlacementEvent.Sweep())));
         cluster.Ends(Vm, OperationOutcome.Succeeded);
 

@@ -101,7 +101,8 @@ public sealed class When_a_node_is_drained
     [Fact]
     public void What_needs_another_leaves_before_it()
     {
-        Cluster cluster = new Cluster("a", "b").Service("db").Service("app", depend: "db").Running("db", "a").Running("app", "a");
+        Cluster cluster = new Cluster("a", "b").Service("db").Service("app").Ties("app", "db", Requirement.Start)
+            .Running("db", "a").Running("app", "a");
         cluster.Drained.Add("a");
 
         Assert.Equal(

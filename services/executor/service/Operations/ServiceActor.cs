@@ -84,7 +84,8 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
                 SlotPool? slow = work.Limit == context.Migrations ? null : context.Slow;
                 try
                 {
-                    await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation), work.Order?.Priority ?? 0, cancellation);
+                    await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation),
+                        work.Order?.Priority ?? 0, cancellation);
                 }
                 catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
                 {
@@ -171,6 +172,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         {
             NodeAction.Start => await (order.Adopts ? AdoptCopyAsync(order, cancellation) : StartAsync(order, cancellation)),
             NodeAction.Stop => await StopAsync(order, cancellation),
+            NodeAction.Probe when order.AnnouncesStop => new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = MayRun },
             NodeAction.Probe => await ProbeAsync(order, cancellation),
             NodeAction.Convalesce => await ConvalesceAsync(cancellation),
             NodeAction.Receive => await ReceiveAsync(order, cancellation),

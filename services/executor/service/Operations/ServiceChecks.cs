@@ -218,7 +218,8 @@ internal sealed class ServiceChecks
             AgentResult? result = null;
             await OperationSlots.RunAsync(
                 _context.Checks, _context.Slow,
-                async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation), priority: 0, cancellation);
+                async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation),
+                priority: 0, cancellation);
             return result;
         }
         catch (OperationCanceledException)

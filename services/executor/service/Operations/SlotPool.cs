@@ -1,6 +1,6 @@
 namespace Quorate.Executor.Service.Operations;
 
-/// <summary>A fixed number of slots. A freed slot goes to the waiter with the lowest priority number, and among equals to the first.</summary>
+/// <summary>A fixed number of slots. A freed one goes to the lowest priority number, and among equals to the first waiter.</summary>
 /// <remarks>A service waits for one slot at a time, so the number of services bounds the queue.</remarks>
 internal sealed class SlotPool(int count)
 {

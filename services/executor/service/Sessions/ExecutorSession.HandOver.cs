@@ -44,7 +44,7 @@ internal sealed partial class ExecutorSession
         while (!MayRun.IsEmpty && _lease.Current.IsValidAt(BootClock.Milliseconds))
         {
             TimeSpan quiet = _lease.Current.Ttl / 4;
-            bool isBusy = _store.All.Any(taken => taken.IsBusy || IsArriving(taken));
+            bool isBusy = _store.All.Any(taken => taken.IsBusy || IsArriving(taken) || taken.Order.AnnouncesStop);
             if (!await _worked.WaitAsync(isBusy ? Timeout.InfiniteTimeSpan : quiet > QuietMin ? quiet : QuietMin, cancellation))
             {
                 return;

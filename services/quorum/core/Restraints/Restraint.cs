@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 
@@ -34,7 +35,23 @@ public static class Restraint
                 state with { Drained = [.. state.Drained.Add(node).Order()] }, ResultCode.Success,
                     $"{node} is drained: its services are moved off, and none is started there"),
             false when !isDrained => new(state, ResultCode.Success, $"{node} was not drained"),
-            _ => new(state with { Drained = state.Drained.Remove(node) }, ResultCode.Success, $"{node} may run services again"),
+            _ => new(
+                state with { Drained = state.Drained.Remove(node), DrainRequests = RequestsWithout(state, node) }, ResultCode.Success,
+                $"{node} may run services again"),
         };
     }
+
+    /// <summary>Takes a node out of use, and records the command. For a drained node it replaces the earlier command.</summary>
+    public static RestraintDecision Drain(ArbiterState state, ClusterConfiguration configuration, DrainRequest request)
+    {
+        RestraintDecision decision = Drain(state, configuration, request.Node, isOn: true);
+        return decision.Result != ResultCode.Success ? decision : decision with
+        {
+            Next = decision.Next with { DrainRequests = RequestsWithout(state, request.Node).Add(request) },
+            Reason = decision.Reason + (request.AllowsRestart ? "; a guest that cannot migrate is restarted on another node" : ""),
+        };
+    }
+
+    private static ImmutableArray<DrainRequest> RequestsWithout(ArbiterState state, NodeName node) =>
+        state.DrainRequests.RemoveAll(request => request.Node == node);
 }

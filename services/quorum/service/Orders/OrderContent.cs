@@ -12,7 +12,7 @@ internal static class OrderContent
     public static string Of(ICommand order) => order switch
     {
         SetMaintenance maintenance => maintenance.IsOn ? MaintenanceOn : MaintenanceOff,
-        DrainNode drain => $"DrainNode {drain.Node}",
+        DrainNode drain => $"DrainNode {drain.Node}{(drain.AllowsRestart == true ? " allowing restarts" : "")}",
         UndrainNode undrain => $"UndrainNode {undrain.Node}",
         FenceNode fence => $"FenceNode {About(fence.Node, fence.Incarnation)}",
         AcknowledgeFence acknowledgement => $"AcknowledgeFence {About(acknowledgement.Node, acknowledgement.Incarnation)}",

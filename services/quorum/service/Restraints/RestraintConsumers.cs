@@ -48,7 +48,8 @@ internal sealed class DrainNodeConsumer(RestraintKeeper keeper, ConfigurationInF
             return;
         }
 
-        await keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, message.Node, isOn: true));
+        DrainRequest request = new(message.Node, message.RequestId, message.AllowsRestart == true);
+        await keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, request));
     }
 }
 

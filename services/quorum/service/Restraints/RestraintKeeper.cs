@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Dapper;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
@@ -29,6 +30,12 @@ internal sealed class RestraintKeeper(OrderKeeper orders, ReplicaView view, ILog
         });
 
     private static Task KeepAsync(UnitOfWork work, ArbiterState state) => work.Connection.ExecuteAsync(
-        "UPDATE quorum_state SET is_locked = @IsLocked, drained = @Drained WHERE id = 1",
-        new { IsLocked = state.IsLocked ? 1 : 0, Drained = StateRecord.TextOf(state.Drained) }, work.Transaction);
+        "UPDATE quorum_state SET is_locked = @IsLocked, drained = @Drained, drain_requests = @DrainRequests WHERE id = 1",
+        new
+        {
+            IsLocked = state.IsLocked ? 1 : 0,
+            Drained = StateRecord.TextOf(state.Drained),
+            DrainRequests = JsonSerializer.Serialize(state.DrainRequests, JsonSerializerOptions.Web),
+        },
+        work.Transaction);
 }

@@ -12,7 +12,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
     public static NextStep Of(ServiceRecord record, ClusterView cluster)
     {
         string name = ShellWord.Of(record.Name);
-        return Blocked(record, cluster, name) ?? OnNode(record, name) ?? Stopped(record, cluster, name);
+        return Blocked(record, cluster, name) ?? OnNode(record, cluster, name) ?? Stopped(record, cluster, name);
     }
 
     public static RemedyView Remedy(string arguments, string purpose) => new() { Command = $"quorate {arguments}", Purpose = purpose };
@@ -33,7 +33,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         _ => null,
     };
 
-    private static NextStep? OnNode(ServiceRecord record, string name) => record switch
+    private static NextStep? OnNode(ServiceRecord record, ClusterView cluster, string name) => record switch
     {
         { Hold: { } hold, State: ServiceState.Failed or ServiceState.Disabled or ServiceState.Stopped } => new(
             $"The service may still run on {hold.Node}, so no other node starts it."
@@ -46,9 +46,19 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         { State: ServiceState.Failed } =>
             new("Nothing until an operator acts.", Remedy($"disable {name}", "clear the failure, then enable the service")),
         { Pending.Search: not null } => new("Waiting for the online nodes to report whether the service already runs."),
+        { Pending: { AwaitedDependents: { } awaited } stop } =>
+            new($"The stop on {stop.Node} begins after that of {awaited}, or when the time for that is up.") { At = stop.Deadline },
         { Pending: { Action: not NodeAction.Probe } pending } => new(
             $"Waiting for the {pending.Action.ToString().ToLowerInvariant()} operation on {pending.Node}.",
             Remedy($"status {name} --watch", "follow each resource")),
+        { State: ServiceState.Started, FailedMigration.Rounds: > 0, Owner: { } owner } => new(
+            $"The guest keeps running on {owner}, and its migration will be retried.",
+            cluster.Nodes.Any(node => node.Name == owner && node.IsDrained)
+                ? Remedy($"drain {ShellWord.Of(owner)} --allow-restart", "restart it on another node if it still cannot migrate")
+                : Remedy($"relocate {name}", "restart it on another node"))
+        {
+            At = record.RetryAt,
+        },
         { State: ServiceState.Started, IsPartial: true, LeftStopped.IsEmpty: false } => new(
             $"The service keeps running without {string.Join(", ", record.LeftStopped)}. However, {PartialServices.NextStart}.",
             Remedy($"convalesce {name}", "start it again, after fixing the cause on the node"),

@@ -14,6 +14,9 @@ internal sealed class Arrangements
     /// <summary>What it costs that a service does not come where it was asked to be: more than any domain would rather have.</summary>
     private const int MissedCost = 1_000;
 
+    /// <summary>The cost of a dependent not returning to its node: above a domain's preference, below a request.</summary>
+    private const int ResumeCost = 10;
+
     private readonly Dictionary<ServiceName, NodeName?> _places = [];
     private readonly Dictionary<ServiceName, string> _notes = [];
 
@@ -112,15 +115,18 @@ internal sealed class Arrangements
         }
     }
 
-    /// <summary>True for what runs at rest and may be moved by a rule.</summary>
+    /// <summary>True for what runs at rest and may be moved by a rule. Others arrange around a guest that just failed to migrate.</summary>
     private static bool IsMovable(Case @case) =>
         @case is { Record: { State: ServiceState.Started, IsFrozen: false, Journey: null, Pending: null }, Standing: OwnerStanding.Online }
-        && @case.Membership is { IsMaintenance: false, IsLocked: false };
+        && @case.Membership is { IsMaintenance: false, IsLocked: false }
+        && !(@case.MustRest && Lifecycle.IsMigratory(@case.Definition));
 
     private static ImmutableArray<Choice> Choices(Board board, Case @case)
     {
         ServiceRecord record = @case.Record;
         NodeName? owner = @case.Standing == OwnerStanding.Online ? record.Owner : null;
+        (NodeName? asked, int missed) = record.Journey?.Target is { } target ? (target, MissedCost)
+            : (StopOrderPlanner.ResumesOn(record, @case.Membership), ResumeCost);
         List<Choice> choices = [];
         for (int index = 0; index < @case.Scores.Length; index++)
         {
@@ -130,7 +136,7 @@ internal sealed class Arrangements
             {
                 // What runs where no domain would put it may stay there; nothing else is sent there.
                 int distance = Score.Best - score.Score;
-                int preference = record.Journey?.Target is { } asked ? asked == score.Node ? 0 : MissedCost + distance : distance;
+                int preference = asked is null ? distance : asked == score.Node ? 0 : missed + distance;
                 choices.Add(new Choice(score.Node, new Cost(0, owner is not null && !isHome ? 1 : 0, isHome ? 0 : preference, board.ServicesOn(index))));
             }
         }

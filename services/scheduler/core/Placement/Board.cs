@@ -72,26 +72,6 @@ internal sealed class Board
     /// <summary>True for what no plan is made for, although it may run.</summary>
     public bool IsParked(ServiceName name) => Situation.Parked.Contains(name);
 
-    /// <summary>A service on the same node that needs another one, and can leave before it; null for none.</summary>
-    public ServiceName? DependentOn(ServiceName needed, NodeName node)
-    {
-        foreach (ServiceName name in Situation.Configuration.TiedTo(needed))
-        {
-            if (Find(name) is { IsFrozen: false } record && record.Owner == node && !IsParked(name)
-                && Situation.Configuration.FindService(name) is { } definition && definition.Needs.Contains(needed) && !NeedsInTurn(needed, name, []))
-            {
-                return name;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>True where each needs the other, directly or through others: then none of them can be the first.</summary>
-    private bool NeedsInTurn(ServiceName service, ServiceName other, HashSet<ServiceName> seen) =>
-        seen.Add(service) && Situation.Configuration.FindService(service) is { } definition
-        && definition.Needs.Any(needed => needed == other || NeedsInTurn(needed, other, seen));
-
     /// <inheritdoc cref="HeldResources.WaitOf"/>
     public string? StillHeld(ServiceRecord record, ServiceDefinition definition) => Held.WaitOf(record, definition);
 

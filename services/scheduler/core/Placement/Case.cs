@@ -189,6 +189,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
             // The node was chosen earlier. A later edit is weighed once the service runs.
             { Intent: Intent.Failback } => plan,
             { Intent: Intent.Restart or Intent.Recover } journey when journey.Target == node => plan,
+            null when Record.StoppedFor?.Node == node => plan,
             // The newcomers are kept for another attempt, should a migration fail.
             null when Standing == OwnerStanding.Online => plan with { PlacedBy = Rules },
             _ => plan with { Newcomers = [], PlacedBy = Rules },

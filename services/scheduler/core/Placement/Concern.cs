@@ -103,6 +103,7 @@ internal static class Concern
             situation.Membership.Of(owner, incarnation, record.Generation) != OwnerStanding.Online
             || (record.State == ServiceState.Started && situation.Membership.IsDrained(owner))
             || situation.Membership.IsEvacuating(owner)
+            || record.FailedMigration is not null
             || situation.Configuration.FindService(record.Name) is null,
         { Journey: not null } => record.AwaitsPlacement,
         // Taken out of the configuration, or put back into it.

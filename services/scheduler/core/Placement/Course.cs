@@ -158,7 +158,8 @@ internal sealed class Course
         foreach (ServiceRecord record in _records.Values.Where(record => !IsAside(record.Name)).ToList())
         {
             // A probe finds what nobody can foresee, and stands in nobody's way.
-            if (record.Pending is { AwaitsFencing: false, Action: not NodeAction.Probe } order && Membership.OnlineIncarnation(order.Node) == order.Incarnation)
+            if (record.Pending is { AwaitsFencing: false, AwaitedDependents: null, Action: not NodeAction.Probe } order
+                && Membership.OnlineIncarnation(order.Node) == order.Incarnation)
             {
                 hasMoved = true;
                 _courses[record.Name].Does(record, order);

@@ -6,9 +6,14 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Plans for a service that runs on an unhealthy node. Unlike a drain, this never stops a service that cannot move.</summary>
 internal static class Evacuation
 {
-    /// <summary>Null if the owner's health does not decide the plan.</summary>
+    /// <summary>Null if neither the owner's health nor a failed migration decides the plan.</summary>
     public static ServicePlan? Plan(Case @case, NodeName owner)
     {
+        if (MigrationRetry.Plan(@case, owner) is { } retry)
+        {
+            return retry;
+        }
+
         MembershipView membership = @case.Membership;
         if (membership.WhyUnhealthy(owner) is not { } why || membership.IsDrained(owner) || !Allows(@case.Board, @case.Definition, owner))
         {

@@ -51,4 +51,10 @@ public enum PlacementAction
 
     /// <summary>Its journey found no node: end it, answer, try again later.</summary>
     GiveUp,
+
+    /// <summary>Its planned stop waits for hard dependents that are still running.</summary>
+    AwaitDependents,
+
+    /// <summary>No dependent is left to wait for: send its planned stop.</summary>
+    ContinueStop,
 }

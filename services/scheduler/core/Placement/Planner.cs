@@ -18,7 +18,8 @@ public static class Planner
     public static PlacementPlan Plan(PlacementSituation situation, PlacementEvent cause)
     {
         Board board = new(situation);
-        List<ServiceRecord> concerned = board.Held.WithRivals(Concern.Of(situation, cause, board));
+        StopOrderPlanner stops = new(board);
+        List<ServiceRecord> concerned = [.. stops.Widen(board.Held.WithRivals(Concern.Of(situation, cause, board)), cause)];
         Arrangements arrangements = Arrange(board, concerned, cause);
         HashSet<ServiceName> named = [.. concerned.Select(record => record.Name)];
         IEnumerable<ServiceRecord> inOrder = concerned.Concat(arrangements.Movers.Where(record => named.Add(record.Name)))
@@ -26,10 +27,11 @@ public static class Planner
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.Priority)
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))
             .ThenBy(record => record.Name);
-        List<ServicePlan> plans = [.. inOrder.Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements))
+        List<ServicePlan> plans = [.. inOrder
+            .Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements, stops))
             .Select(board.Held.MarkWait)];
         plans.AddRange(board.Displaced.Where(pair => named.Add(pair.Key.Name)).Select(pair => Displaced(board, pair.Key, pair.Value, cause)));
-        return new PlacementPlan([.. plans.OrderBy(plan => plan.Service)]);
+        return new PlacementPlan([.. plans.Select(stops.WithTimeout).OrderBy(plan => plan.Service)]);
     }
 
     /// <summary>An exclusive service gives its node to one of a better priority.</summary>
@@ -84,15 +86,21 @@ public static class Planner
         };
     }
 
-    private static ServicePlan PlanOne(Board board, ServiceRecord record, PlacementEvent cause, Arrangements arrangements)
+    private static ServicePlan PlanOne(
+        Board board, ServiceRecord record, PlacementEvent cause, Arrangements arrangements, StopOrderPlanner stops)
     {
         ClusterConfiguration configuration = board.Situation.Configuration;
         if (configuration.FindService(record.Name) is not { } definition)
         {
-            return RemovedServicePlanner.Unconfigured(board, record);
+            return stops.Continue(record, null) ?? RemovedServicePlanner.Unconfigured(board, record);
         }
 
         Case @case = new(board, record, definition, cause, Scores(board, record, definition)) { Arrangements = arrangements };
+        if ((stops.Continue(record, @case) ?? stops.Plan(@case)) is { } ordered)
+        {
+            return ordered;
+        }
+
         if (configuration.ResourceManager.IsDisabled && MustEnd(@case))
         {
             return @case.Stopped(Disabled);

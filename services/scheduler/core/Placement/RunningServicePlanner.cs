@@ -64,9 +64,9 @@ internal static class RunningServicePlanner
             return @case.Settled($"it runs on {owner}, and no newly available node is preferred");
         }
 
-        if (isDrained && @case.Board.DependentOn(record.Name, owner) is { } dependent)
+        if (isDrained && DrainOrder.ReasonToWait(@case.Board, record, owner) is { } wait)
         {
-            return @case.LeaveBusy($"{owner} {@case.Membership.WhyDrained(owner)}; {dependent}, which needs this one, leaves first");
+            return @case.LeaveBusy($"{owner} {@case.Membership.WhyDrained(owner)}; {wait}");
         }
 
         if (isDrained)

@@ -31,8 +31,20 @@ public sealed record ServicePlan
     /// <summary>The next <see cref="ServiceRecord.PlacedBy"/>; null if this plan did not weigh the nodes under the active rules.</summary>
     internal string? PlacedBy { get; init; }
 
-    /// <summary>True for a move because it may not stay: what cannot be moved while it runs is then stopped and started elsewhere.</summary>
+    /// <summary>True for a move because it may not stay: a migration that fails is then retried.</summary>
     public bool MustLeave { get; init; }
+
+    /// <summary>For a stop: how long its hard dependents may take. Null derives that from the configuration.</summary>
+    public TimeSpan? DependentsTimeout { get; init; }
+
+    /// <summary>For <see cref="PlacementAction.AwaitDependents"/>: the dependents that are still running.</summary>
+    public ImmutableArray<ServiceName> AwaitedDependents { get; init; } = [];
+
+    /// <summary>For <see cref="PlacementAction.ContinueStop"/>: one sentence for each dependent that cannot be stopped first.</summary>
+    public ImmutableArray<string> UnstoppedDependents { get; init; } = [];
+
+    /// <summary>Set for the stop of a dependent ahead of its dependency.</summary>
+    public DependencyStop? StoppedFor { get; init; }
 
     /// <summary>
     /// True for a start where it is held and may run by an older configuration with what others are to get: it is stopped there first, and proven so.

@@ -75,8 +75,9 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
         PassOnAsync(requestId, isOn ? OrderName.Lock : OrderName.Unlock, null, null, ct);
 
     /// <summary>Passes an order to take a node out of use, or to put it back, to the quorum service.</summary>
-    public Task<OperationRow?> SetDrainAsync(string requestId, NodeName node, bool isOn, CancellationToken ct) =>
-        PassOnAsync(requestId, isOn ? OrderName.Drain : OrderName.Undrain, node, null, ct);
+    public Task<OperationRow?> SetDrainAsync(
+        string requestId, NodeName node, bool isOn, CancellationToken ct, bool allowsRestart = false) =>
+        PassOnAsync(requestId, isOn ? OrderName.Drain : OrderName.Undrain, node, null, ct, allowsRestart);
 
     /// <summary>Passes an operator's word about a database that went back to the quorum service; its era stands where others have the incarnation.</summary>
     public Task<OperationRow?> AcceptArbiterAsync(string requestId, int era, CancellationToken ct) =>
@@ -88,7 +89,8 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
         && (stored.Incarnation is null || stored.Incarnation == era.ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Stores a command about a node, or the cluster, and publishes it; a known request id is not published again.</summary>
-    private Task<OperationRow?> PassOnAsync(string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct) =>
+    private Task<OperationRow?> PassOnAsync(
+        string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct, bool allowsRestart = false) =>
         AcceptAsync(
             new OperationRow
             {
@@ -97,6 +99,7 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
                 Command = command,
                 Node = node?.Value,
                 Incarnation = incarnation?.Value,
+                AllowsRestart = allowsRestart ? 1 : 0,
                 State = OperationRow.Accepted,
                 RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
             },
@@ -220,7 +223,8 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
             (OrderName.Unlock, _) => (new UnlockServices { RequestId = id }, Cluster),
             (OrderName.AcceptArbiter, _) when int.TryParse(row.Incarnation, NumberStyles.None, CultureInfo.InvariantCulture, out int era) =>
                 (new AcceptArbiter { RequestId = id, Era = era }, OrderName.AcceptArbiter),
-            (OrderName.Drain, { } node) => (new DrainNode { RequestId = id, Node = node }, node.Value),
+            (OrderName.Drain, { } node) =>
+                (new DrainNode { RequestId = id, Node = node, AllowsRestart = row.AllowsRestart != 0 }, node.Value),
             (OrderName.Undrain, { } node) => (new UndrainNode { RequestId = id, Node = node }, node.Value),
             (OrderName.Fence, { } node) => (new FenceNode { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
             (OrderName.AcknowledgeFence, { } node) =>

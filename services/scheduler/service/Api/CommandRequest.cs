@@ -7,4 +7,8 @@ namespace Quorate.Scheduler.Service.Api;
 /// <param name="ExpiresAt">Refused: it counts for messages on the bus alone, and whoever gives it relies on it.</param>
 /// <param name="ContractVersion">The version of the contracts: 1, or missing. Another one is refused.</param>
 public sealed record CommandRequest(
-    string? Node, string? RequestId, string? Incarnation = null, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null);
+    string? Node, string? RequestId, string? Incarnation = null, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null)
+{
+    /// <summary>Only for drain: true to restart a guest on another node if its migration fails.</summary>
+    public bool? AllowsRestart { get; init; }
+}

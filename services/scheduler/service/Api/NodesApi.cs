@@ -29,7 +29,7 @@ internal static class NodesApi
             .AnswersCommand().HasBody<CommandRequest>("Optional.");
         api.MapPost("/nodes/{name}/drain", PostDrainAsync)
             .WithSummary("Move all services off a node, and start none there until it is undrained.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional. A guest whose migration fails stays, unless allowsRestart is true.");
         api.MapPost("/nodes/{name}/undrain", PostUndrainAsync)
             .WithSummary("Let a drained node run services again.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
@@ -136,11 +136,13 @@ internal static class NodesApi
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [refusal]));
         }
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), ct) is not { } stored)
+        bool allowsRestart = command == OrderName.Drain && body.AllowsRestart == true;
+        if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, ct) is not { } stored)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
         }
-        if (stored.Command != command || stored.Node != node.Value || !IsAbout(stored, body))
+        if (stored.Command != command || stored.Node != node.Value || !IsAbout(stored, body)
+            || (stored.AllowsRestart != 0) != allowsRestart)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(stored)]));
         }
@@ -168,11 +170,12 @@ internal static class NodesApi
     }
 
     private static Task<OperationRow?> SendAsync(
-        CommandIntake intake, string command, string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct) =>
+        CommandIntake intake, string command, string requestId, NodeName node, Incarnation? incarnation, bool allowsRestart,
+        CancellationToken ct) =>
         command switch
         {
             OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct),
-            OrderName.Drain or OrderName.Undrain => intake.SetDrainAsync(requestId, node, command == OrderName.Drain, ct),
+            OrderName.Drain or OrderName.Undrain => intake.SetDrainAsync(requestId, node, command == OrderName.Drain, ct, allowsRestart),
             _ => intake.AcknowledgeFenceAsync(requestId, node, incarnation, ct),
         };
 

@@ -77,6 +77,11 @@ internal sealed record EvaluationInput(
     /// <summary>True when a lock or maintenance ended: what happened meanwhile need not wait for the sweep.</summary>
     private bool HasBeenFreed => Evaluated is { } before && ((before.IsLocked && !Newest.IsLocked) || (before.IsMaintenance && !Newest.IsMaintenance));
 
+    /// <summary>True when a drained node got another drain command or began to shut down: failed migrations are retried.</summary>
+    private bool IsDrainedAgain => Newest.Nodes.Any(node => node.IsDrained && Evaluated?.Nodes.Any(old =>
+        old.Name == node.Name && old.IsDrained
+        && (old.DrainRequestId, old.IsHandingOver) != (node.DrainRequestId, node.IsHandingOver)) == true);
+
     /// <summary>Why the planner is asked, the weightiest cause first. Derived from rows, so that a lost hint loses nothing.</summary>
     public IEnumerable<PlacementEvent> Causes(EvaluationRequest request)
     {
@@ -102,7 +107,7 @@ internal sealed record EvaluationInput(
         {
             yield return new PlacementEvent.ServicesNeedPlacement(request.Services);
         }
-        if (request.IsSweep || HasBeenFreed)
+        if (request.IsSweep || HasBeenFreed || IsDrainedAgain)
         {
             yield return new PlacementEvent.Sweep();
         }

@@ -13,14 +13,16 @@ namespace Quorate.Scheduler.Service.Store;
 internal static class OperationStore
 {
     private const string Columns =
-        "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at";
+        "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at, "
+        + "allows_restart";
 
     /// <summary>Stores a command that is new; one that is known stays as it is. Returns the row as it stands.</summary>
     public static Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct) =>
         uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
             $"""
-            INSERT INTO scheduler_operation (request_id, operation, service, command, node, incarnation, state, requested_at)
-            VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt)
+            INSERT INTO scheduler_operation
+                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart)
+            VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart)
             ON CONFLICT (request_id) DO NOTHING;
             SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,

@@ -167,5 +167,6 @@ internal static class SchedulerSchema
         """,
         "CREATE TABLE scheduler_report (scheduler TEXT PRIMARY KEY, renewal BIGINT NOT NULL, document TEXT NOT NULL)",
         "CREATE TABLE scheduler_problem (id TEXT PRIMARY KEY, document TEXT NOT NULL)",
+        "ALTER TABLE scheduler_operation ADD COLUMN allows_restart INTEGER NOT NULL DEFAULT 0",
     ];
 }

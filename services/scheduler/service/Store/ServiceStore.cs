@@ -134,6 +134,10 @@ internal static class ServiceStore
         {
             flags.Add("flapping");
         }
+        if (record.FailedMigration is { Rounds: > 0 })
+        {
+            flags.Add("migration-failed");
+        }
         return flags;
     }
 

@@ -1,0 +1,8 @@
+using Quorate.Contracts;
+
+namespace Quorate.Scheduler.Core;
+
+/// <summary>Marks a service that was stopped ahead of the planned stop of a hard dependency.</summary>
+/// <param name="Dependency">The service whose stop was planned.</param>
+/// <param name="Node">Where it ran, and prefers to start again.</param>
+public sealed record DependencyStop(ServiceName Dependency, NodeName? Node);

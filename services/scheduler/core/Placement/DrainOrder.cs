@@ -1,0 +1,44 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>The order in which services that depend on each other leave a drained node.</summary>
+/// <remarks>A dependent leaves first, unless the move of a hard dependency would then interrupt it a second time.</remarks>
+internal static class DrainOrder
+{
+    /// <summary>Why a service stays on its drained owner for now; null if it is its turn to leave.</summary>
+    public static string? ReasonToWait(Board board, ServiceRecord record, NodeName owner)
+    {
+        if (LeavesWith(board, record) is { } dependency)
+        {
+            return $"it moves with {dependency}, which it needs";
+        }
+
+        ClusterConfiguration configuration = board.Situation.Configuration;
+        ServiceRecord? first = configuration.TiedTo(record.Name).Select(board.Find).OfType<ServiceRecord>().FirstOrDefault(other =>
+            other.Owner == owner && IsManaged(board, other) && other.FailedMigration is not { Rounds: > 0 }
+            && configuration.FindService(other.Name)?.Needs.Contains(record.Name) == true
+            && !Needs(configuration, record.Name, other.Name, []) && LeavesWith(board, other) is null);
+        return first is null ? null : $"{first.Name}, which needs this one, leaves first";
+    }
+
+    /// <summary>A hard dependency that is about to be stopped because its own node is drained.</summary>
+    private static ServiceName? LeavesWith(Board board, ServiceRecord record)
+    {
+        ClusterConfiguration configuration = board.Situation.Configuration;
+        return new HardDependencies(configuration)
+            .Dependencies(record.Name, name => board.Find(name) is { } other && IsManaged(board, other))
+            .Select(board.Find).FirstOrDefault(other => other is { State: ServiceState.Started, Owner: { } node } && IsManaged(board, other)
+                && board.Situation.Membership.IsDrained(node) && board.Situation.Membership.IsOnline(node)
+                && configuration.FindService(other.Name) is { } definition && !Lifecycle.IsMigratory(definition)
+                && !Needs(configuration, other.Name, record.Name, []))?.Name;
+    }
+
+    private static bool IsManaged(Board board, ServiceRecord record) => !record.IsFrozen && !board.IsParked(record.Name);
+
+    /// <summary>Of two services that need each other, neither waits.</summary>
+    private static bool Needs(ClusterConfiguration configuration, ServiceName service, ServiceName other, HashSet<ServiceName> seen) =>
+        seen.Add(service) && configuration.FindService(service) is { } definition
+        && definition.Needs.Any(needed => needed == other || Needs(configuration, needed, other, seen));
+}

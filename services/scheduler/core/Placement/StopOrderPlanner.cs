@@ -1,0 +1,129 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Stops the hard dependents of a service ahead of its <see cref="DeferredStop"/>, and then lets that stop continue.</summary>
+internal sealed class StopOrderPlanner(Board board)
+{
+    private readonly HardDependencies _graph = new(board.Situation.Configuration, board.Situation.Changes);
+
+    private MembershipView Membership => board.Situation.Membership;
+
+    /// <summary>Adds the deferred stops, and the dependents that have to stop for them, to the services that an event concerns.</summary>
+    public IEnumerable<ServiceRecord> Widen(IReadOnlyList<ServiceRecord> concerned, PlacementEvent cause)
+    {
+        // For named services only their scope is loaded, so the dependents of other services may be missing.
+        List<ServiceRecord> waiting = [.. (cause is PlacementEvent.ServicesNeedPlacement ? concerned : board.Situation.Services)
+            .Where(record => record.Pending is { AwaitedDependents: not null } && !board.IsParked(record.Name))];
+        return waiting.Count == 0
+            ? concerned
+            : concerned.Concat(waiting).Concat(waiting.SelectMany(Dependents).Where(CanStop)).DistinctBy(record => record.Name);
+    }
+
+    /// <summary>The next step of a deferred stop; null for any other service.</summary>
+    public ServicePlan? Continue(ServiceRecord record, Case? @case)
+    {
+        // A dependent whose record was not loaded may be running.
+        if (record.Pending is not { AwaitedDependents: not null } || !Membership.IsQuorate
+            || _graph.Dependents(record.Name).Any(dependent => board.Find(dependent) is null))
+        {
+            return null;
+        }
+
+        // Once the owner is lost this is a recovery, which waits for no dependent.
+        List<ServiceRecord> dependents = IsOwnerOnline(record) ? [.. Dependents(record).Where(board.MayRun)] : [];
+        ImmutableArray<ServiceName> awaited = [.. dependents.Where(other => Obstacle(other) is null).Select(other => other.Name)];
+        return new ServicePlan
+        {
+            Service = record.Name,
+            Action = awaited.IsEmpty ? PlacementAction.ContinueStop : PlacementAction.AwaitDependents,
+            Scores = @case?.Scores ?? [],
+            Newcomers = @case?.Newcomers,
+            Reason = awaited.IsEmpty ? record.Reason : $"waiting for {string.Join(", ", awaited)} to stop first",
+            AwaitedDependents = awaited,
+            UnstoppedDependents = [.. dependents.Where(other => !awaited.Contains(other.Name))
+                .Select(other => $"its dependent {other.Name} was not stopped first: {Obstacle(other)}")],
+        };
+    }
+
+    /// <summary>The plan for a service that stops or starts in step with a hard dependency; null if the usual rules apply.</summary>
+    public ServicePlan? Plan(Case @case)
+    {
+        ServiceRecord record = @case.Record;
+        if (!Membership.IsQuorate || board.BondsOf(record.Name).Count == 0)
+        {
+            return null;
+        }
+
+        if (!CanStop(record))
+        {
+            return ResumeInMaintenance(@case);
+        }
+
+        if (Dependencies(record).FirstOrDefault(other => other.Pending is { AwaitedDependents: not null } && IsOwnerOnline(other)
+            && !board.IsParked(other.Name)) is { } stopping)
+        {
+            return @case.Stopped($"its dependency {stopping.Name} is about to stop") with { StoppedFor = new(stopping.Name, record.Owner) };
+        }
+
+        // Nothing moves under a lock, and the node's guard would stop the service without regard to its dependents.
+        return Membership is { IsLocked: true, IsMaintenance: false } && record.Owner is { } owner && Membership.IsHandingOver(owner)
+            && Dependents(record).Any(board.MayRun)
+            ? @case.Stopped($"{owner} is shutting down while the cluster is locked")
+            : null;
+    }
+
+    /// <summary>Adds to a plan that stops a service how long it may wait for its dependents.</summary>
+    public ServicePlan WithTimeout(ServicePlan plan) =>
+        plan.Action is PlacementAction.Stop or PlacementAction.Relocate or PlacementAction.Replace
+            ? plan with { DependentsTimeout = _graph.TimeToStopDependents(plan.Service) }
+            : plan;
+
+    /// <summary>The node that a stopped dependent prefers: its last, unless a node has joined since that it might fail back to.</summary>
+    public static NodeName? ResumesOn(ServiceRecord record, MembershipView membership) =>
+        record is { StoppedFor.Node: { } node, Owner: null, Journey: null }
+            && !membership.Nodes.Any(member => member.State == NodeState.Online && member.Since > record.Since)
+            ? node
+            : null;
+
+    /// <summary>In maintenance an operator's command stopped the dependent, so starting it again is part of that command.</summary>
+    private ServicePlan? ResumeInMaintenance(Case @case)
+    {
+        if (Membership is not { IsMaintenance: true, IsLocked: false } || board.Situation.Configuration.ResourceManager.IsDisabled
+            || @case.Record is not { StoppedFor: { } stop, State: ServiceState.Stopped, Journey: null, Pending: null, IsFrozen: false }
+            || RestingServicePlanner.Resting(@case) is not null || @case.WaitsFor() is not null)
+        {
+            return null;
+        }
+
+        ServiceRecord starting = @case.Record with { Journey = new(Intent.Start) { Target = stop.Node } };
+        return RestingServicePlanner.Placed(@case with { Record = starting }, PlacementAction.Start);
+    }
+
+    /// <summary>Why it is useless to wait for a dependent that may run; null if it is stopping or can be stopped.</summary>
+    private string? Obstacle(ServiceRecord dependent) => dependent switch
+    {
+        { IsFrozen: true } => "it is frozen",
+        _ when board.IsParked(dependent.Name) => "it is parked",
+        { Owner: null } or { Pending.AwaitsFencing: true } or { Pending: { Action: Contracts.V1.NodeAction.Stop, Refusals: > 0 } } =>
+            $"its stop on {dependent.Owner ?? (dependent.Hold ?? dependent.Receiver)?.Node} is not verified",
+        _ when !IsOwnerOnline(dependent) => $"its owner {dependent.Owner} is lost",
+        _ => null,
+    };
+
+    private bool CanStop(ServiceRecord record) =>
+        record is { State: ServiceState.Started, Journey: null, Pending: null } && IsManaged(record.Name) && IsOwnerOnline(record);
+
+    private bool IsOwnerOnline(ServiceRecord record) => record is { Owner: { } owner, OwnerIncarnation: { } incarnation }
+        && Membership.Of(owner, incarnation, record.Generation) == OwnerStanding.Online;
+
+    /// <summary>A frozen or parked service keeps running, so its own dependents do too.</summary>
+    private bool IsManaged(ServiceName service) => board.Find(service) is { IsFrozen: false } && !board.IsParked(service);
+
+    private IEnumerable<ServiceRecord> Dependents(ServiceRecord record) =>
+        _graph.Dependents(record.Name, IsManaged).Select(board.Find).OfType<ServiceRecord>();
+
+    private IEnumerable<ServiceRecord> Dependencies(ServiceRecord record) =>
+        _graph.Dependencies(record.Name, IsManaged).Select(board.Find).OfType<ServiceRecord>();
+}

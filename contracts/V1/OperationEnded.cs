@@ -35,7 +35,7 @@ public sealed record OperationEnded
     /// <summary>What happened, in words a person can act on.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>True for a failed stop whose verification only ran out of time. The scheduler retries the verification.</summary>
+    /// <summary>True for a failed stop in which an action or the verification ran out of time. The scheduler repeats the stop.</summary>
     public bool IsVerificationTimedOut { get; init; }
 
     /// <summary>True for a failed stop of a resource with <c>self_fence</c>. The scheduler fences the node if it has a device.</summary>

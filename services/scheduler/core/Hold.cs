@@ -10,12 +10,12 @@ namespace Quorate.Scheduler.Core;
 /// <param name="Incarnation">In which life of that node.</param>
 public sealed record Hold(NodeName Node, Incarnation Incarnation)
 {
-    /// <summary>How many probes in a row have not proven it stopped; each next one comes later (rule S13).</summary>
+    /// <summary>How many probes or stops in a row have not proven it stopped; each next one comes later (rule S13).</summary>
     public int Unproven { get; init; }
 
-    /// <summary>No probe is ordered before; null when none has failed yet.</summary>
+    /// <summary>No probe or repeated stop is ordered before; null when none has failed yet.</summary>
     public DateTimeOffset? ProbeAt { get; init; }
 
-    /// <summary>The workflow that continues once the stop is verified; null unless the verification only timed out.</summary>
+    /// <summary>The workflow that continues once the stop is verified; null unless the stop timed out.</summary>
     public Journey? Interrupted { get; init; }
 }

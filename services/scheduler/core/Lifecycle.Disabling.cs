@@ -132,15 +132,16 @@ public static partial class Lifecycle
                 $"it may still run on {hold.Node}; check that node and name it in the confirmation");
         }
 
-        if (!service.IsIdle || service.Owner is not null)
+        bool isRepeating = StopRetry.IsUnderWay(service);
+        if ((!service.IsIdle && !isRepeating) || service.Owner is not null)
         {
             return Refuse(draft, command, ResultCode.Again,
                 $"an operation is in progress on {service.Pending?.Node ?? hold.Node}; try again later");
         }
 
-        draft.Next = service with { Hold = null, Pending = null };
+        draft.Next = service with { Hold = null, Pending = null, Journey = isRepeating ? null : service.Journey };
         StopConfirmation.Record(draft, hold);
-        ServiceState next = service.State == ServiceState.Failed ? ServiceState.Disabled : service.State;
+        ServiceState next = service.State == ServiceState.Failed || isRepeating ? ServiceState.Disabled : service.State;
         draft.Become(next, $"an operator confirmed the stop on {hold.Node}; the service may start on any node");
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);
         return draft.Done(draft.Next.Reason);

@@ -247,9 +247,20 @@ public static partial class Lifecycle
         bool wasHeld = service.Owner is null;
         bool afterFailedStart = journey is { StartsFailed: > 0 } && journey.Tried[^1] == report.Node;
         string reason = $"could not verify the stop on {report.Node}{Culprit(report)}";
-        draft.Raise(CatalogueMessage.StopFailed, service.Name.Value);
+        Hold hold = StopRetry.HoldAfter(draft, report);
+        reason += StopRetry.Outlook(hold);
         draft.ReleaseOwner();
-        draft.Next = draft.Next with { Hold = StopRetry.HoldAfter(draft, report), Restarts = 0 };
+        draft.Next = draft.Next with { Hold = hold, Restarts = 0 };
+        if (!StopRetry.IsUnderWay(service))
+        {
+            draft.Raise(CatalogueMessage.StopFailed, service.Name.Value);
+        }
+        else if (service.State == ServiceState.Failed)
+        {
+            draft.Next = draft.Next with { Journey = null, Reason = reason };
+            return;
+        }
+
         if (wasHeld && journey?.Intent == Intent.Disable)
         {
             draft.Become(ServiceState.Disabled, $"disabled, but some resources may still be allocated: {reason}");
@@ -257,7 +268,6 @@ public static partial class Lifecycle
             return;
         }
 
-        reason += draft.Next.Hold.Interrupted is null ? "" : "; the verification is retried, and the operation continues if it succeeds";
         draft.Become(ServiceState.Failed, reason);
         if (!afterFailedStart)
         {
@@ -315,7 +325,8 @@ public static partial class Lifecycle
             return;
         }
 
-        if (isProven && StopRetry.TryResume(draft))
+        // An older scheduler ordered this probe. Only a stop updates the guard's journal, so the hold stays until that is repeated.
+        if (StopRetry.IsScheduled(draft.Next))
         {
             return;
         }

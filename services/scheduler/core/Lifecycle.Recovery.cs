@@ -116,8 +116,9 @@ public static partial class Lifecycle
         if (service.Hold is { } hold && hold.Node == report.Node && hold.Incarnation == report.Incarnation)
         {
             bool mustWait = hold.ProbeAt is { } probeAt && !OperationTimeouts.IsRetryDue(probeAt, draft.Situation.Now);
-            return (runs && !service.IsRetryingStop) || service.Pending is not null || mustWait
-                ? draft.Done("the stop is still unverified")
+            bool repeatsStop = StopRetry.IsScheduled(service);
+            return (runs && !repeatsStop) || service.Pending is not null || mustWait ? draft.Done("the stop is still unverified")
+                : repeatsStop ? StopRetry.Repeat(draft, hold)
                 : ProbeHold(draft, hold);
         }
 

@@ -138,7 +138,7 @@ public sealed record ServiceRecord
     /// <summary>True while recoveries are delayed because the service keeps failing soon after its start.</summary>
     public bool IsFlapping => ShortRuns >= Flapping.Threshold;
 
-    /// <summary>True for a failed service whose stop verification timed out and is being retried.</summary>
+    /// <summary>True for a failed service whose stop timed out and is being repeated.</summary>
     public bool IsRetryingStop => State == ServiceState.Failed && Hold is { Interrupted: not null };
 
     /// <summary>True when its journey goes on with the planner's next word.</summary>

@@ -3,48 +3,61 @@ using Quorate.Contracts.V1;
 
 namespace Quorate.Scheduler.Core;
 
-/// <summary>Continues a recovery, relocation or stop whose stop verification timed out.</summary>
+/// <summary>Repeats a stop that timed out, so that the recovery, relocation or stop continues after a passing fault.</summary>
 /// <remarks>
-/// The service is failed and held like any other with an unverified stop (rule S11), and its node is probed with a back-off. When a
-/// probe finds it stopped, the stop runs again, because only a stop updates the guard's journal. The hold ends when that stop succeeds.
+/// The service is held like any other with an unverified stop (rule S11), until a repetition succeeds. A failed service stays failed
+/// during the repetitions, so that monitoring does not see it recover and fail again with each of them.
 /// </remarks>
 internal static class StopRetry
 {
-    /// <summary>The hold that a failed stop leaves. Call it before the workflow ends.</summary>
+    /// <summary>Bounds how long a service stays down after the fault has passed.</summary>
+    private static readonly TimeSpan PauseMax = TimeSpan.FromMinutes(1);
+
+    /// <summary>True between two repetitions.</summary>
+    public static bool IsScheduled(ServiceRecord service) =>
+        service is { State: ServiceState.Failed or ServiceState.Disabled, Hold.Interrupted: not null, Journey: null };
+
+    /// <summary>True during a repetition that no command waits for.</summary>
+    public static bool IsUnderWay(ServiceRecord service) =>
+        service is { Owner: null, Hold.Interrupted: not null, Pending.Action: NodeAction.Stop, Journey.RequestIds.IsEmpty: true };
+
+    /// <summary>The hold that a failed stop leaves. Call it before the owner is released and the workflow ends.</summary>
+    /// <remarks>A fault that made one stop hang can make the next return an error, so any failed repetition is repeated.</remarks>
     public static Hold HoldAfter(Draft draft, OperationEnded report)
     {
         Hold hold = new(report.Node, report.Incarnation);
-        if (!report.IsVerificationTimedOut || draft.Next.Journey is not { } workflow)
+        if (!(report.IsVerificationTimedOut || IsUnderWay(draft.Next)) || draft.Next.Journey is not { } workflow)
         {
             return hold;
         }
 
         int attempts = (draft.Next.Hold?.Unproven ?? 0) + 1;
+        TimeSpan pause = draft.Situation.Timeouts.BackOff(attempts);
         return hold with
         {
             Interrupted = workflow with { RequestIds = [], IsOperators = workflow.IsOperators || !workflow.RequestIds.IsEmpty },
             Unproven = attempts,
-            ProbeAt = draft.Situation.Now + draft.Situation.Timeouts.BackOff(attempts),
+            ProbeAt = draft.Situation.Now + (pause < PauseMax ? pause : PauseMax),
         };
     }
 
-    /// <summary>Repeats the stop after a probe found the service stopped. False when no workflow is waiting for that.</summary>
-    public static bool TryResume(Draft draft)
+    /// <summary>What to append to the reason of a failed stop.</summary>
+    public static string Outlook(Hold hold) =>
+        hold.Interrupted is null ? "" : "; the stop is repeated, and the operation continues when it succeeds";
+
+    /// <summary>Orders the stop again, and takes up the workflow that it interrupted.</summary>
+    public static Decision Repeat(Draft draft, Hold hold)
     {
-        if (draft.Next is not { IsRetryingStop: true, Hold: { } hold })
+        if (draft.Situation.Membership.IsMaintenance)
         {
-            return false;
+            return draft.Done("the stop is not repeated during maintenance");
         }
 
-        // Otherwise the hold stays, and a later probe resumes the workflow.
-        if (!draft.Next.IsFrozen && !draft.Situation.Membership.IsMaintenance)
-        {
-            string reason = $"a retried check found the service stopped on {hold.Node}; completing the stop";
-            draft.Next = draft.Next with { Journey = hold.Interrupted };
-            draft.Become(ServiceState.Stopping, reason);
-            draft.Order(NodeAction.Stop, hold.Node, hold.Incarnation, reason);
-        }
-
-        return true;
+        bool isFailed = draft.Next.State == ServiceState.Failed;
+        string reason = $"the stop on {hold.Node} timed out; repeating it (attempt {hold.Unproven + 1})";
+        draft.Next = draft.Next with { Journey = isFailed ? hold.Interrupted : new Journey(Intent.Disable) };
+        draft.Become(isFailed ? ServiceState.Failed : ServiceState.Stopping, reason);
+        draft.Order(NodeAction.Stop, hold.Node, hold.Incarnation, reason);
+        return draft.Done(reason);
     }
 }

@@ -241,7 +241,13 @@ internal sealed class ServiceWork(ExecutorProcess executor, GuardProcess guard)
 
         OperationResult result = isProven
             ? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false }
-            : new OperationResult { Outcome = OperationOutcome.Failed, IsRunning = true, Detail = "not proven stopped" };
+            : new OperationResult
+            {
+                Outcome = OperationOutcome.Failed,
+                IsRunning = true,
+                Detail = "not proven stopped",
+                IsVerificationTimedOut = order.Epoch % 2 == 0, // Half of the failed stops time out, and the others return an error.
+            };
         return await FinishAsync(order, result, isProven);
     }
 

@@ -13,14 +13,15 @@ public sealed class When_a_stop_is_unverified
     [InlineData(CommandKind.Restart, null, "a")]
     [InlineData(CommandKind.Stop, null, null)]
     [InlineData(CommandKind.Disable, null, null)]
-    public void A_timed_out_verification_is_retried_and_the_command_continues(CommandKind command, string? target, string? owner)
+    public void A_timed_out_stop_is_repeated_and_the_command_continues(CommandKind command, string? target, string? owner)
     {
         _cluster.Command("s", command, target);
         Assert.NotNull(FailStop(isTimedOut: true).Answered());
         Assert.Null(_cluster.Inventory("s", "a").Order());
 
-        Assert.Null(Probe(isRunning: true).Order());
-        Assert.Equal((NodeAction.Stop, "a"), Probe(isRunning: false).Ordered());
+        Repeat();
+        FailStop(isTimedOut: true);
+        Repeat();
         Assert.Null(_cluster.Place("s").Order());
         Decision stopped = _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
 
@@ -29,10 +30,91 @@ public sealed class When_a_stop_is_unverified
     }
 
     [Fact]
-    public void Recovery_continues_when_the_node_is_fenced_during_the_retries()
+    public void The_pause_doubles_up_to_a_minute_and_the_service_fails_only_once()
     {
         _cluster.StatusFails("s");
         FailStop(isTimedOut: true);
+        DateTimeOffset failedAt = _cluster["s"].Since;
+        List<double> pauses = [];
+
+        for (int attempt = 0; attempt < 6; attempt++)
+        {
+            pauses.Add((_cluster["s"].Hold!.ProbeAt!.Value - _cluster.Now).TotalSeconds);
+            Repeat();
+            Assert.Empty(FailStop(isTimedOut: attempt % 2 == 0).Effects.OfType<Effect.Raise>());
+        }
+
+        Assert.Equal([5, 10, 20, 40, 60, 60], pauses);
+        Assert.Equal((ServiceState.Failed, failedAt), (_cluster["s"].State, _cluster["s"].Since));
+        Assert.Contains("the stop is repeated", _cluster["s"].Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_stop_after_a_failed_start_is_repeated_and_the_next_node_is_tried()
+    {
+        _cluster.Command("s", CommandKind.Relocate, "b");
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+        _cluster.Place("s");
+        _cluster.Ends("s", OperationOutcome.Failed);
+        FailStop(isTimedOut: true);
+
+        Repeat("b");
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+
+        Assert.Equal((NodeAction.Start, "c"), _cluster.Place("s").Ordered());
+    }
+
+    [Fact]
+    public void The_stop_of_a_service_that_was_disabled_meanwhile_is_repeated_too()
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+        Repeat();
+        _cluster.Command("s", CommandKind.Disable);
+        Assert.Equal(ResultCode.Warning, FailStop(isTimedOut: true).Answered());
+
+        Repeat();
+        FailStop();
+        Repeat();
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+
+        Assert.Equal((ServiceState.Disabled, null), (_cluster["s"].State, _cluster["s"].Hold));
+    }
+
+    [Fact]
+    public void A_repetition_that_hangs_does_not_delay_a_confirmation()
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+        Repeat();
+
+        Decision confirmed = _cluster.Command("s", CommandKind.ConfirmStopped, "a");
+
+        Assert.Equal((ResultCode.Success, true), (confirmed.Answered(), confirmed.Order()!.IsConfirmedStopped));
+        Assert.True(confirmed.Next is { State: ServiceState.Disabled, Hold: null, Pending: null, Journey: null });
+    }
+
+    [Fact]
+    public void A_timeout_does_not_replace_fencing()
+    {
+        _cluster.Fenced("a").StatusFails("s");
+
+        Decision failed = FailStop(isTimedOut: true, requestsFencing: true);
+
+        Assert.Equal(("a", null), (failed.Fences()?.Node.Value, failed.Next.Hold));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Recovery_continues_when_the_node_is_fenced_during_the_retries(bool isRepeating)
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+        if (isRepeating)
+        {
+            Repeat();
+        }
 
         _cluster.Node("a", NodeState.Fenced).Decide("s", new ServiceEvent.OwnerEnded(new("a"), Cluster.Life("a")));
 
@@ -46,9 +128,10 @@ public sealed class When_a_stop_is_unverified
         FailStop(isTimedOut: true);
 
         _cluster.IsMaintenance = true;
-        Assert.Null(Probe(isRunning: false).Order());
+        _cluster.Now += TimeSpan.FromMinutes(1);
+        Assert.Null(_cluster.Inventory("s", "a").Order());
         _cluster.IsMaintenance = false;
-        Assert.Equal((NodeAction.Stop, "a"), Probe(isRunning: false).Ordered());
+        Assert.Equal((NodeAction.Stop, "a"), _cluster.Inventory("s", "a").Ordered());
     }
 
     [Fact]
@@ -125,10 +208,9 @@ public sealed class When_a_stop_is_unverified
             "s", new ServiceEvent.OperationEnded(failed with { IsVerificationTimedOut = isTimedOut, RequestsFencing = requestsFencing }));
     }
 
-    private Decision Probe(bool isRunning)
+    private void Repeat(string node = "a")
     {
-        _cluster.Now += TimeSpan.FromMinutes(5);
-        Assert.Equal((NodeAction.Probe, "a"), _cluster.Inventory("s", "a").Ordered());
-        return _cluster.Ends("s", OperationOutcome.Succeeded, isRunning);
+        _cluster.Now += TimeSpan.FromMinutes(1);
+        Assert.Equal((NodeAction.Stop, node), _cluster.Inventory("s", node).Ordered());
     }
 }

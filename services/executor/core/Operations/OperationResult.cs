@@ -19,7 +19,7 @@ public sealed record OperationResult
     /// <summary>What happened, in words.</summary>
     public string Detail { get; init; } = "";
 
-    /// <summary>True for a failed stop whose verification only ran out of time. The scheduler retries the verification.</summary>
+    /// <summary>True for a failed stop in which an action or the verification ran out of time. The scheduler repeats the stop.</summary>
     public bool IsVerificationTimedOut { get; init; }
 
     /// <summary>True for a failed stop of a resource with <c>self_fence</c>. The scheduler fences the node if it has a device.</summary>

@@ -18,6 +18,9 @@ internal sealed class StopVerification(
 
     private readonly List<StopAttempt> _stops = [];
 
+    /// <summary>A resource that stopped too late can fail the stop of another, such as its file system, with an ordinary error.</summary>
+    private bool _hasTimedOut;
+
     /// <summary>Records a stop action and the CLOCK_BOOTTIME millisecond until which its verification may poll.</summary>
     public void Record(AgentInvocation stop, AgentResult result, long deadline) => _stops.Add(new StopAttempt(stop, result, deadline));
 
@@ -60,6 +63,7 @@ internal sealed class StopVerification(
 
             if (round >= RoundsMin && !open.TrueForAll(check => check.IsPending))
             {
+                _hasTimedOut |= open.Exists(check => check.IsOverdue);
                 return FailureOf(open);
             }
 
@@ -80,7 +84,9 @@ internal sealed class StopVerification(
         // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
         bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && result.SystemState == SystemState.NotChecked;
         bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true } && StopRules.MayBeHook(monitor, result);
-        return new Check(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop);
+        Check check = new(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop);
+        _hasTimedOut |= result.End == AgentEnd.TimedOut || check.IsOverdue;
+        return check;
     }
 
     private Task PauseAsync(int round, Check check, CancellationToken cancellation)
@@ -95,7 +101,7 @@ internal sealed class StopVerification(
         return Task.Delay(round < RoundsMin ? PauseMilliseconds : PauseMaxMilliseconds, cancellation);
     }
 
-    private static OperationResult FailureOf(List<Check> open)
+    private OperationResult FailureOf(List<Check> open)
     {
         TreeProbe probe = TreeProbe.Of([.. open.Select(check => (check.Run, check.Result, check.State))], isAfterStop: true);
         Check named = open.First(check => check.Run.Resource == probe.Resource);
@@ -110,7 +116,7 @@ internal sealed class StopVerification(
             IsRunning = probe.IsRunning,
             Resource = probe.Resource,
             Detail = $"not verified stopped: {probe.Detail}{contradiction}",
-            IsVerificationTimedOut = open.TrueForAll(check => check.MayStillSucceed),
+            IsVerificationTimedOut = _hasTimedOut || _stops.Exists(stop => stop.Result.End == AgentEnd.TimedOut),
         };
     }
 
@@ -124,5 +130,7 @@ internal sealed class StopVerification(
         public bool MayStillSucceed => Stop is not null && StopRules.MayStillSucceed(Stop.Result, Result);
 
         public bool IsPending => State != ResourceRunState.NotRunning && MayStillSucceed && BootClock.Milliseconds < Stop?.Deadline;
+
+        public bool IsOverdue => State != ResourceRunState.NotRunning && MayStillSucceed && !IsPending;
     }
 }

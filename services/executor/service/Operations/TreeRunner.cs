@@ -129,6 +129,8 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
             {
                 Outcome = OperationOutcome.Failed,
                 IsRunning = null,
+                // A process that waits in the kernel for its storage dies when the storage is back.
+                IsVerificationTimedOut = isStopProven || result.IsVerificationTimedOut,
                 Detail = $"the guard rejected the result: {refusal.Message}; {result.Detail}",
             };
         }

@@ -37,11 +37,11 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
     {
         { Hold: { } hold, State: ServiceState.Failed or ServiceState.Disabled or ServiceState.Stopped } => new(
             $"The service may still run on {hold.Node}, so no other node starts it."
-            + (record.IsRetryingStop ? " The stop will be verified again." : ""),
+            + (record.IsRetryingStop || StopRetry.IsScheduled(record) ? " The stop is repeated until it succeeds." : ""),
             Remedy($"disable {name}", "retry the stop, then enable the service"),
             Remedy($"disable {name} --confirm-stopped {ShellWord.Of(hold.Node)}", "only if it is stopped there"))
         {
-            At = record.IsRetryingStop ? hold.ProbeAt : null,
+            At = StopRetry.IsScheduled(record) ? hold.ProbeAt : null,
         },
         { State: ServiceState.Failed } =>
             new("Nothing until an operator acts.", Remedy($"disable {name}", "clear the failure, then enable the service")),

@@ -17,7 +17,7 @@ internal static class RestingServicePlanner
         bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed;
         return record switch
         {
-            { IsRetryingStop: true } => @case.LeaveAlone("its stop verification timed out and is being retried"),
+            { IsRetryingStop: true } => @case.LeaveAlone("its stop timed out and is being repeated"),
             { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest => @case.LeaveAlone(Flapping.Reason(record)),
             { State: ServiceState.Failed } => @case.LeaveAlone("the service has failed; disable it to clear the failure"),
             { State: ServiceState.Disabled, Journey: null, IsRemoved: false } => @case.LeaveAlone("it is disabled"),

@@ -76,7 +76,7 @@ internal sealed class InventoryComparison(
     }
 
     private static bool AwaitsInventory(ServiceRecord record) =>
-        record is { IsFlapping: true } or { IsRetryingStop: true } or { Pending.AwaitsDelivery: true };
+        record is { IsFlapping: true } or { Hold.Interrupted: not null } or { Pending.AwaitsDelivery: true };
 
     private static bool IsRecorded(ServiceRecord record, NodeInventory inventory) =>
         record.OwnerIncarnation == inventory.Incarnation || IsHeld(record, inventory);

@@ -171,6 +171,8 @@ internal sealed partial class Guard
     {
         // An executor that does not wait for the answer to its begin gets no agent run before the disk has it either (rule S9).
         await begun;
+        bool wasAtRest = _journal.Find(run.Service) is { } before && (before.Missing.Contains(run.Invocation.Resource)
+            || UnstartedResources.Contains(before, run.Invocation.Resource));
         if (await CheckRunAsync(run) is { } refusal)
         {
             Refuse(session, run.Id, NameOf(run), refusal);
@@ -182,6 +184,10 @@ internal sealed partial class Guard
         if (run.Invocation.Action == "stop" && result.IsSuccess)
         {
             _journal.NoteStopped(run.Service, run.Invocation.Resource);
+        }
+        else if (run.Invocation.Action == "start" && wasAtRest && AgentMeaning.IsRefusal(result))
+        {
+            _journal.NoteUnstarted(run.Service, run.Invocation.Resource);
         }
 
         session.Send(new GuardReport.Ran { Id = run.Id, Result = result });
@@ -198,10 +204,10 @@ internal sealed partial class Guard
         {
             JournalEntry? known = _journal.Find(run.Service);
             refusal = RefuseIncarnation(run) ?? JournalRules.RefuseRun(known, run, HasLease());
-            isFirstSight = refusal is null && isInstalled && known is not null && known.Missing.Contains(run.Invocation.Resource);
-            if (isFirstSight && known is not null)
+            if (refusal is null && isInstalled && known is not null)
             {
-                _journal.Remember(known with { Missing = known.Missing.Remove(run.Invocation.Resource) });
+                isFirstSight = known.Missing.Concat(UnstartedResources.Settled(known)).Contains(run.Invocation.Resource);
+                _journal.Remember(UnstartedResources.Without(known, run.Invocation.Resource));
             }
         }
 

@@ -56,7 +56,7 @@ internal sealed partial class Guard
         _state = state;
         _containment = containment;
         _runner = runner;
-        _verifying = new VerifyingRunner(runner, log);
+        _verifying = new VerifyingRunner(runner, containment, log);
         _journal = new ServiceJournal(state);
         _stopDeadline = new StopDeadlineFile(state.Location, options.IsRebooting, log);
         if (_stopDeadline.IsOfEarlierLife)
@@ -199,8 +199,8 @@ internal sealed partial class Guard
     {
         // What ran has ended with the system that it ran on, where no agent is left to say so either.
         ImmutableArray<JournalEntry> entries = _stopDeadline.IsOfEarlierLife
-            ? [.. _journal.Entries.Select(static entry => entry with { Missing = [.. entry.Monitor.Select(static run => run.Resource)] })]
-            : _journal.Entries;
+            ? [.. _journal.Entries.Select(UnstartedResources.AfterBoot)]
+            : [.. _journal.Entries.Select(static entry => entry with { Unstarted = UnstartedResources.Settled(entry) })];
         bool isUnproven = entries.Any(entry => !entry.IsStopProven);
         if (_record is { } old && isUnproven)
         {

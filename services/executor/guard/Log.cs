@@ -56,6 +56,9 @@ internal sealed class Log : IDisposable
     public void ForcingStop(ServiceName service, string resource, string found) =>
         Add("warn", 1461, $"{service}: force-stopping {resource} to meet the stop deadline: {found}");
 
+    public void KillingForLostAgent(ServiceName service, string resource, string fileSystem) =>
+        Add("warn", 1462, $"{service}: the agent of {resource} cannot be read; killing the service's processes to unmount {fileSystem}");
+
     public void AgentFailed(string service, string what) => Add("warn", 1406, $"{service}: {what}");
 
     public void StopUnproven(string reason) => Add("fail", 1407, $"not verified stopped: {reason}");

@@ -85,6 +85,18 @@ internal sealed class ServiceJournal(StateDirectory state)
         }
     }
 
+    /// <summary>The agent refused to start a resource that was not running.</summary>
+    public void NoteUnstarted(ServiceName service, string resource)
+    {
+        lock (_gate)
+        {
+            if (_entries.GetValueOrDefault(service) is { } entry)
+            {
+                _entries[service] = UnstartedResources.With(entry, resource);
+            }
+        }
+    }
+
     /// <summary>Replaces a known entry without waiting for the disk, which must not count against the stop deadline.</summary>
     public void Write(JournalEntry entry)
     {

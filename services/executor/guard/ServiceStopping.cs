@@ -93,7 +93,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
     {
         using CancellationTokenSource isOver = new();
         TimeSpan limit = TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds);
-        Task<AgentResult> run = runner.RunAsync(entry.Service, entry, action, limit, Left(times().Deadline), isOver.Token);
+        Task<AgentResult> run = runner.RunAsync(entry.Service, AsStopping(entry), action, limit, Left(times().Deadline), isOver.Token);
         while (BootClock.Until(end()) is var left && left > TimeSpan.Zero)
         {
             if (await Task.WhenAny(run, Task.Delay(left)) == run)
@@ -110,7 +110,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
     private async Task<string?> ProveAsync(JournalEntry entry, HashSet<string> stopped, Func<EndingTimes> times)
     {
         string?[] problems = new string?[entry.Monitor.Length];
-        JournalEntry known = entry with { Missing = entry.Missing.AddRange(stopped) };
+        JournalEntry known = AsStopping(entry) with { Missing = entry.Missing.AddRange(stopped) };
         ParallelOptions bound = new() { MaxDegreeOfParallelism = MonitorsAtOnceMax };
         await Parallel.ForEachAsync(Enumerable.Range(0, entry.Monitor.Length), bound, async (index, cancellation) =>
         {
@@ -132,6 +132,9 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
             : isEmpty ? null
             : $"{entry.Service}: a process hangs in the kernel and cannot be killed";
     }
+
+    /// <summary>The journal as it is during a stop that the executor runs, so that the same checks apply.</summary>
+    private static JournalEntry AsStopping(JournalEntry entry) => entry with { Action = NodeAction.Stop, Outcome = null };
 
     private static TimeSpan Left(long deadline)
     {

@@ -32,10 +32,18 @@ public static class AgentMeaning
         { End: AgentEnd.Exited, ExitCode: (int)OcfExitCode.NotInstalled } when agentClass == AgentClass.Ocf =>
             hasStopped || monitor.NeverStarted ? ResourceRunState.NotRunning : ResourceRunState.Unknown,
         { End: AgentEnd.Missing } when hasStopped || monitor.NeverStarted => ResourceRunState.NotRunning,
+        { End: AgentEnd.NotStarted, NeverStarted: true } => ResourceRunState.NotRunning,
+        { ExitCode: (int)OcfExitCode.BadArguments or (int)OcfExitCode.NotConfigured, NeverStarted: true } when agentClass == AgentClass.Ocf
+            => ResourceRunState.NotRunning,
         { End: not AgentEnd.Exited } or { ExitCode: null } => ResourceRunState.Unknown,
         { ExitCode: 0 } when agentClass == AgentClass.Systemd => SystemdUnit.Judge(monitor.Output),
         { ExitCode: { } code } => JudgeExitCode(agentClass, code),
     };
+
+    /// <summary>True if the agent did not run, or rejected its installation, configuration or arguments before it acted.</summary>
+    /// <remarks>Source: OCF and LSB give 2, 5 and 6 the same meaning for a start.</remarks>
+    public static bool IsRefusal(AgentResult result) => result is { End: AgentEnd.Missing or AgentEnd.NotStarted }
+        or { ExitCode: (int)OcfExitCode.BadArguments or (int)OcfExitCode.NotInstalled or (int)OcfExitCode.NotConfigured };
 
     /// <summary>True when a start action did what it should.</summary>
     public static bool IsStarted(AgentResult start) => start.IsSuccess;

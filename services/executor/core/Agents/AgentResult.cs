@@ -12,6 +12,7 @@ public sealed record AgentResult
     public int? Signal { get; init; }
 
     /// <summary>For an init script, a missing agent, or one that says "not installed": no start of the service was journalled, the agent was missing then and since, or the resource's own stop has returned 0 since, so it cannot run.</summary>
+    /// <remarks>For any other <see cref="AgentMeaning.IsRefusal"/>: the journaled start did not start the resource.</remarks>
     public bool NeverStarted { get; init; }
 
     /// <summary>For a probe: the guard's own check of the resource. <see cref="Reason"/> names what it found.</summary>

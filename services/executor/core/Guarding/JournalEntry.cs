@@ -52,4 +52,7 @@ public sealed record JournalEntry
 
     /// <summary>Resources that cannot run: their agents could not be found when the start was begun, or their own stop has returned 0 since.</summary>
     public ImmutableArray<string> Missing { get; init; } = [];
+
+    /// <summary>Resources that no agent has started, see <see cref="UnstartedResources"/>; null if there are none.</summary>
+    public IReadOnlyList<string>? Unstarted { get; init; }
 }

@@ -46,7 +46,8 @@ public static class JournalRules
     /// <summary>True if a guard that finds either entry on disk stops and verifies the same resources.</summary>
     public static bool HaveSameRecovery(JournalEntry one, JournalEntry other) =>
         one.IsStopProven == other.IsStopProven && one.StartEpoch == other.StartEpoch
-        && one.Stop.SequenceEqual(other.Stop) && one.Monitor.SequenceEqual(other.Monitor) && one.Missing.SequenceEqual(other.Missing);
+        && one.Stop.SequenceEqual(other.Stop) && one.Monitor.SequenceEqual(other.Monitor) && one.Missing.SequenceEqual(other.Missing)
+        && UnstartedResources.Settled(one).SequenceEqual(UnstartedResources.Settled(other));
 
     /// <summary>The journal once an operation that may begin has begun. The same operation again changes nothing.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>
@@ -74,6 +75,7 @@ public static class JournalRules
             Stop = keepsTree ? known!.Stop : begin.Stop,
             Monitor = keepsTree ? known!.Monitor : begin.Monitor,
             Missing = keepsTree ? known!.Missing : begin.Action is NodeAction.Condstop or NodeAction.Condstart ? StillMissing(known!, missing) : missing,
+            Unstarted = UnstartedResources.AfterBegin(known, begin),
         };
     }
 
@@ -105,6 +107,7 @@ public static class JournalRules
         Resource = finish.Resource,
         ExitCode = finish.ExitCode,
         Detail = finish.Detail,
+        Unstarted = finish.Outcome == OperationOutcome.Succeeded ? null : known.Unstarted,
     };
 
     /// <summary>Why an agent may not run; null where it may.</summary>

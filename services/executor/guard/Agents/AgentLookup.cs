@@ -83,7 +83,8 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
         }
     }
 
-    private IReadOnlyList<string> Candidates(AgentInvocation invocation, out string problem)
+    /// <summary>Where the agent may be, in search order.</summary>
+    public IReadOnlyList<string> Candidates(AgentInvocation invocation, out string problem)
     {
         problem = "";
         switch (invocation.Class)

@@ -37,6 +37,9 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
     /// <summary>The agent's file; null, with the reason, where it cannot run.</summary>
     public string? Find(AgentInvocation invocation, out string problem) => lookup.Find(invocation, out problem);
 
+    /// <inheritdoc cref="AgentLookup.Candidates"/>
+    public IReadOnlyList<string> PathsOf(AgentInvocation invocation) => lookup.Candidates(invocation, out _);
+
     /// <summary>The agents' HA_RSCTMP.</summary>
     public string TemporaryDirectory => temporaryDirectory;
 

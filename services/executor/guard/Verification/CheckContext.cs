@@ -22,6 +22,9 @@ internal sealed class CheckContext(
     /// <summary>The agent's parameter; empty if it is not set.</summary>
     public string this[string parameter] => run.Environment.GetValueOrDefault($"OCF_RESKEY_{parameter}", "");
 
+    /// <summary>The context of another resource of the service, with the time that is left.</summary>
+    public CheckContext For(AgentInvocation other) => new(runner, service, other, Left, cancellation);
+
     public static Task PauseAsync() => Task.Delay(Pause);
 
     public bool IsInstalled(string program) => runner.FindProgram(program) is not null;

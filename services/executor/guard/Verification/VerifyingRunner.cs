@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Agents;
+using Quorate.Executor.Guard.Containment;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard.Verification;
@@ -11,9 +12,10 @@ namespace Quorate.Executor.Guard.Verification;
 /// Runs agents and checks their stops and probes against the kernel, libvirt or systemd (rule S9). The check follows from the
 /// invocation alone, so it covers the executor's requests, the guard's own stops and journals of older versions alike.
 /// </summary>
-internal sealed class VerifyingRunner(AgentRunner runner, Log log)
+internal sealed class VerifyingRunner(AgentRunner runner, IContainment containment, Log log)
 {
     private readonly GuestNames _guests = new(runner.TemporaryDirectory);
+    private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
 
     /// <summary>True for guests and units. They run outside the service's cgroup, so killing the cgroup does not end them.</summary>
     public static bool NeedsForce(AgentInvocation run) => run.Class == AgentClass.Systemd || IsVirtualDomain(run);
@@ -23,18 +25,52 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
+        AgentResult result = await RunCheckedAsync(service, journal, run, limit, killLimit, cancellation);
+        if (journal is null || !LostAgentCheck.AppliesTo(journal))
+        {
+            return result;
+        }
+
+        CheckContext context = new(runner, service, run, limit < LostAgentCheck.TimeMax ? limit : LostAgentCheck.TimeMax, cancellation);
+        try
+        {
+            if (IsProbe(run) && result is { End: AgentEnd.Missing or AgentEnd.NotStarted, SystemState: SystemState.NotChecked }
+                && AgentMeaning.Judge(run.Class, result) == ResourceRunState.Unknown)
+            {
+                return Combine(result, await _lostAgents.InspectAsync(context, journal));
+            }
+
+            return run.Action == "stop" && result is { End: AgentEnd.Exited, IsSuccess: false }
+                && await _lostAgents.TryFreeAsync(context, journal)
+                ? await RunCheckedAsync(service, journal, run, limit, killLimit, cancellation)
+                : result;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            log.AgentFailed(service.Value, $"cannot check the storage of {run.Resource}: {failure.Message}");
+            return result;
+        }
+    }
+
+    private static bool IsProbe(AgentInvocation run) =>
+        run.Action is "monitor" or "status" && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0";
+
+    private async Task<AgentResult> RunCheckedAsync(
+        ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
+        CancellationToken cancellation)
+    {
         if (run.Action == InstallationRules.Action)
         {
             return await InstallationCheck.RunAsync(runner, service, run, cancellation);
         }
 
         bool wasStarted = journal is { StartEpoch: > 0, IsStopProven: false };
-        bool cannotRun = journal is null || ServiceJournal.WasNeverStarted(journal, run);
-        bool isProbe = run.Action is "monitor" or "status"
-            && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0";
+        bool isUnstarted = UnstartedResources.Contains(journal, run.Resource);
+        bool cannotRun = journal is null || !wasStarted || isUnstarted || ServiceJournal.WasNeverStarted(journal, run);
+        bool isProbe = IsProbe(run);
         TimeSpan bound = TimeSpan.FromMilliseconds(Math.Min(run.TimeoutMilliseconds, limit.TotalMilliseconds));
         CheckContext context = new(runner, service, run, bound, cancellation);
-        if (isProbe && StopRules.IsTrusted(run) && (cannotRun || !wasStarted))
+        if (isProbe && StopRules.IsTrusted(run) && cannotRun)
         {
             Finding seen = run.Class == AgentClass.Systemd ? Finding.Absent : await InspectAsync(context, wasStarted);
             AgentResult trusted = new() { End = AgentEnd.Exited, ExitCode = (int)OcfExitCode.NotRunning };
@@ -48,11 +84,9 @@ internal sealed class VerifyingRunner(AgentRunner runner, Log log)
         }
 
         AgentResult result = await runner.RunAsync(service, run, limit, cancellation, killLimit);
-        if (result.End == AgentEnd.Missing || result.ExitCode == (int)OcfExitCode.NotInstalled || run.Class == AgentClass.Lsb)
-        {
-            result = result with { NeverStarted = cannotRun };
-        }
-
+        bool isAbsent = result.End == AgentEnd.Missing || result.ExitCode == (int)OcfExitCode.NotInstalled
+            || (run.Class == AgentClass.Lsb && result.End == AgentEnd.Exited);
+        result = result with { NeverStarted = isAbsent ? cannotRun : isUnstarted && AgentMeaning.IsRefusal(result) };
         if (result.End is AgentEnd.TimedOut or AgentEnd.Cancelled)
         {
             return result;

@@ -32,7 +32,9 @@ internal sealed class StopVerification(
             Check check = await CheckAsync(monitor);
 
             // A leftover in the kernel may belong to a resource that stops later, such as a bind mount.
-            if (!check.IsPending || check.Result.SystemState != SystemState.NotChecked)
+            // An agent that cannot run may be stored on a failed file system, whose unmount then verifies the stop.
+            if (!check.IsPending || check.Result is { SystemState: not SystemState.NotChecked }
+                or { End: AgentEnd.Missing or AgentEnd.NotStarted })
             {
                 return;
             }

@@ -442,6 +442,9 @@ public enum CatalogueMessage
     /// <summary>#1381: A service ran on a node that had not been told to start it.</summary>
     RanWithoutOrder = 1381,
 
+    /// <summary>#1382: A node cannot join, because a service that it ran before is not verified stopped.</summary>
+    NodeCannotJoin = 1382,
+
     /// <summary>#1501: A message could not be sent and is parked in its outbox.</summary>
     OutboxMessageParked = 1501,
 

@@ -137,5 +137,9 @@ internal static class ServiceMessages
             + "It was started outside Quorate, at boot or manually, and may have run on two nodes at once (split-brain).",
             "Let only Quorate start the service: use `systemctl disable` for its units, `virsh autostart --disable` for its guest and "
             + "`noauto` for its file systems in /etc/fstab. Check any shared storage for corruption."),
+        new(CatalogueMessage.NodeCannotJoin, Warning, Executor,
+            "Node <node> cannot join until its earlier services are verified stopped: <text>", ["Node", "Reason"],
+            "After a boot or the loss of its lease, a node stops the services that it ran before. One of these stops is slow or failed.",
+            "Wait for a slow stop. Otherwise remove the cause on the node, such as a stale lock file; the stop is repeated automatically."),
     ];
 }

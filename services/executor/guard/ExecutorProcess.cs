@@ -45,7 +45,7 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
         TimeSpan backOff = BackOffMin;
         while (true)
         {
-            await guard.Ending;
+            await guard.UntilExecutorIsNeededAsync();
             if (guard.Left.IsCompleted)
             {
                 return;
@@ -53,7 +53,7 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
 
             long started = BootClock.NowMilliseconds();
             string how = await RunOneAsync();
-            await guard.Ending;
+            await guard.UntilExecutorIsNeededAsync();
             if (guard.Left.IsCompleted)
             {
                 return;
@@ -104,7 +104,7 @@ internal sealed class ExecutorProcess(GuardOptions options, Log log, Guard guard
     /// </summary>
     private async Task AfterAsync(ExecutorSession session, Task incarnationOver)
     {
-        await incarnationOver;
+        await Task.WhenAny(incarnationOver, guard.Left);
         while (guard.Served(session) is { } nextOver)
         {
             Task takenUp = guard.TakenUp;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Executor.Guard.Session;
 
 namespace Quorate.Executor.Guard;
@@ -5,6 +7,8 @@ namespace Quorate.Executor.Guard;
 /// <remarks>Which executor serves which incarnation.</remarks>
 internal sealed partial class Guard
 {
+    private readonly JoinBlock _joinBlock = new();
+
     /// <summary>Who asked for the ending under way: it lives, and has no lease to lose.</summary>
     private ExecutorSession? _asked;
 
@@ -22,12 +26,30 @@ internal sealed partial class Guard
         }
     }
 
+    /// <summary>Completes when an executor has work: to serve an incarnation, or to report why none can begin.</summary>
+    public async Task UntilExecutorIsNeededAsync()
+    {
+        await Task.WhenAny(Ending, _joinBlock.Reported);
+        if (IsLeaving)
+        {
+            await Ending;
+        }
+    }
+
     /// <summary>Completes when the incarnation that this executor serves now has ended; null where it serves none, nor will.</summary>
     public Task? Served(ExecutorSession session)
     {
         lock (_gate)
         {
             return _session != session || _left.Task.IsCompleted ? null : _isServing ? _over.Task : _ended?.Task;
+        }
+    }
+
+    private void ReportBlocked(ImmutableArray<string> reasons)
+    {
+        lock (_gate)
+        {
+            _joinBlock.Set(_record?.Current ?? new Incarnation("none"), reasons, _session);
         }
     }
 
@@ -38,6 +60,12 @@ internal sealed partial class Guard
     private ExecutorSession? Successor()
     {
         ExecutorSession? successor = _options.IsServing || _awaitsHello || _session == _asked ? _session : null;
+        if (_awaitsHello)
+        {
+            // It had nothing to say while it waited.
+            Silence.Heard();
+        }
+
         _takenUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _awaitsHello = false;
         _asked = null;

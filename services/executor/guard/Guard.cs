@@ -69,6 +69,8 @@ internal sealed partial class Guard
             containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
         {
             DeadlineChanged = _stopDeadline.Keep,
+            IsEnforced = () => _stopDeadline.IsRebooting || _feeding is not null,
+            Blocked = ReportBlocked,
         };
         _record = state.ReadIncarnation();
         _machine = MachineIdentity.Read();
@@ -140,6 +142,7 @@ internal sealed partial class Guard
             _session = session;
             session.Start(request => Take(session, request), (id, problem) => Refuse(session, id, "a line", problem));
             _awaitsHello = !_isServing;
+            _joinBlock.SendTo(session);
             if (_isServing)
             {
                 SayHello(session);
@@ -327,6 +330,7 @@ internal sealed partial class Guard
             }
 
             _record = next;
+            _joinBlock.Clear();
             _isServing = true;
             _incarnations++;
             _log.IncarnationBegun(next.Current);

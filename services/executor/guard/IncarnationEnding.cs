@@ -9,12 +9,15 @@ namespace Quorate.Executor.Guard;
 /// <summary>
 /// Ends an incarnation: all services at once, round after round, until each is proven stopped. When the deadline passes first, the
 /// node is destroyed, or, where it may not be, the rounds go on for ever and nothing starts meanwhile. The deadline has a thread
-/// of its own: no agent, kill or disk that hangs can put it off (rule S7).
+/// of its own: no agent, kill or disk that hangs can put it off (rule S7). Where nobody relies on the deadline, after a boot or once it
+/// has passed on a node that is never reset, the agents get their own timeouts.
 /// </summary>
 internal sealed class IncarnationEnding
 {
     private static readonly TimeSpan RoundPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RoundPauseAfterDeadline = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RoundPauseMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StepTimeMin = TimeSpan.FromMilliseconds(500);
 
     /// <summary>
@@ -63,6 +66,12 @@ internal sealed class IncarnationEnding
 
     /// <summary>Told each new stop deadline, and 0 when none counts any more; must not wait.</summary>
     public Action<long> DeadlineChanged { get; init; } = static _ => { };
+
+    /// <summary>False if a missed deadline does not reset this node. Other nodes then wait for its word or for fencing.</summary>
+    public Func<bool> IsEnforced { get; init; } = static () => true;
+
+    /// <summary>Told what keeps the node from joining, once no deadline counts.</summary>
+    public Action<ImmutableArray<string>> Blocked { get; init; } = static _ => { };
 
     /// <summary>True from the stop deadline on until all is proven stopped, by the clock and not by the thread that watches it.</summary>
     public bool IsOverdue
@@ -114,8 +123,8 @@ internal sealed class IncarnationEnding
     /// <param name="leaseDeadline">When the lease ends or ended; 0 where none was granted.</param>
     /// <param name="report">Gets what each round could not prove.</param>
     /// <param name="isGivenUp">
-    /// Only where no deadline counts: asked after each round. A machine that has just started has ended all that ran on it; it must not be destroyed, again and again,
-    /// because what an agent asks is not up yet.
+    /// Only where no deadline counts: asked every second. A machine that has just started has ended all that ran on it; it must not be
+    /// destroyed, again and again, because what an agent asks is not up yet.
     /// </param>
     public async Task<bool> EndAsync(
         Func<Task> prepare, IReadOnlyList<JournalEntry> entries, long leaseDeadline, Action<ImmutableArray<string>> report, Func<bool>? isGivenUp = null)
@@ -124,30 +133,104 @@ internal sealed class IncarnationEnding
         Begin(leaseDeadline, left, isDue: isGivenUp is null);
         await prepare();
         Dictionary<ServiceName, Task<string?>> underWay = [];
-        while (true)
+        while (isGivenUp is null)
         {
             ImmutableArray<string> reasons = await RoundAsync(left, underWay);
-            if (reasons.IsEmpty)
+            if (Conclude(reasons, report))
             {
-                Disarm();
                 return true;
-            }
-
-            Volatile.Write(ref _reason, reasons[0]);
-            foreach (string reason in reasons)
-            {
-                _log.StopUnproven(reason);
-            }
-
-            report(reasons);
-            if (isGivenUp?.Invoke() == true)
-            {
-                return false;
             }
 
             bool isOver = CloseRound();
             await Task.Delay(isOver ? RoundPauseAfterDeadline : RoundPause);
+            if (isOver && !IsEnforced())
+            {
+                Blocked(reasons);
+                return await CleanUpAsync(left, underWay, isGivenUp: static () => false, reportsProgress: false);
+            }
+
             BeginNextRound(isOver);
+        }
+
+        if (await CleanUpAsync(left, underWay, isGivenUp, reportsProgress: true))
+        {
+            return true;
+        }
+
+        // No agent of the abandoned round may outlive the guard.
+        SetTimes(default);
+        await prepare();
+        return false;
+    }
+
+    /// <summary>Rounds without a deadline, with a growing pause. Only the first reports progress, which would hide a failure.</summary>
+    private async Task<bool> CleanUpAsync(
+        List<JournalEntry> left, Dictionary<ServiceName, Task<string?>> underWay, Func<bool> isGivenUp, bool reportsProgress)
+    {
+        for (TimeSpan pause = RoundPauseAfterDeadline; ; pause = pause * 2 < RoundPauseMax ? pause * 2 : RoundPauseMax)
+        {
+            SetTimes(EndingTimes.Unhurried(BootClock.NowMilliseconds(), left, _stopDeadlineMilliseconds));
+            Task<ImmutableArray<string>> round = RoundAsync(left, underWay);
+            if (!await WaitAsync(round))
+            {
+                return false;
+            }
+
+            if (Conclude(await round, Blocked))
+            {
+                return true;
+            }
+
+            reportsProgress = false;
+            if (isGivenUp() || !await WaitAsync(Task.Delay(pause)))
+            {
+                return false;
+            }
+        }
+
+        async Task<bool> WaitAsync(Task work)
+        {
+            while (await Task.WhenAny(work, Task.Delay(PollInterval)) != work)
+            {
+                if (isGivenUp())
+                {
+                    return false;
+                }
+
+                if (reportsProgress && _stopping.Progress is { IsEmpty: false } progress)
+                {
+                    Blocked(progress);
+                }
+            }
+
+            return true;
+        }
+    }
+
+    /// <summary>True if the round verified everything; otherwise reports what it did not.</summary>
+    private bool Conclude(ImmutableArray<string> reasons, Action<ImmutableArray<string>> report)
+    {
+        if (reasons.IsEmpty)
+        {
+            Disarm();
+            return true;
+        }
+
+        Volatile.Write(ref _reason, reasons[0]);
+        foreach (string reason in reasons)
+        {
+            _log.StopUnproven(reason);
+        }
+
+        report(reasons);
+        return false;
+    }
+
+    private void SetTimes(EndingTimes times)
+    {
+        lock (_gate)
+        {
+            _times = times;
         }
     }
 

@@ -1,11 +1,14 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Verification;
+using Quorate.Model;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard;
@@ -28,6 +31,11 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
     /// <summary>What the rounds of one ending have stopped. An agent that lies on the service's own file system is not there to be asked in a second one.</summary>
     private readonly ConditionalWeakTable<JournalEntry, HashSet<string>> _stopped = [];
 
+    private readonly ConcurrentDictionary<ServiceName, string> _steps = new();
+
+    /// <inheritdoc/>
+    public ImmutableArray<string> Progress => [.. _steps.Select(step => $"{step.Key}: {step.Value}").Order(StringComparer.Ordinal)];
+
     /// <inheritdoc/>
     public async Task<string?> StopAsync(JournalEntry entry, Func<EndingTimes> times)
     {
@@ -35,6 +43,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         HashSet<string> stopped = _stopped.GetOrCreateValue(entry);
         foreach (AgentInvocation stop in entry.Stop)
         {
+            _steps[entry.Service] = $"waiting for {stop.Resource} to stop";
             await StopResourceAsync(entry, stop, stopped, times);
             if (VerifyingRunner.NeedsForce(stop))
             {
@@ -42,12 +51,12 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
             }
         }
 
-        if (!await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline)))
-        {
-            return $"{entry.Service}: a process hangs in the kernel and cannot be killed";
-        }
-
-        return await ProveAsync(entry, stopped, times);
+        _steps[entry.Service] = "verifying the stop";
+        string? problem = await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline))
+            ? await ProveAsync(entry, stopped, times)
+            : $"{entry.Service}: a process hangs in the kernel and cannot be killed";
+        _steps.TryRemove(entry.Service, out _);
+        return problem;
     }
 
     /// <summary>The journal of a service that is proven stopped.</summary>
@@ -121,7 +130,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
             {
                 ResourceRunState.NotRunning => null,
                 ResourceRunState.Running => $"{monitor.Resource} still runs{advice}",
-                _ => AgentMeaning.Describe(monitor, judged) + advice,
+                _ => SecretText.Mask(AgentMeaning.Describe(monitor, judged), AgentOutput.SecretsOf(monitor)) + advice,
             };
         });
 

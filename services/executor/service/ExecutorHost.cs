@@ -60,6 +60,7 @@ public static class ExecutorHost
         // this one: a broker that is away must not hold up heartbeats over HTTP.
         services.AddHostedService(provider => provider.GetRequiredService<ExecutorBus>());
         services.AddHostedService(provider => provider.GetRequiredService<ExecutorLoop>());
+        services.AddHostedService<JoinBlockReporter>();
         services.AddQuorateBus(options, "executor", bus);
     }
 

@@ -50,6 +50,9 @@ internal static partial class NumberedLog
             case CatalogueMessage.RanWithoutOrder:
                 logger.RanWithoutOrder(values[0], values[1]);
                 break;
+            case CatalogueMessage.NodeCannotJoin:
+                logger.NodeCannotJoin(values[0], values[1]);
+                break;
             case CatalogueMessage.ResourceActionFailed:
                 logger.ResourceActionFailed(values[0], values[1], values[2]);
                 break;
@@ -105,6 +108,10 @@ internal static partial class NumberedLog
     [LoggerMessage(EventId = (int)CatalogueMessage.RanWithoutOrder, EventName = nameof(CatalogueMessage.RanWithoutOrder),
         Level = LogLevel.Warning, Message = "#1381: {Service} was found running on {Node} outside cluster control; stopping it there")]
     private static partial void RanWithoutOrder(this ILogger logger, object? service, object? node);
+
+    [LoggerMessage(EventId = (int)CatalogueMessage.NodeCannotJoin, EventName = nameof(CatalogueMessage.NodeCannotJoin),
+        Level = LogLevel.Warning, Message = "#1382: Node {Node} cannot join until its earlier services are verified stopped: {Reason}")]
+    private static partial void NodeCannotJoin(this ILogger logger, object? node, object? reason);
 
     [LoggerMessage(EventId = (int)CatalogueMessage.ResourceActionFailed, EventName = nameof(CatalogueMessage.ResourceActionFailed),
         Level = LogLevel.Warning, Message = "#1352: {Service} on {Node}: {Failure}")]

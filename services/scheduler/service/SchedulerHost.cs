@@ -121,6 +121,7 @@ public static class SchedulerHost
         services.AddSingleton<IWarningSource, FenceWarnings>();
         services.AddSingleton<IWarningSource, NodeWarnings>();
         services.AddSingleton<IWarningSource, FlappingWarnings>();
+        services.AddSingleton<IWarningSource, JoinWarnings>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
         services.AddSingleton<EventStream>();

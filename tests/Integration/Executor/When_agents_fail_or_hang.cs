@@ -40,6 +40,20 @@ public sealed class When_agents_fail_or_hang : IAsyncLifetime, IAsyncDisposable
         Assert.True(Runs("fs"));
     }
 
+    [Fact]
+    public async Task A_stop_is_to_be_repeated_when_one_resource_timed_out_and_another_then_failed()
+    {
+        string daemon = "<ocf name='daemon' agent='test:part'><action name='stop' timeout='1'/></ocf>";
+        string digest = _node.Configure(Part("fs") + daemon);
+        await _node.OrderAsync(NodeAction.Start, 1, digest);
+        Set("fs.stop.fails");
+        Set("daemon.stop.hangs");
+
+        OperationEnded answer = await _node.OrderAsync(NodeAction.Stop, 2, digest);
+
+        Assert.Equal((OperationOutcome.Failed, true), (answer.Outcome, answer.IsVerificationTimedOut));
+    }
+
     /// <summary>What the scheduler makes of it (failed, #12) is Scenario_35 and Scenario_36.</summary>
     [Fact]
     public async Task Scenario_06_a_stop_goes_on_after_a_failure_and_is_one()

@@ -102,6 +102,23 @@ public sealed class When_an_incarnation_ends : IAsyncLifetime
         Assert.Contains("held:a", Assert.Single((await unproven.Task).Reasons), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_slow_stop_gets_its_own_timeout_after_a_deadline_that_resets_nothing()
+    {
+        _node.Agent("slow", "cd $OCF_RESKEY_dir; case $1 in stop) sleep 1; : >stopped ;; *) [ ! -e stopped ] || exit 7 ;; esac");
+        await using GuardProcess guard = _node.Serve(stopDeadlineMilliseconds: 500);
+        TaskCompletionSource<GuardReport.Ended> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        guard.Client.Ended += report => ended.TrySetResult(report);
+        await guard.Client.StartAsync(CancellationToken.None).WaitAsync(GuardedNode.Patience);
+
+        guard.Client.SetLease(GuardedNode.BootMilliseconds() + 1_500);
+        await guard.Client.BeginAsync(_node.Start(1, "slow"), CancellationToken.None);
+        await ended.Task.WaitAsync(GuardedNode.Patience);
+
+        Assert.Contains(_node.Log, line => line.Contains("[1411]", StringComparison.Ordinal));
+        Assert.True(File.Exists(Path.Combine(_node.Root, "stopped")));
+    }
+
     /// <summary>Others count this node as fenced by the time that the first guard had; the second would take ten minutes of its own.</summary>
     [Fact, Trait("Rule", "S7")]
     public async Task A_guard_that_follows_one_that_died_has_no_more_time_than_that_one_had()

@@ -35,7 +35,7 @@ public sealed class When_the_states_are_documented
         (ServiceState.Stopping, 113, "a stop is in progress on the owner"),
         (ServiceState.Recoverable, 117, "it failed and is being stopped for recovery"),
         (ServiceState.Recovering, 118, "it failed, is verified stopped, and waits for its next start"),
-        (ServiceState.Failed, 114, "a stop failed, so it may still be running; only `disable` leaves this state"),
+        (ServiceState.Failed, 114, "a stop failed, so it may still be running; only `disable` leaves this state, unless the stop timed out"),
         (ServiceState.Disabled, 119, "stopped until an operator enables it"),
         (ServiceState.Migrating, 120, "a virtual machine is migrating to another node"),
     ];

@@ -1,3 +1,5 @@
+using Quorate.Executor.Core.Agents;
+
 namespace Quorate.Executor.Core.Guarding;
 
 /// <summary>How the time to end an incarnation is spent; milliseconds on CLOCK_BOOTTIME.</summary>
@@ -23,6 +25,16 @@ public readonly record struct EndingTimes(long StopsEnd, long Deadline)
         long expiry = leaseDeadline != 0 ? leaseDeadline : now;
         EndingTimes times = new(expiry + (stopDeadline * StopsPercent / Percent), expiry + stopDeadline);
         return times.StopsEnd > now ? times : times.Again(now);
+    }
+
+    /// <summary>A round for which no deadline counts: every action of every service may take its own timeout.</summary>
+    public static EndingTimes Unhurried(long now, IReadOnlyCollection<JournalEntry> entries, long stopDeadline)
+    {
+        long stops = entries.Select(entry => entry.Stop.Sum(StopRules.WindowMilliseconds)).DefaultIfEmpty().Max();
+        long monitors = entries.Select(entry => entry.Monitor.Sum(StopRules.WindowMilliseconds)).Append(stopDeadline).Max();
+
+        // GraceEnds precedes StopsEnd by less than the time for the monitors.
+        return new(now + stops + monitors, now + stops + monitors + monitors);
     }
 
     /// <summary>Another round within the same deadline: the same share of what is left.</summary>

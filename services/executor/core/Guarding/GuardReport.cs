@@ -125,6 +125,9 @@ public abstract record GuardReport
 
         /// <summary>What is not proven and why, one sentence for each service.</summary>
         public required ImmutableArray<string> Reasons { get; init; }
+
+        /// <summary>True if no escalation follows: the node cannot join until the stops succeed. May precede the first hello.</summary>
+        public bool BlocksJoining { get; init; }
     }
 
     /// <summary>All services of that incarnation are proven stopped.</summary>

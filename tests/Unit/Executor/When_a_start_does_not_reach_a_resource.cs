@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Model.Resources;
+
+namespace Quorate.Tests.Unit.Executor;
+
+[Trait("Rule", "S9")]
+public sealed class When_a_start_does_not_reach_a_resource
+{
+    private readonly JournalEntry _begun = JournalRules.AfterBegin(null, Begin(NodeAction.Start, 1, "a", "b"), []);
+
+    [Fact]
+    public void The_next_guard_trusts_the_list_only_after_the_start_has_ended()
+    {
+        JournalEntry failed = Finish(UnstartedResources.Without(_begun, "a"), OperationOutcome.Failed);
+
+        Assert.Empty(UnstartedResources.Settled(Stored(_begun)));
+        Assert.Equal(["b"], UnstartedResources.Settled(Stored(failed)));
+        Assert.False(JournalRules.HaveSameRecovery(_begun, failed));
+    }
+
+    [Fact]
+    public void A_change_lists_only_the_resources_that_it_adds()
+    {
+        JournalEntry running = Finish(_begun, OperationOutcome.Succeeded);
+
+        JournalEntry changed = JournalRules.AfterBegin(running, Begin(NodeAction.Condstart, 2, "a", "b", "c"), []);
+
+        Assert.Null(Stored(running).Unstarted);
+        Assert.Equal(["c"], changed.Unstarted);
+    }
+
+    [Fact]
+    public void A_guest_that_arrived_by_migration_is_not_listed()
+    {
+        JournalEntry expected = JournalRules.AfterBegin(null, Begin(NodeAction.Receive, 1, "a"), []);
+
+        JournalEntry started = JournalRules.AfterBegin(expected, Begin(NodeAction.Start, 2, "a"), []);
+
+        Assert.False(UnstartedResources.Contains(started, "a"));
+    }
+
+    private static JournalEntry Stored(JournalEntry entry) =>
+        JsonSerializer.Deserialize(JsonSerializer.Serialize(entry, GuardJson.Default.JournalEntry), GuardJson.Default.JournalEntry)!;
+
+    private static JournalEntry Finish(JournalEntry entry, OperationOutcome outcome) => JournalRules.AfterFinish(
+        entry, new() { Id = 1, Incarnation = new("i"), Service = entry.Service, Epoch = 1, Outcome = outcome, IsStopProven = false });
+
+    private static GuardRequest.Begin Begin(NodeAction action, long epoch, params string[] resources) => new()
+    {
+        Id = 1,
+        Incarnation = new("i"),
+        Service = new("service:web"),
+        Epoch = epoch,
+        Action = action,
+        ConfigurationDigest = "d",
+        ConfigurationVersion = 1,
+        Monitor = [.. resources.Select(resource => new AgentInvocation
+        {
+            Class = AgentClass.Ocf,
+            Action = "monitor",
+            Resource = resource,
+            Environment = ImmutableSortedDictionary<string, string>.Empty,
+            TimeoutMilliseconds = 1_000,
+        })],
+    };
+}

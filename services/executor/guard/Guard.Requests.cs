@@ -171,8 +171,7 @@ internal sealed partial class Guard
     {
         // An executor that does not wait for the answer to its begin gets no agent run before the disk has it either (rule S9).
         await begun;
-        bool wasAtRest = _journal.Find(run.Service) is { } before && (before.Missing.Contains(run.Invocation.Resource)
-            || UnstartedResources.Contains(before, run.Invocation.Resource));
+        bool wasAtRest = UnstartedResources.IsAtRest(_journal.Find(run.Service), run.Invocation.Resource);
         if (await CheckRunAsync(run) is { } refusal)
         {
             Refuse(session, run.Id, NameOf(run), refusal);

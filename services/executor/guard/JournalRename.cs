@@ -36,6 +36,7 @@ internal sealed class JournalRename(ServiceJournal journal, ServiceGroups groups
                 return refusal;
             }
 
+            renamed = renamed with { IsAdopted = old is { IsAdopted: true } };
             journal.Remember(renamed);
             journal.Remember(RenameRules.OldEntry(old!)); // not null: the rules refuse that
             groups.Exchange(oldName, begin.Service);

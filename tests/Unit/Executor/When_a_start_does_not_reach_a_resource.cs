@@ -43,6 +43,17 @@ public sealed class When_a_start_does_not_reach_a_resource
         Assert.False(UnstartedResources.Contains(started, "a"));
     }
 
+    [Fact]
+    public void A_start_that_succeeds_without_an_agent_is_remembered_as_an_adoption()
+    {
+        JournalEntry adopted = Finish(_begun, OperationOutcome.Succeeded);
+        JournalEntry started = Finish(UnstartedResources.Without(_begun, "a"), OperationOutcome.Succeeded);
+
+        JournalEntry stopping = JournalRules.AfterBegin(Stored(adopted), Begin(NodeAction.Stop, 2), []);
+
+        Assert.Equal((true, false), (stopping.IsAdopted, started.IsAdopted));
+    }
+
     private static JournalEntry Stored(JournalEntry entry) =>
         JsonSerializer.Deserialize(JsonSerializer.Serialize(entry, GuardJson.Default.JournalEntry), GuardJson.Default.JournalEntry)!;
 

@@ -55,4 +55,7 @@ public sealed record JournalEntry
 
     /// <summary>Resources that no agent has started, see <see cref="UnstartedResources"/>; null if there are none.</summary>
     public IReadOnlyList<string>? Unstarted { get; init; }
+
+    /// <summary>True if the start succeeded without running an agent, so that the service's processes are outside its cgroup.</summary>
+    public bool IsAdopted { get; init; }
 }

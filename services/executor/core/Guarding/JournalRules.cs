@@ -47,7 +47,7 @@ public static class JournalRules
     public static bool HaveSameRecovery(JournalEntry one, JournalEntry other) =>
         one.IsStopProven == other.IsStopProven && one.StartEpoch == other.StartEpoch
         && one.Stop.SequenceEqual(other.Stop) && one.Monitor.SequenceEqual(other.Monitor) && one.Missing.SequenceEqual(other.Missing)
-        && UnstartedResources.Settled(one).SequenceEqual(UnstartedResources.Settled(other));
+        && one.IsAdopted == other.IsAdopted && UnstartedResources.Settled(one).SequenceEqual(UnstartedResources.Settled(other));
 
     /// <summary>The journal once an operation that may begin has begun. The same operation again changes nothing.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>
@@ -76,6 +76,7 @@ public static class JournalRules
             Monitor = keepsTree ? known!.Monitor : begin.Monitor,
             Missing = keepsTree ? known!.Missing : begin.Action is NodeAction.Condstop or NodeAction.Condstart ? StillMissing(known!, missing) : missing,
             Unstarted = UnstartedResources.AfterBegin(known, begin),
+            IsAdopted = begin.Action is not (NodeAction.Start or NodeAction.Receive) && known is { IsAdopted: true },
         };
     }
 
@@ -108,6 +109,7 @@ public static class JournalRules
         ExitCode = finish.ExitCode,
         Detail = finish.Detail,
         Unstarted = finish.Outcome == OperationOutcome.Succeeded ? null : known.Unstarted,
+        IsAdopted = known.IsAdopted || (finish.Outcome == OperationOutcome.Succeeded && UnstartedResources.AreAll(known)),
     };
 
     /// <summary>Why an agent may not run; null where it may.</summary>

@@ -13,6 +13,10 @@ public static class UnstartedResources
     /// <summary>True if the resource is listed.</summary>
     public static bool Contains(JournalEntry? entry, string resource) => entry?.Unstarted?.Contains(resource) == true;
 
+    /// <summary>True if the resource is listed, or was stopped since its start.</summary>
+    public static bool IsAtRest(JournalEntry? entry, string resource) =>
+        Contains(entry, resource) || entry?.Missing.Contains(resource) == true;
+
     /// <summary>The list, unless a start is in progress and the list on disk may be out of date.</summary>
     public static IReadOnlyList<string> Settled(JournalEntry entry) =>
         entry.Outcome is not null || entry.Action == NodeAction.Stop ? entry.Unstarted ?? [] : [];
@@ -44,6 +48,10 @@ public static class UnstartedResources
         NodeAction.Stop => known?.Unstarted,
         _ => null,
     };
+
+    /// <summary>True for a start that has not run the agent of any resource.</summary>
+    internal static bool AreAll(JournalEntry entry) =>
+        entry is { Action: NodeAction.Start, Unstarted.Count: > 0 } && entry.Monitor.All(run => Contains(entry, run.Resource));
 
     private static string[] ResourcesOf(IEnumerable<AgentInvocation> runs) => [.. runs.Select(run => run.Resource).Distinct()];
 }

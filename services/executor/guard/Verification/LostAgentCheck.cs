@@ -43,11 +43,11 @@ internal sealed class LostAgentCheck(AgentRunner runner, IContainment containmen
                 return Finding.Inconclusive with { Detail = $"it is stored on {monitor.Resource}, and {mounted.Detail}" };
             }
 
-            finding = HasCgroup
+            finding = HasCgroup && !journal.IsAdopted
                 ? new Finding(SystemState.Absent, $"it is stored on {monitor.Resource}, which is unmounted")
                 : Finding.Inconclusive with
                 {
-                    Detail = $"it is stored on {monitor.Resource}, and without a cgroup the guard cannot verify that its processes ended",
+                    Detail = $"it is stored on {monitor.Resource}, and its processes are in no cgroup that the guard could kill",
                 };
         }
 
@@ -64,7 +64,7 @@ internal sealed class LostAgentCheck(AgentRunner runner, IContainment containmen
             if (await LiesOnAsync(failedStop, stop, failedStop.Run) && !await IsReadableAsync(failedStop, stop))
             {
                 log.KillingForLostAgent(journal.Service, stop.Resource, failedStop.Run.Resource);
-                return await containment.KillAsync(ContainedGroup.Of(journal.Service), KillLimit);
+                return await containment.KillAsync(runner.Groups.Of(journal.Service), KillLimit);
             }
         }
 

@@ -393,11 +393,4 @@ internal sealed partial class Guard
         _log.RequestRefused(request, reason);
         session.Send(new GuardReport.Refused { Id = id, Reason = reason });
     }
-
-    private bool HasLease() => _lease.DeadlineMilliseconds > BootClock.NowMilliseconds();
-
-    private string? RefuseIncarnation(GuardRequest request) =>
-        !_isServing ? "this incarnation is over: everything is being stopped"
-        : request.Incarnation != _record?.Current ? $"incarnation {request.Incarnation} is not the current one"
-        : null;
 }

@@ -231,6 +231,13 @@ internal sealed partial class Guard
         }
     }
 
+    private bool HasLease() => _lease.DeadlineMilliseconds > BootClock.NowMilliseconds();
+
+    private string? RefuseIncarnation(GuardRequest request) =>
+        !_isServing ? "this incarnation is over: everything is being stopped"
+        : request.Incarnation != _record?.Current ? $"incarnation {request.Incarnation} is not the current one"
+        : null;
+
     private Task KillAllAsync() =>
         _containment.KillAsync(ContainedGroup.Everything, TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
 

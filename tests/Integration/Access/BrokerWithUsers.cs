@@ -100,12 +100,23 @@ public sealed class BrokerWithUsers : IAsyncLifetime
     {
         using HttpClient http = new() { BaseAddress = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{_managementPort}")) };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String("guest:guest"u8));
+        // A connection can outlive the host that opened it. Its exclusive queue can then be neither emptied nor declared again.
+        foreach (string file in Directory.GetFiles(Secrets))
+        {
+            string user = new Uri(File.ReadAllText(file).Trim()).UserInfo.Split(':')[0];
+            using HttpResponseMessage closed = await http.DeleteAsync(new Uri($"/api/connections/username/{user}", UriKind.Relative));
+            Assert.True(closed.IsSuccessStatusCode || closed.StatusCode == HttpStatusCode.NotFound, $"{user}: {closed.StatusCode}");
+        }
+
         foreach (JsonElement queue in (await http.GetFromJsonAsync<JsonElement>($"/api/queues/{virtualHost}")).EnumerateArray())
         {
             string name = Uri.EscapeDataString(queue.GetProperty("name").GetString()!); // every queue has one
-            using HttpResponseMessage emptied = await http.DeleteAsync(new Uri($"/api/queues/{virtualHost}/{name}/contents", UriKind.Relative));
-            // One that was for a life of a node may expire meanwhile.
-            Assert.True(emptied.IsSuccessStatusCode || emptied.StatusCode == HttpStatusCode.NotFound, $"{name}: {emptied.StatusCode}");
+            await Eventually.HoldsAsync($"{name} is empty or gone", async () =>
+            {
+                Uri contents = new($"/api/queues/{virtualHost}/{name}/contents", UriKind.Relative);
+                using HttpResponseMessage emptied = await http.DeleteAsync(contents);
+                return emptied.IsSuccessStatusCode || emptied.StatusCode == HttpStatusCode.NotFound;
+            });
         }
     }
 

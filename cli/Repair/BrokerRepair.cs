@@ -127,7 +127,8 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         bool isInDoubt = states[0] != BrokerState.Works || Probe(node).LacksConsumers || _inspection is null
             || _inspection.HasAlarm || _inspection.Running < states.Count(state => state == BrokerState.Works)
             || _inspection.Queues.Any(queue => (queue.IsShared || queue.IsTemporary) && !(queue.Runs && queue.HasLeader));
-        bool isUrgent = _inspectedFor.Length == 0 || (states[0] == BrokerState.Blocked && tests != _inspectedFor);
+        bool isUrgent = _inspectedFor.Length == 0
+            || (tests != _inspectedFor && (states[0] == BrokerState.Blocked || _inspection?.Members == 1));
         if (!isUrgent && _sinceInspection.Elapsed < (isInDoubt || tests != _inspectedFor ? DoubtInterval : InspectionInterval))
         {
             return;

@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
+import guests
 import nfs
 import nodes
 import resources
@@ -19,7 +20,7 @@ Story = Callable[[Cluster], None]
 ROOT = HERE.parent.parent
 STORIES: list[Story] = [
     nodes.install, nodes.unit, nfs.nfsserver, nfs.nfsexport, nodes.reboot, nodes.watchdog, nodes.pause,
-    resources.drbd, resources.libvirt, resources.scsi,
+    resources.drbd, guests.libvirt, guests.adoption, resources.scsi,
 ]
 
 

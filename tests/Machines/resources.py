@@ -1,4 +1,4 @@
-"""Stories with DRBD, SCSI reservations and libvirt."""
+"""Stories with DRBD and SCSI reservations."""
 
 from cluster import SCSI_DISK, Cluster, service
 from machines import ADDRESSES, Guest, check, parallel, wait
@@ -9,12 +9,6 @@ DRBD_RESOURCE = f"""resource mirror {{
   on alpha {{ address {ADDRESSES["alpha"]}:7789; }}
   on beta {{ address {ADDRESSES["beta"]}:7789; }}
 }}"""
-TINY_GUEST = """<domain type="qemu"><name>tiny</name><memory unit="MiB">16</memory><os><type arch="x86_64">hvm</type></os><devices>
-  <disk type="file"><source file="/var/tmp/tiny.img"/><target dev="hda"/><driver type="raw" cache="none"/><shareable/></disk>
-  <controller type="usb" model="none"/><memballoon model="none"/>
-</devices></domain>"""
-# rdtsc; mov [0x500], eax; sti; again: hlt; inc dword [0x504]; jmp again. The first word identifies the boot, the second counts ticks.
-BOOT_SECTOR = bytes.fromhex("0f31 66a30005 fb f4 66ff060405 ebf8").ljust(510, b"\0") + b"\x55\xaa"
 
 
 def append_name(guest: Guest, path: str) -> list[str]:
@@ -99,35 +93,3 @@ def scsi(cluster: Cluster) -> None:
     check("beta writes again, and no write was lost", append_name(beta, "/srv/disk/owners") == ["beta", "alpha", "beta"])
     # An emulated guest cannot spare the CPU for a replica in later stories.
     alpha.run("systemctl stop quorate-quorum")
-
-
-def libvirt(cluster: Cluster) -> None:
-    """A libvirt guest migrates over SSH without restarting."""
-    alpha, beta = cluster.guests
-
-    def prepare(guest: Guest) -> None:
-        guest.write("/etc/guests/tiny.xml", TINY_GUEST)
-        escaped = "".join(f"\\x{byte:02x}" for byte in BOOT_SECTOR)
-        guest.run(f"rm -f /var/tmp/tiny.img; printf '{escaped}' >/var/tmp/tiny.img; truncate -s 1M /var/tmp/tiny.img")
-        guest.run("systemctl enable --now ssh; virsh domcapabilities --virttype qemu; sync")
-
-    def memory(guest: Guest) -> list[int]:
-        return [int(word, 16) for word in guest.run("virsh qemu-monitor-command tiny --hmp 'xp /2wx 0x500'").split()[1:]]
-
-    def check_migrated(target: Guest) -> None:
-        found, ticks = memory(target)
-        check("the guest has kept its memory", found == boot)
-        wait(f"the guest executes on {target.name}", lambda: memory(target)[1] > ticks)
-
-    parallel(cluster.guests, prepare)
-    # libvirt refuses to migrate a guest with a local disk. Both nodes have a copy, and the guest never writes to it.
-    cluster.configure("""<vm name="tiny" domain="guests" autostart="0" path="/etc/guests" migrate_options="--unsafe">
-        <action name="stop" timeout="20"/></vm>""")
-    cluster.command("enable", "vm:tiny", alpha)
-    wait("the guest has booted", lambda: all(memory(alpha)))
-    boot = memory(alpha)[0]
-    cluster.command("migrate", "vm:tiny", beta)
-    check_migrated(beta)
-    check("alpha runs no guest", not alpha.run("virsh list --name"))
-    cluster.command("disable", "vm:tiny")
-    check("beta runs no guest", not beta.run("virsh list --name"))

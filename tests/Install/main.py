@@ -47,7 +47,7 @@ def parse_arguments() -> argparse.Namespace:
     incident.add_argument("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
     moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
     moving.add_argument("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
-    actions.add_parser("up", parents=[judged], help="install the cluster and keep it").set_defaults(keep=True)
+    actions.add_parser("up", parents=[judged], help="install the cluster and keep it")
     actions.add_parser("update", parents=[common], help="install a package on kept machines, and restart all units")
     actions.add_parser("down", help="remove kept machines")
     return parser.parse_args()
@@ -101,7 +101,7 @@ def run_test(options: argparse.Namespace) -> bool:
         finally:
             if bed:
                 bed.close()
-            if bed and (options.keep or options.reuse):
+            if bed and (options.keep or options.reuse or options.action == "up"):
                 testbed.start_keeper()
                 say(f"the machines are kept: docker exec -it {PROJECT}-alpha bash")
             else:

@@ -14,6 +14,12 @@ public sealed record NodeInspection
 
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }
 
+    /// <summary>Copies that the cluster has not started. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    public IReadOnlyList<StrayCopy>? Strays { get; init; }
+
+    /// <summary>The number of services for which the search for <see cref="Strays"/> has no definite result.</summary>
+    public int UncheckedServices { get; init; }
+
     /// <summary>Those of the requested OCF agents that are installed.</summary>
     public IReadOnlyList<string>? Agents { get; init; }
 

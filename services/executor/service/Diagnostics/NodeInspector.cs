@@ -12,7 +12,8 @@ namespace Quorate.Executor.Service.Diagnostics;
 
 /// <summary>Responds to <see cref="InspectNode"/> outside the consumer, which also receives operations and heartbeat responses.</summary>
 internal sealed class NodeInspector(
-    SessionParts parts, GuardReport.Hello greeting, AgentReports reports, Action<NodeInspection, IReadOnlyList<AgentRun>?> respond)
+    SessionParts parts, GuardReport.Hello greeting, AgentReports reports, Action<NodeInspection, IReadOnlyList<AgentRun>?> respond,
+    Func<ServiceName, string, bool> isManaged)
 {
     private const int QueriesMax = 8;
     private const int ParallelChecksMax = 2;
@@ -92,6 +93,8 @@ internal sealed class NodeInspector(
             return response with { Incomplete = "the node cannot load the configuration" };
         }
 
+        Task<(StrayCopy[] Copies, int Unchecked)> strays =
+            new StrayCheck(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token)).RunAsync(read, timeout.Token);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];
         ConcurrentQueue<InstallationProblem?> results = new();
         try
@@ -110,7 +113,8 @@ internal sealed class NodeInspector(
             response = response with { Incomplete = $"only {results.Count} of {checks.Length} resources were checked in time" };
         }
 
-        return response with { Problems = [.. results.OfType<InstallationProblem>()] };
+        (StrayCopy[] copies, int missed) = await strays;
+        return response with { Problems = [.. results.OfType<InstallationProblem>()], Strays = copies, UncheckedServices = missed };
     }
 
     /// <summary>One resource of each agent comes first, so that a check that runs out of time has covered every agent.</summary>

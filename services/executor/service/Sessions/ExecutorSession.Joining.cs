@@ -133,6 +133,9 @@ internal sealed partial class ExecutorSession
         }
     }
 
+    private bool IsManaged(ServiceName service, string resource) =>
+        (_actors.TryGetValue(service, out ServiceActor? actor) && actor.MayRun) || IsUsedByOthers(service, resource);
+
     private bool IsMountedForOthers(ServiceName service, string mountPoint) => _actors.Any(other => other.Key != service && other.Value.Uses(mountPoint));
 
     /// <summary>What an operator did meanwhile is not known: after maintenance everything that may run here is probed (rule S9).</summary>

@@ -80,7 +80,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         };
         _heartbeats = new HeartbeatLoop(
             parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
-        _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond);
+        _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond, IsManaged);
         Restore(hello.Journal);
     }
 

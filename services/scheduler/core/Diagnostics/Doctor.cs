@@ -29,6 +29,7 @@ public static class Doctor
         [
             .. Label("cluster", OfCluster(cluster, devices ?? [])),
             .. Label("service", cluster.Services.Select(OfService).OfType<Finding>()),
+            .. StrayFindings.Of(cluster, nodes),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
         ];
         findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];

@@ -104,6 +104,15 @@ public static partial class Lifecycle
         }
 
         draft.Next = draft.Next with { Journey = service.Journey ?? new Journey(Intent.Start) };
+        if (service is { IsRemoved: true, Hold: not null, Journey: null, Name.Type: "vm" } && !plan.IsChangedSinceLastRun)
+        {
+            // The guest is still in its node's journal, where a start would be refused and followed by a stop.
+            draft.Next = draft.Next with { Owner = node, OwnerIncarnation = incarnation, Hold = null, IsRemoved = false };
+            draft.Become(ServiceState.Starting, $"it was left running on {node}; managing it again");
+            draft.Order(NodeAction.Condstart, node, incarnation, draft.Next.Reason);
+            return draft.Done(draft.Next.Reason);
+        }
+
         draft.BeginStart(node, incarnation, plan.Reason, search: SearchBeforeStart.Prepare(draft, plan.IsChangedSinceLastRun));
         return draft.Done(plan.Reason);
     }

@@ -51,7 +51,7 @@ internal static class ServiceRename
         else if (report.Outcome == OperationOutcome.Refused)
         {
             draft.ReleaseOwner();
-            draft.Next = draft.Next with { RunsBy = null, LastOwner = null, IsFrozen = false };
+            draft.Next = draft.Next with { RunsBy = null, LastOwner = null };
             draft.Become(
                 ServiceState.Stopped, $"renamed from {old.Service}, which stops first because {report.Node} refused: {report.Detail}");
         }
@@ -92,8 +92,9 @@ internal static class ServiceRename
         Continue(draft, old);
         draft.Next = draft.Next with
         {
-            // A frozen service with an owner must be unfrozen under its old name, which still has the resources.
-            IsFrozen = old is { IsFrozen: true, Owner: null },
+            IsFrozen = old.IsFrozen,
+            UnverifiedTarget = old.UnverifiedTarget,
+            OwedSearch = old.OwedSearch,
             AwaitsOperator = old.AwaitsOperator || stop is { KeepsStopped: true },
             AwaitsTransition = old.AwaitsTransition || stop is { KeepsStopped: false },
             Journey = !isDisabled && stop is null && old.Owner is { } owner ? new(Intent.Start) { Target = owner } : null,

@@ -95,7 +95,7 @@ public sealed class When_a_service_is_renamed
     public void A_dependent_keeps_running()
     {
         const string Dependent = "<service name='app' depend='service:NAME'><script name='app' file='/opt/app'/></service>";
-        Cluster cluster = new Cluster("n1", "n2").InForce(1, Service("web") + Dependent.Replace("NAME", "web", StringComparison.Ordinal))
+        Cluster cluster = Nodes().InForce(1, Service("web") + Dependent.Replace("NAME", "web", StringComparison.Ordinal))
             .Running("web", "n2").Running("app", "n1")
             .InForce(2, Service("shop") + Dependent.Replace("NAME", "shop", StringComparison.Ordinal));
 
@@ -107,7 +107,7 @@ public sealed class When_a_service_is_renamed
     [InlineData(true)]
     public void A_guest_is_taken_over_even_if_it_was_removed_first(bool isRemovedFirst)
     {
-        Cluster cluster = new Cluster("n1", "n2").InForce(1, "<vm name='a' xmlfile='/vms/g.xml'/>").Running("vm:a", "n2");
+        Cluster cluster = Nodes().InForce(1, "<vm name='a' xmlfile='/vms/g.xml'/>").Running("vm:a", "n2");
         if (isRemovedFirst)
         {
             cluster.InForce(2, "").Place("vm:a", Sweep);
@@ -136,6 +136,52 @@ public sealed class When_a_service_is_renamed
         Assert.Contains("n2 refused to rename them", second.Reason, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void An_owner_of_an_older_release_is_not_asked_to_rename()
+    {
+        Cluster cluster = Running().InForce(2, Service("shop"));
+        cluster.Searching.Remove("n2");
+
+        Assert.Null(cluster.Place("shop", Sweep).Ordered());
+        AssertRestarts(cluster);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_frozen_service_that_cannot_be_taken_over_stays_frozen(bool isRefused)
+    {
+        Cluster cluster = Running().With("web", record => record with { IsFrozen = true }).InForce(2, Service("shop"));
+        cluster.Node("n2", isRefused ? NodeState.Online : NodeState.Lost).Place("shop", Sweep);
+        if (isRefused)
+        {
+            cluster.Ends("shop", OperationOutcome.Refused);
+        }
+
+        cluster.Node("n2", NodeState.Fenced);
+
+        Assert.Equal(PlacementAction.LeaveAlone, cluster.PlanOf("shop", Sweep).Action);
+        Assert.True(cluster["shop"].IsFrozen);
+    }
+
+    [Fact]
+    public void A_guest_that_may_have_migrated_to_an_offline_node_does_not_boot_under_its_new_name()
+    {
+        Cluster cluster = Nodes().InForce(1, "<vm name='a' xmlfile='/vms/g.xml'/>").Running("vm:a", "n1").Node("n2", NodeState.Left)
+            .With("vm:a", record => record with
+            {
+                State = ServiceState.Stopped, Owner = null, OwnerIncarnation = null, UnverifiedTarget = Cluster.N("n2"),
+            })
+            .InForce(2, "<vm name='b' xmlfile='/vms/g.xml'/>");
+
+        cluster.Place("vm:b", Sweep);
+
+        Assert.Null(cluster.Place("vm:b", Sweep).Next.Owner);
+        Assert.Equal("n2", cluster["vm:b"].UnverifiedTarget?.Value);
+    }
+
+    private static Cluster Nodes() => new("n1", "n2") { Searching = { "n1", "n2" } };
+
     private static void AssertRestarts(Cluster cluster)
     {
         Assert.Equal((NodeAction.Stop, "n2"), cluster.Place("web", Sweep).Ordered());
@@ -148,5 +194,5 @@ public sealed class When_a_service_is_renamed
         $"<service name='NAME'>{resources}</service>".Replace("NAME", name, StringComparison.Ordinal);
 
     private static Cluster Running(string resources = Disk) =>
-        new Cluster("n1", "n2").InForce(1, Service("web", resources)).Running("web", "n2");
+        Nodes().InForce(1, Service("web", resources)).Running("web", "n2");
 }

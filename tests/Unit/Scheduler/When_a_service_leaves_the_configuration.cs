@@ -171,7 +171,8 @@ public sealed class When_a_service_leaves_the_configuration
         Cluster cutOff = Released().InForce(3, Guest).Node("n2", NodeState.Lost);
         Cluster ended = Released().InForce(3, Guest).Node("n2", NodeState.Fenced);
 
-        Assert.Equal((NodeAction.Start, "n2"), cluster.Place(Vm, Sweep).Ordered());
+        Assert.Equal((NodeAction.Condstart, "n2"), cluster.Place(Vm, Sweep).Ordered());
+        Assert.Equal(ServiceState.Started, cluster.Ends(Vm, OperationOutcome.Succeeded, isRunning: true).Next.State);
         Assert.Equal(PlacementAction.AwaitFencing, cutOff.PlanOf(Vm, Sweep).Action);
         Assert.Equal((NodeAction.Start, "n1"), ended.Place(Vm, Sweep).Ordered());
     }

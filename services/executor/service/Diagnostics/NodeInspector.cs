@@ -13,7 +13,7 @@ namespace Quorate.Executor.Service.Diagnostics;
 /// <summary>Responds to <see cref="InspectNode"/> outside the consumer, which also receives operations and heartbeat responses.</summary>
 internal sealed class NodeInspector(
     SessionParts parts, GuardReport.Hello greeting, AgentReports reports, Action<NodeInspection, IReadOnlyList<AgentRun>?> respond,
-    Func<ServiceName, string, bool> isManaged)
+    Func<ServiceDefinition, string, bool> isManaged)
 {
     private const int QueriesMax = 8;
     private const int ParallelChecksMax = 2;

@@ -14,7 +14,7 @@ namespace Quorate.Executor.Service.Diagnostics;
 /// <param name="isManaged">True while the service may run here, or another one holds the resource (<c>type:name</c>) here.</param>
 /// <param name="run">Runs a monitor.</param>
 internal sealed class StrayCheck(
-    NodeName node, Func<ServiceName, string, bool> isManaged, Func<AgentInvocation, CancellationToken, Task<AgentResult>> run)
+    NodeName node, Func<ServiceDefinition, string, bool> isManaged, Func<AgentInvocation, CancellationToken, Task<AgentResult>> run)
 {
     private const int ParallelProbesMax = 2;
     private const int MonitorTimeoutMilliseconds = 10_000;
@@ -48,7 +48,7 @@ internal sealed class StrayCheck(
     {
         List<(AgentInvocation Run, AgentResult Result)> answers = [];
         foreach (AgentInvocation monitor in
-            ProbePlan.Of(service.Tree).Where(monitor => !SharedFileSystem.Is(monitor) && !isManaged(service.Name, monitor.Resource)))
+            ProbePlan.Of(service.Tree).Where(monitor => !SharedFileSystem.Is(monitor) && !isManaged(service, monitor.Resource)))
         {
             AgentInvocation bounded = OnNode.Named(monitor with { TimeoutMilliseconds = MonitorTimeoutMilliseconds }, node);
             answers.Add((bounded, await run(bounded, cancellation)));
@@ -56,6 +56,6 @@ internal sealed class StrayCheck(
         }
 
         // The cluster may have started the service here meanwhile.
-        return CopyProbe.Of(answers.Where(answer => !isManaged(service.Name, answer.Run.Resource)));
+        return CopyProbe.Of(answers.Where(answer => !isManaged(service, answer.Run.Resource)));
     }
 }

@@ -133,8 +133,9 @@ internal sealed partial class ExecutorSession
         }
     }
 
-    private bool IsManaged(ServiceName service, string resource) =>
-        (_actors.TryGetValue(service, out ServiceActor? actor) && actor.MayRun) || IsUsedByOthers(service, resource);
+    private bool IsManaged(ServiceDefinition service, string resource) =>
+        (_actors.TryGetValue(service.Name, out ServiceActor? actor) && actor.MayRun)
+        || _context.IsUsedByOthers(service.Name, service.Tree, resource);
 
     private bool IsMountedForOthers(ServiceName service, string mountPoint) => _actors.Any(other => other.Key != service && other.Value.Uses(mountPoint));
 

@@ -65,6 +65,8 @@ internal sealed class RenamePlanner(Board board)
         _ when Situation.Membership.Of(place.Node, place.Incarnation, old.Generation) != OwnerStanding.Online =>
             $"{place.Node} is not online",
         _ when board.IsParked(old.Name) => "it is parked",
+        _ when !Situation.Membership.Nodes.Any(node => node.Name == place.Node && node.CanSearch) =>
+            $"{place.Node} runs a release before 0.3.0",
         not ({ State: ServiceState.Started } or { IsRemoved: true }) or not { Pending: null, Journey: null, Receiver: null } =>
             "it is busy or has failed",
         not { IsPartial: false, NotStarted: null, PrunedFor: null } => "some of its resources are stopped",

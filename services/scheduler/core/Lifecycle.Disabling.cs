@@ -54,6 +54,8 @@ public static partial class Lifecycle
 
         if (!draft.Situation.Membership.IsOnline(hold.Node))
         {
+            // The result of a repeated stop must not change the state. The hold stays, and the stop is repeated later.
+            draft.Next = draft.Next with { Pending = null };
             draft.Become(ServiceState.Disabled, $"disabled by an operator; some resources may still be allocated on {hold.Node}");
             draft.Answer(command.RequestId, ResultCode.Warning,
                 [$"{hold.Node} is not online: the stop cannot be verified, so the service can start only there"]);

@@ -87,8 +87,12 @@ internal static class ServiceRename
     private static void Inherit(Draft draft, ServiceRecord old, string reason)
     {
         bool isDisabled = old is { State: ServiceState.Disabled, Journey: null, IsRemoved: false }
-            or { Journey: { Intent: Intent.Disable, RequestIds.IsEmpty: false } };
-        Journey? stop = old.Journey is { Intent: Intent.Stop, RequestIds.IsEmpty: false } ? old.Journey : null;
+            or { Journey: { Intent: Intent.Disable, RequestIds.IsEmpty: false } }
+            or { IsRemoved: false, Owner: null, Hold.Interrupted.Intent: Intent.Disable }
+            or { IsRemoved: false, Hold.Interrupted: not null, Journey.Intent: Intent.Disable };
+        Journey? stop = old.Journey is { Intent: Intent.Stop, RequestIds.IsEmpty: false } ? old.Journey
+            : old is { State: ServiceState.Failed, Hold.Interrupted: { Intent: Intent.Stop, IsOperators: true } interrupted } ? interrupted
+            : null;
         Continue(draft, old);
         draft.Next = draft.Next with
         {

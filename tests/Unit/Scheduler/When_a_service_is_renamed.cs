@@ -92,6 +92,19 @@ public sealed class When_a_service_is_renamed
     }
 
     [Fact]
+    public void A_disable_whose_stop_timed_out_holds_for_the_new_name()
+    {
+        Cluster cluster = Running();
+        cluster.Command("web", CommandKind.Disable);
+        OperationEnded timedOut = Cluster.Report(cluster["web"], OperationOutcome.Failed) with { IsVerificationTimedOut = true };
+        cluster.Decide("web", new ServiceEvent.OperationEnded(timedOut));
+
+        cluster.InForce(2, Service("shop")).Place("shop", Sweep);
+
+        Assert.Equal(ServiceState.Disabled, cluster["shop"].State);
+    }
+
+    [Fact]
     public void A_dependent_keeps_running()
     {
         const string Dependent = "<service name='app' depend='service:NAME'><script name='app' file='/opt/app'/></service>";

@@ -65,6 +65,20 @@ public sealed class When_a_stop_is_unverified
     }
 
     [Fact]
+    public void A_late_result_from_a_lost_node_does_not_undo_a_disable()
+    {
+        _cluster.StatusFails("s");
+        FailStop(isTimedOut: true);
+        Repeat();
+        OperationEnded late = Cluster.Report(_cluster["s"], OperationOutcome.Succeeded, isRunning: false);
+
+        _cluster.Node("a", NodeState.Lost).Command("s", CommandKind.Disable);
+        _cluster.Decide("s", new ServiceEvent.OperationEnded(late));
+
+        Assert.Equal(ServiceState.Disabled, _cluster["s"].State);
+    }
+
+    [Fact]
     public void The_stop_of_a_service_that_was_disabled_meanwhile_is_repeated_too()
     {
         _cluster.StatusFails("s");

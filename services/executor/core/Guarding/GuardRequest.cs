@@ -52,6 +52,9 @@ public abstract record GuardRequest
         /// <summary>As <see cref="Tree"/>: the monitors.</summary>
         public ImmutableArray<AgentInvocation> Monitor { get; init; } = [];
 
+        /// <summary>True for a start that takes over a running copy.</summary>
+        public bool Adopts { get; init; }
+
         /// <summary>The old name of a renamed service. A rename needs no <see cref="Finish"/>; an older guard refuses it.</summary>
         public ServiceName? RenamedFrom { get; init; }
 
@@ -81,6 +84,9 @@ public abstract record GuardRequest
         public int? ExitCode { get; init; }
 
         public string Detail { get; init; } = "";
+
+        /// <summary>For a condstart: the labels of the subtrees that the service runs without.</summary>
+        public IReadOnlyList<string>? LeftStopped { get; init; }
     }
 
     /// <summary>

@@ -76,7 +76,7 @@ public static class JournalRules
             Monitor = keepsTree ? known!.Monitor : begin.Monitor,
             Missing = keepsTree ? known!.Missing : begin.Action is NodeAction.Condstop or NodeAction.Condstart ? StillMissing(known!, missing) : missing,
             Unstarted = UnstartedResources.AfterBegin(known, begin),
-            IsAdopted = begin.Action is not (NodeAction.Start or NodeAction.Receive) && known is { IsAdopted: true },
+            IsAdopted = begin.Adopts || (begin.Action is not (NodeAction.Start or NodeAction.Receive) && known is { IsAdopted: true }),
         };
     }
 
@@ -108,8 +108,7 @@ public static class JournalRules
         Resource = finish.Resource,
         ExitCode = finish.ExitCode,
         Detail = finish.Detail,
-        Unstarted = finish.Outcome == OperationOutcome.Succeeded ? null : known.Unstarted,
-        IsAdopted = known.IsAdopted || (finish.Outcome == OperationOutcome.Succeeded && UnstartedResources.AreAll(known)),
+        Unstarted = UnstartedResources.AfterFinish(known, finish),
     };
 
     /// <summary>Why an agent may not run; null where it may.</summary>

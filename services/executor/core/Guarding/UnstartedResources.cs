@@ -1,5 +1,6 @@
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
+using Quorate.Model.Deltas;
 
 namespace Quorate.Executor.Core.Guarding;
 
@@ -42,16 +43,21 @@ public static class UnstartedResources
     /// <summary>The list when an operation begins. A guest that arrived by migration runs before its start.</summary>
     internal static IReadOnlyList<string>? AfterBegin(JournalEntry? known, GuardRequest.Begin begin) => begin.Action switch
     {
+        NodeAction.Start when begin.Adopts => null,
         NodeAction.Start when known is not { Action: NodeAction.Receive, IsStopProven: false } => ResourcesOf(begin.Monitor),
         NodeAction.Condstart when known is not null =>
             [.. ResourcesOf(begin.Monitor).Except(ResourcesOf(known.Monitor).Except(known.Unstarted ?? []))],
+        NodeAction.Condstop => known?.Unstarted?.Intersect(ResourcesOf(begin.Monitor)).ToArray(),
         NodeAction.Stop => known?.Unstarted,
         _ => null,
     };
 
-    /// <summary>True for a start that has not run the agent of any resource.</summary>
-    internal static bool AreAll(JournalEntry entry) =>
-        entry is { Action: NodeAction.Start, Unstarted.Count: > 0 } && entry.Monitor.All(run => Contains(entry, run.Resource));
+    /// <summary>The list when an operation ends. A change that succeeds may have left additions stopped.</summary>
+    internal static IReadOnlyList<string>? AfterFinish(JournalEntry known, GuardRequest.Finish finish) =>
+        finish.Outcome != OperationOutcome.Succeeded || known.Action == NodeAction.Condstop ? known.Unstarted
+        : known.Tree is { } tree && finish.LeftStopped is { } left
+            ? known.Unstarted?.Intersect(ChangePlan.SubtreesOf(tree, left).Select(node => node.Label)).ToArray()
+            : null;
 
     private static string[] ResourcesOf(IEnumerable<AgentInvocation> runs) => [.. runs.Select(run => run.Resource).Distinct()];
 }

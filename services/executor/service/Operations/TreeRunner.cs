@@ -232,6 +232,7 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         Tree = local.Tree,
         Stop = local.Stop,
         Monitor = local.Monitor,
+        Adopts = order.Adopts,
     };
 
     private static GuardRequest.Finish FinishOf(OperateService order, LocalTree local, OperationResult result, bool isStopProven) => new()
@@ -246,5 +247,6 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         Resource = result.Resource,
         ExitCode = result.ExitCode,
         Detail = result.Detail,
+        LeftStopped = result.LeftStopped,
     };
 }

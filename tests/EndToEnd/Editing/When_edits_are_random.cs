@@ -84,7 +84,7 @@ public sealed class When_edits_are_random(ITestOutputHelper output) : IAsyncLife
         string[] previewed =
         [
             .. from operation in (await PreviewAsync()).Operations
-               where operation.Action is "start" or "stop"
+               where operation.Action is "start" or "stop" && operation.Resource.StartsWith("script:", StringComparison.Ordinal)
                select $"{operation.Action} {(operation.Action == "stop" ? before : after)[operation.Resource]}",
         ];
         output.WriteLine($"  previewed: {string.Join(", ", previewed)}");

@@ -65,6 +65,20 @@ public sealed class When_services_run_before_the_cluster_starts_them(When_servic
         Assert.Empty(story.ActionsOf("twin"));
     }
 
+    [Fact]
+    public async Task Doctor_reports_a_stray_copy_and_leaves_it_alone()
+    {
+        story.Run("web", "n1");
+        ProcessRun with = await story.Lab.QuorateAsync("doctor");
+        string[] nodes = [.. story.NodesOf("web")];
+        File.Delete(story.PathOf("web.n1"));
+        ProcessRun without = await story.Lab.QuorateAsync("doctor");
+
+        Assert.Matches("CRITICAL +service:web also runs on n1", with.Output);
+        Assert.Equal(["n1", "n2"], nodes);
+        Assert.DoesNotMatch("also runs|stray", without.Output);
+    }
+
     public sealed class Story : IAsyncLifetime
     {
         /// <summary>The guard verifies stops with the machine's own virsh, which needs no daemon for this URI.</summary>

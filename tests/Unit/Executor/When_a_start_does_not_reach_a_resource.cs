@@ -53,8 +53,10 @@ public sealed class When_a_start_does_not_reach_a_resource
             <rm><service name="web"><script name="a" file="/a"/><script name="b" file="/b"/></service></rm></cluster>
             """,
             ResourceTypeCatalog.BuiltIn).Configuration!.Services[0].Tree;
-        JournalEntry running = Finish(JournalRules.AfterBegin(null, Begin(NodeAction.Start, 1, "script:a"), []), OperationOutcome.Succeeded);
-        JournalEntry adding = JournalRules.AfterBegin(running, Begin(NodeAction.Condstart, 2, "script:a", "script:b") with { Tree = tree }, []);
+        JournalEntry running =
+            Finish(JournalRules.AfterBegin(null, Begin(NodeAction.Start, 1, "script:a"), []), OperationOutcome.Succeeded);
+        JournalEntry adding =
+            JournalRules.AfterBegin(running, Begin(NodeAction.Condstart, 2, "script:a", "script:b") with { Tree = tree }, []);
 
         JournalEntry partial = Finish(adding, OperationOutcome.Succeeded, ["script:b"]);
         JournalEntry pruned = JournalRules.AfterBegin(partial, Begin(NodeAction.Condstop, 3, "script:b"), []);
@@ -81,7 +83,10 @@ public sealed class When_a_start_does_not_reach_a_resource
 
     private static JournalEntry Finish(JournalEntry entry, OperationOutcome outcome, string[]? left = null) => JournalRules.AfterFinish(
         entry,
-        new() { Id = 1, Incarnation = new("i"), Service = entry.Service, Epoch = 1, Outcome = outcome, IsStopProven = false, LeftStopped = left });
+        new()
+        {
+            Id = 1, Incarnation = new("i"), Service = entry.Service, Epoch = 1, Outcome = outcome, IsStopProven = false, LeftStopped = left,
+        });
 
     private static GuardRequest.Begin Begin(NodeAction action, long epoch, params string[] resources) => new()
     {

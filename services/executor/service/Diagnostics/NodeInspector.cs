@@ -93,8 +93,8 @@ internal sealed class NodeInspector(
             return response with { Incomplete = "the node cannot load the configuration" };
         }
 
-        Task<(StrayCopy[] Copies, int Unchecked)> strays =
-            new StrayCheck(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token)).RunAsync(read, timeout.Token);
+        StrayCheck search = new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
+        Task<(StrayCopy[] Copies, int Unchecked)> strays = search.RunAsync(read, timeout.Token);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];
         ConcurrentQueue<InstallationProblem?> results = new();
         try

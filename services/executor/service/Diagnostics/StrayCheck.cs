@@ -26,8 +26,8 @@ internal sealed class StrayCheck(
         try
         {
             ParallelOptions parallel = new() { MaxDegreeOfParallelism = ParallelProbesMax, CancellationToken = timeout };
-            await Parallel.ForEachAsync(
-                configuration.Services, parallel, async (service, token) => probes.Enqueue((service.Name, await ProbeAsync(service, token))));
+            await Parallel.ForEachAsync(configuration.Services, parallel, async (service, token) =>
+                probes.Enqueue((service.Name, await ProbeAsync(service, token))));
         }
         catch (Exception failure) when (failure is OperationCanceledException or GuardRefusedException)
         {

@@ -108,6 +108,9 @@ internal static class SqlViews
         Services(more: Freshness),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness),
+        Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
+            + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
+            + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping"),
     ];
 
     /// <summary>One row for each node.</summary>

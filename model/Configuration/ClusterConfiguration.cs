@@ -70,7 +70,7 @@ public sealed record ClusterConfiguration
 
     private Lookups? _lookups;
 
-    /// <summary>Made on first use, and anew for a copy (<c>with</c>) that has other nodes, domains or services.</summary>
+    /// <summary>Computed on first use, and again for a copy (<c>with</c>) that has other nodes, domains or services.</summary>
     private Lookups Lookup => _lookups is { } known && known.IsFor(this) ? known : _lookups = new Lookups(this);
 
     private sealed class Lookups(ClusterConfiguration configuration)

@@ -23,8 +23,8 @@ public abstract record PlacementEvent
     public sealed record QuorumFormed : PlacementEvent;
 
     /// <summary>
-    /// A newer configuration came into force: every service is looked at, and one whose own placement rules changed is treated as if
-    /// all nodes had come. It is no node transition: what an operator stopped stays so.
+    /// A newer configuration is active. Every service is evaluated, and one whose own placement rules changed may move to any node.
+    /// This is not a node transition, so a service that an operator stopped stays stopped.
     /// </summary>
     public sealed record ConfigurationChanged : PlacementEvent;
 

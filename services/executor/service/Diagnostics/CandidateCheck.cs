@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Service.Guard;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -35,24 +33,7 @@ internal static class CandidateCheck
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(TimeoutMilliseconds);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read, query.Resources ?? [], greeting.Node)];
-        ConcurrentQueue<InstallationProblem?> results = new();
-        try
-        {
-            ParallelOptions parallel = new() { MaxDegreeOfParallelism = ParallelChecksMax, CancellationToken = timeout.Token };
-            await Parallel.ForEachAsync(checks, parallel, async (check, token) =>
-            {
-                AgentResult result = await run(check.Run, token);
-                token.ThrowIfCancellationRequested();
-                results.Enqueue(InstallationRules.Judge(check.Service, check.Run, result));
-            });
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or GuardRefusedException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            response = response with { Incomplete = $"only {results.Count} of {checks.Length} resources were checked in time" };
-        }
-
-        return response with { Problems = [.. results.OfType<InstallationProblem>()] };
+        return await InstallationChecks.AddAsync(response, checks, ParallelChecksMax, run, timeout.Token, cancellation);
     }
 
     /// <summary>The rules excuse a file missing below a mount point of the tree, so mounted storage is hidden from them.</summary>

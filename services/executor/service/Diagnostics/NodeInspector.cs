@@ -1,9 +1,7 @@
-using System.Collections.Concurrent;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Service.Guard;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
@@ -96,25 +94,11 @@ internal sealed class NodeInspector(
         StrayCheck search = new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
         Task<(StrayCopy[] Copies, int Unchecked)> strays = search.RunAsync(read, timeout.Token);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];
-        ConcurrentQueue<InstallationProblem?> results = new();
-        try
-        {
-            ParallelOptions parallel = new() { MaxDegreeOfParallelism = ParallelChecksMax, CancellationToken = timeout.Token };
-            await Parallel.ForEachAsync(checks, parallel, async (check, token) =>
-            {
-                AgentResult result = await parts.Guard.RunAsync(CheckGroup, check.Run, token);
-                token.ThrowIfCancellationRequested();
-                results.Enqueue(InstallationRules.Judge(check.Service, check.Run, result));
-            });
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or GuardRefusedException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            response = response with { Incomplete = $"only {results.Count} of {checks.Length} resources were checked in time" };
-        }
+        response = await InstallationChecks.AddAsync(
+            response, checks, ParallelChecksMax, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), timeout.Token, cancellation);
 
         (StrayCopy[] copies, int missed) = await strays;
-        return response with { Problems = [.. results.OfType<InstallationProblem>()], Strays = copies, UncheckedServices = missed };
+        return response with { Strays = copies, UncheckedServices = missed };
     }
 
     /// <summary>One resource of each agent comes first, so that a check that runs out of time has covered every agent.</summary>

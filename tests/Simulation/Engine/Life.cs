@@ -14,6 +14,9 @@ internal sealed class Life(string name, Host host, Life? machine = null)
 
     public Host Host => host;
 
+    /// <summary>Set by <see cref="World.NewProcess"/>.</summary>
+    public SynchronizationContext? Context { get; set; }
+
     public bool IsDead => _isDead || machine?.IsDead == true;
 
     public bool IsPaused => _isPaused || machine?.IsPaused == true;

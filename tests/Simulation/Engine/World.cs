@@ -10,10 +10,10 @@ namespace Quorate.Tests.Simulation.Engine;
 /// </summary>
 internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript)
 {
-    private readonly PriorityQueue<(Life? Life, Action Act), (long At, long Order)> _events = new();
-    private readonly List<(Life Life, Action Act)> _held = [];
+    private readonly PriorityQueue<Event, (long At, long Order)> _events = new();
+    private readonly List<Event> _held = [];
+    private readonly int _thread = Environment.CurrentManagedThreadId;
     private long _order;
-    private int? _steppingThread;
 
     public Chance Chance { get; } = new(seed);
 
@@ -58,13 +58,14 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     }
 
     /// <summary>Lets something happen later, unless that life has ended by then. Equal times happen in a random order.</summary>
-    public void After(long delay, Life? life, Action act)
+    public Event After(long delay, Life? life, Action act) => Enqueue(delay, new Event(life, act));
+
+    /// <summary>A process whose continuations are events of this world.</summary>
+    public Life NewProcess(string name, Host host, Life? machine = null)
     {
-        if (_steppingThread != Environment.CurrentManagedThreadId && _steppingThread is not null)
-        {
-            Violate($"{life} continued on another thread, so this schedule is not deterministic");
-        }
-        _events.Enqueue((life, act), (Now + delay, ((long)Chance.Below(4) << 40) + _order++));
+        Life life = new(name, host, machine);
+        life.Context = new ProcessContext(this, life);
+        return life;
     }
 
     /// <summary>Waits; for ever when the life ends meanwhile.</summary>
@@ -96,42 +97,62 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public void Resume(Life life)
     {
         life.Pause(false);
-        foreach ((Life held, Action act) in _held.Where(held => !held.Life.IsPaused).ToList())
-        {
-            After(Chance.Between(0, 3), held, act);
-        }
+        _held.FindAll(CanRun).ForEach(held => Enqueue(Chance.Between(0, 3), held));
+        _held.RemoveAll(CanRun);
 
-        _held.RemoveAll(held => !held.Life.IsPaused);
+        static bool CanRun(Event held) => held.Life is not { IsPaused: true };
     }
 
     /// <summary>The next event; false when nothing is left to happen.</summary>
     public bool Step()
     {
-        if (!_events.TryDequeue(out (Life? Life, Action Act) next, out (long At, long Order) when))
+        if (!_events.TryDequeue(out Event? next, out (long At, long Order) when))
         {
             return false;
         }
 
         Now = when.At;
-        if (next.Life is { IsDead: true })
+        if (next.Act is not { } act || next.Life is { IsDead: true })
         {
             return true;
         }
 
-        if (next.Life is { IsPaused: true } paused)
+        if (next.Life is { IsPaused: true })
         {
-            _held.Add((paused, next.Act));
+            _held.Add(next);
             return true;
         }
 
         Events++;
-        _steppingThread = Environment.CurrentManagedThreadId;
-        next.Act();
-        _steppingThread = null;
+        SynchronizationContext.SetSynchronizationContext(next.Life?.Context);
+        act();
+        SynchronizationContext.SetSynchronizationContext(null);
         return true;
+    }
+
+    private Event Enqueue(long delay, Event next)
+    {
+        if (_thread != Environment.CurrentManagedThreadId)
+        {
+            Violate($"{next.Life} continued on another thread, so this schedule is not deterministic: {Environment.StackTrace}");
+            return next;
+        }
+
+        _events.Enqueue(next, (Now + delay, ((long)Chance.Below(4) << 40) + _order++));
+        return next;
     }
 
     private void Tell(Life life, Exception? failure) => Violate(failure is InvariantViolation broken
         ? $"{life}: a core found its invariant broken: {broken.Message}"
         : $"{life}: {failure}");
+
+    internal sealed class Event(Life? life, Action act)
+    {
+        public Life? Life => life;
+
+        /// <summary>Null once cancelled.</summary>
+        public Action? Act { get; private set; } = act;
+
+        public void Cancel() => Act = null;
+    }
 }

@@ -2,9 +2,10 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service;
 using Quorate.Scheduler.Core;
-using Quorate.Tests.Simulation.Arbiter;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
 
@@ -81,21 +82,21 @@ internal sealed class Judge
             _world.Violate($"{transaction.Life} applied a plan under token {token}, which is not the newest");
         }
 
-        _isRestoreUnchecked &= after is not ArbiterRow;
+        _isRestoreUnchecked &= after is not StateRow;
         switch (before, after)
         {
             case (ServiceRow old, ServiceRow next):
                 CheckService(transaction, old.Record, next.Record);
                 break;
-            case (ArbiterRow old, ArbiterRow next):
+            case (StateRow old, StateRow next):
                 _quorateAt = old.State is { IsQuorate: true, IsTrusted: true } ? _world.Now : _quorateAt;
                 Require(next.State.Generation >= old.State.Generation && next.State.Sequence >= old.State.Sequence, "the arbiter goes back");
                 break;
             case (CommandRow, CommandRow next):
                 Require(next.Answers <= 1, $"{next.RequestId} is answered twice");
                 break;
-            case (NodeLeases old, NodeLeases next):
-                CheckLeases(old, next);
+            case (_, NodeLeases next):
+                CheckLeases(transaction, before as NodeLeases ?? NodeLeases.None, next);
                 break;
             case (FenceRow old, FenceRow next):
                 CheckStep(old, next);
@@ -136,19 +137,24 @@ internal sealed class Judge
     /// <summary>No device is told to switch off while the cluster is not quorate (rule S6); a statement may be a while under way.</summary>
     private void CheckStep(FenceRow old, FenceRow next)
     {
-        bool isQuorate = _cluster.Store.Peek<ArbiterRow>(ArbiterRow.Key) is { State: { IsQuorate: true, IsTrusted: true } };
+        bool isQuorate = _cluster.Store.Peek<StateRow>(LeaseTable.StateKey) is { State: { IsQuorate: true, IsTrusted: true } };
         // Who switches it on again says once more what is off, also to a database that went back and has forgotten it: that is no new cut.
         bool isCutOff = next.SwitchedOff.Except(old.SwitchedOff).Any(target => _cutOff.Add((next.Incarnation, target)));
         Require(!isCutOff || isQuorate || _world.Now - _quorateAt <= StatementMax,
             $"{next.Incarnation} is cut off although the cluster has not been quorate since {_quorateAt} ms");
     }
 
-    private void CheckLeases(NodeLeases old, NodeLeases next)
+    private void CheckLeases(Transaction transaction, NodeLeases old, NodeLeases next)
     {
         Require(next.Rows.Count(row => !row.HasEnded) <= 1, $"two incarnations of {next.Current?.Node} have not ended");
         foreach (LeaseRow row in next.Rows)
         {
             LeaseRow? known = old.Find(row.Incarnation);
+            if (known?.State != row.State)
+            {
+                _world.Tell($"{transaction.Life}: {row.Incarnation} becomes {row.State}: {row.Reason}");
+            }
+
             Require(known is null || row.Sequence >= known.Sequence, $"the sequence of {row.Incarnation} goes back from {known?.Sequence} to {row.Sequence}");
             Require(known is not { HasEnded: true } || row.HasEnded, $"{row.Incarnation} had ended and comes back");
             if (row.State == LeaseState.Fenced && known?.State != LeaseState.Fenced)

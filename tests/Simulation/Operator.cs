@@ -2,8 +2,8 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Scheduler.Service.Api;
-using Quorate.Tests.Simulation.Arbiter;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
 
@@ -67,7 +67,8 @@ internal sealed class Operator(SimulatedCluster cluster)
             // Who hears nothing says it again.
             for (int again = _world.Chance.Below(6); again > 0; again--)
             {
-                _world.After(_world.Chance.Between(500, 12_000), null, () => cluster.Bus.Publish(Host.Operator, new Envelope("quorum", word)));
+                Envelope repeated = new("quorum", word with { RequestId = $"ack{++_requests}" });
+                _world.After(_world.Chance.Between(500, 12_000), null, () => cluster.Bus.Publish(Host.Operator, repeated));
             }
         }
     }
@@ -98,7 +99,7 @@ internal sealed class Operator(SimulatedCluster cluster)
     /// </summary>
     public void AcceptArbiter()
     {
-        if (cluster.Store.Peek<ArbiterRow>(ArbiterRow.Key) is { State: { IsTrusted: false, Era: var era } } && !cluster.AllMachines.Any(RunsUnknown))
+        if (cluster.Arbiter is { IsTrusted: false, Era: var era } && !cluster.AllMachines.Any(RunsUnknown))
         {
             cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new AcceptArbiter { RequestId = $"accept{++_requests}", Era = era }));
         }

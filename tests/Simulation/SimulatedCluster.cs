@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
-using Quorate.Tests.Simulation.Arbiter;
+using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
 
@@ -61,16 +63,16 @@ internal sealed class SimulatedCluster
     /// <summary>The newest version of <c>cluster.conf</c>; each scheduler has the one it was started with.</summary>
     public ClusterConfiguration Configuration { get; private set; }
 
-    /// <summary>What the hosts of quorum have on disk about the arbiter.</summary>
-    public Dictionary<Host, ArbiterSight> ArbiterMemories { get; } = [];
+    /// <summary>The database position that each host of quorum has on disk.</summary>
+    public Dictionary<Host, ArbiterSight> SavedPositions { get; } = [];
 
     /// <summary>As the database has it.</summary>
-    public ArbiterState Arbiter => Store.Peek<ArbiterRow>(ArbiterRow.Key)?.State ?? ArbiterState.New;
+    public ArbiterState Arbiter => Store.Peek<StateRow>(LeaseTable.StateKey)?.State ?? ArbiterState.New;
 
     /// <summary>True when both replicas saw the arbiter go on from there, in the same era: should the database go back to it, they notice.</summary>
     public bool Remembers(ArbiterState before) =>
-        ArbiterMemories.Count == QuorumHosts.Length
-        && ArbiterMemories.Values.All(memory => memory.Era == before.Era && memory.Sequence > before.Sequence);
+        SavedPositions.Count == QuorumHosts.Length
+        && SavedPositions.Values.All(memory => memory.Era == before.Era && memory.Sequence > before.Sequence);
 
     public Network Network { get; }
 
@@ -167,6 +169,15 @@ internal sealed class SimulatedCluster
     /// <summary>Where a replica of quorum or of the scheduler hears how far the arbiter was seen to count.</summary>
     public static string SeenQueueOf(Host host) => $"arbiter/{host}";
 
+    /// <summary>The queues that receive a message which quorum publishes.</summary>
+    public IEnumerable<string> SubscribersOf(object message) => message switch
+    {
+        MembershipChanged => ["scheduler"],
+        QuorumDissolved => [EveryNode],
+        ArbiterSeen => QuorumHosts.Concat([Host.S1, Host.S2]).Select(SeenQueueOf),
+        _ => [],
+    };
+
     public string QueueOf(NodeName node, Incarnation incarnation) =>
         World.Breaks(Mutation.IncarnationUnchecked) ? $"executor/{node}" : $"executor/{node}/{incarnation}";
 
@@ -191,7 +202,8 @@ internal sealed class SimulatedCluster
     {
         while (true)
         {
-            await World.Delay(OutboxPause, sender);
+            await Store.WaitForOutboxAsync(sender);
+            await World.Delay(World.Chance.Between(1, OutboxPause), sender);
             if (Store.Outbox.Count == 0 || !Network.Connects(sender.Host, Host.Broker))
             {
                 continue;

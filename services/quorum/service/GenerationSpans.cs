@@ -16,7 +16,7 @@ internal sealed class GenerationSpans : IDisposable
     private readonly List<Activity> _begun = [];
 
     /// <summary>Begins the trace of a loss, or goes on with that of the order to fence the node.</summary>
-    public async Task LostAsync(LeaseStore store, LeaseRow row)
+    public async Task LostAsync(ILeaseStore store, LeaseRow row)
     {
         IReadOnlyDictionary<NodeName, string> before = await store.TracesAsync([(row.Node, row.Incarnation)]);
         if (Traces.Begin($"node lost {row.Node}", before.GetValueOrDefault(row.Node)) is { } span)
@@ -28,7 +28,7 @@ internal sealed class GenerationSpans : IDisposable
     }
 
     /// <summary>Where the traces of those stand that were lost or ended by this generation, by name: the first goes on, the others are linked.</summary>
-    public static async Task<ImmutableArray<string>> CausesAsync(LeaseStore store, MembershipChanged? before, MembershipChanged next)
+    public static async Task<ImmutableArray<string>> CausesAsync(ILeaseStore store, MembershipChanged? before, MembershipChanged next)
     {
         Dictionary<NodeName, MemberNode> known = before?.Nodes.ToDictionary(node => node.Name) ?? [];
         IReadOnlyDictionary<NodeName, string> traces = await store.TracesAsync(next.Nodes

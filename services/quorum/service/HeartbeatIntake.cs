@@ -2,11 +2,11 @@ using System.Data.Common;
 using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
-using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
 
@@ -23,11 +23,11 @@ internal sealed class HeartbeatIntake : BackgroundService
     private readonly Channel<PendingHeartbeat> _waiting = Channel.CreateBounded<PendingHeartbeat>(
         new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.Wait, SingleReader = true });
 
-    private readonly IDatabase _database;
-    private readonly ConfigurationInForce _configuration;
+    private readonly IQuorumStore _store;
+    private readonly ActiveConfiguration _configuration;
     private readonly QuorumTiming _timing;
     private readonly ReplicaView _view;
-    private readonly BusProbe _bus;
+    private readonly Func<bool> _isBusAlive;
     private readonly TimeProvider _time;
     private readonly ILogger<HeartbeatIntake> _logger;
     private readonly RefusalsTold _refusals;
@@ -36,14 +36,14 @@ internal sealed class HeartbeatIntake : BackgroundService
     private long? _busWorksSince;
 
     public HeartbeatIntake(
-        IDatabase database, ConfigurationInForce configuration, QuorumTiming timing, ReplicaView view, BusProbe bus, TimeProvider time,
-        ILogger<HeartbeatIntake> logger)
+        IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, Func<bool> isBusAlive,
+        TimeProvider time, ILogger<HeartbeatIntake> logger)
     {
-        _database = database.Reserve(connectionsMax: 3, timing.Ttl);
+        _store = store.Reserve(connectionsMax: 3, timing.Ttl);
         _configuration = configuration;
         _timing = timing;
         _view = view;
-        _bus = bus;
+        _isBusAlive = isBusAlive;
         _time = time;
         _refusals = new RefusalsTold(time);
         _logger = logger;
@@ -54,7 +54,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
     {
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
-        await _view.FirstLook.WaitAsync(_timing.Ttl, _time, cancellationToken);
+        await _view.WaitForFirstLookAsync(_timing.Ttl, _time, cancellationToken);
         PendingHeartbeat pending = new(heartbeat);
         if (!_waiting.Writer.TryWrite(pending))
         {
@@ -65,7 +65,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         try
         {
             // As long as a node waits over HTTP. What waited for a whole lease over the bus would look deaf beside its successors.
-            return await pending.Answered.WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
+            return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)
         {
@@ -74,7 +74,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         List<PendingHeartbeat> batch = [];
         try
@@ -160,7 +162,7 @@ internal sealed class HeartbeatIntake : BackgroundService
             return null;
         }
 
-        _busWorksSince = _bus.IsAlive ? _busWorksSince ?? _time.GetTimestamp() : null;
+        _busWorksSince = _isBusAlive() ? _busWorksSince ?? _time.GetTimestamp() : null;
         TimeSpan? busWorkedFor = _busWorksSince is { } since ? _time.GetElapsedTime(since) : null;
         TimeSpan ttl = _view.Ttls.GetValueOrDefault(heartbeat.Node, _timing.Ttl);
         (_hearing, string? deafness) = _hearing.Judge(heartbeat, ttl > _timing.Ttl ? ttl : _timing.Ttl, _timing.BusGrace, busWorkedFor);
@@ -173,9 +175,8 @@ internal sealed class HeartbeatIntake : BackgroundService
             usual.ToLookup(pending => (pending.Heartbeat.Node, pending.Heartbeat.Incarnation));
         // Of one life the newest counts.
         List<NodeHeartbeat> newest = [.. lives.Select(life => life.MaxBy(pending => pending.Heartbeat.Sequence)!.Heartbeat)];
-        await using DbConnection connection = await _database.OpenAsync(cancellationToken);
-        LeaseStore store = new(connection, null, _database.Dialect);
-        foreach (LeaseRow row in await store.RenewAsync(newest))
+        await using IQuorumConnection connection = await _store.OpenAsync(cancellationToken);
+        foreach (LeaseRow row in await connection.Leases.RenewAsync(newest))
         {
             _view.Renewals[row.Node] = (Fact.Silent(row), _time.GetTimestamp());
             foreach (PendingHeartbeat pending in lives[(row.Node, row.Incarnation)].Where(pending => pending.Heartbeat.Sequence == row.Sequence))
@@ -195,7 +196,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     }
 
     /// <summary>The second copy of a heartbeat, from the other path: answered from what is stored, without a transaction.</summary>
-    private async Task RepeatAsync(DbConnection connection, List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open)
+    private async Task RepeatAsync(IQuorumConnection connection, List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open)
     {
         List<PendingHeartbeat> copies = [.. usual.Where(open.Contains)];
         if (copies.Count == 0)
@@ -203,11 +204,10 @@ internal sealed class HeartbeatIntake : BackgroundService
             return;
         }
 
-        LeaseStore store = new(connection, null, _database.Dialect);
         (ArbiterState arbiter, Dictionary<NodeName, LeaseRow> rows) =
-            await store.ReadStateAndCurrentAsync(copies.Select(copy => copy.Heartbeat.Node).Distinct());
+            await connection.Leases.ReadStateAndCurrentAsync(copies.Select(copy => copy.Heartbeat.Node).Distinct());
         // These rows may come from a commit that the standby did not confirm. A failover would lose the grant (rule S14).
-        await _database.AwaitReplicationAsync(connection);
+        await connection.AwaitReplicationAsync();
         foreach (PendingHeartbeat copy in copies)
         {
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation
@@ -244,9 +244,9 @@ internal sealed class HeartbeatIntake : BackgroundService
 
     private async Task<HeartbeatAnswer?> DecideOnceAsync(NodeHeartbeat heartbeat, string? deafness, CancellationToken cancellationToken)
     {
-        await using DatabaseTransaction work = await _database.BeginAsync(cancellationToken);
-        LeaseStore store = new(work.Connection, work.Transaction, _database.Dialect);
-        ArbiterState arbiter = (await store.ReadStateAsync()).ToState();
+        await using IQuorumConnection work = await _store.BeginAsync(cancellationToken);
+        ILeaseStore store = work.Leases;
+        ArbiterState arbiter = (await store.ReadStateAsync()).State;
         LeaseRow? current = await store.FindCurrentAsync(heartbeat.Node);
         LeaseRow? own = current?.Incarnation == heartbeat.Incarnation ? current : await store.FindAsync(heartbeat.Node, heartbeat.Incarnation);
         AdmissionDecision decision = Admission.Decide(SituationOf(heartbeat, own, current, arbiter, deafness));
@@ -287,7 +287,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
     }
 
-    private static async Task<bool> AdmitAsync(LeaseStore store, AdmissionDecision.Admit admit, LeaseRow? current)
+    private static async Task<bool> AdmitAsync(ILeaseStore store, AdmissionDecision.Admit admit, LeaseRow? current)
     {
         if (admit.Ended is { } ended && (current is null || !await store.ChangeStateAsync(current, ended)))
         {

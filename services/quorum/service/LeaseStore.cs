@@ -15,12 +15,13 @@ namespace Quorate.Quorum.Service;
 /// <param name="connection">Open.</param>
 /// <param name="transaction">Null where each statement commits by itself.</param>
 /// <param name="dialect">Of the database.</param>
-internal sealed class LeaseStore(DbConnection connection, DbTransaction? transaction, SqlDialect dialect)
+internal sealed class LeaseStore(DbConnection connection, DbTransaction? transaction, SqlDialect dialect) : ILeaseStore
 {
     public const string SelectCurrent = $"SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 ORDER BY node";
 
-    public async Task<StateRecord> ReadStateAsync(bool forUpdate = false) => await connection.QuerySingleAsync<StateRecord>(
-        $"SELECT {StateRecord.Columns} FROM quorum_state WHERE id = 1{(forUpdate ? dialect.ForUpdate : "")}", transaction: transaction);
+    public async Task<StateRow> ReadStateAsync(bool forUpdate = false) => (await connection.QuerySingleAsync<StateRecord>(
+        $"SELECT {StateRecord.Columns} FROM quorum_state WHERE id = 1{(forUpdate ? dialect.ForUpdate : "")}", transaction: transaction))
+        .ToRow();
 
     public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync() =>
         Rows(await connection.QueryAsync<LeaseRecord>(SelectCurrent, transaction: transaction));
@@ -208,14 +209,14 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>A replica's own beat, and the arbiter's count with it.</summary>
     /// <returns>The arbiter with that count.</returns>
-    public Task<StateRecord> BeatAsync(string replica, DateTimeOffset now) => connection.QuerySingleAsync<StateRecord>(
+    public async Task<StateRow> BeatAsync(string replica, DateTimeOffset now) => (await connection.QuerySingleAsync<StateRecord>(
         $"""
         INSERT INTO quorum_replica_beat (replica, tie_breaker_beat, beat, beaten_at) VALUES (@replica, 1, 1, @now)
         ON CONFLICT (replica) DO UPDATE SET tie_breaker_beat = quorum_replica_beat.beat + 1,
             beat = quorum_replica_beat.beat + 1, beaten_at = excluded.beaten_at;
         UPDATE quorum_state SET sequence = sequence + 1 WHERE id = 1 RETURNING {StateRecord.Columns}
         """,
-        new { replica, now }, transaction);
+        new { replica, now }, transaction)).ToRow();
 
     /// <summary>True if a replica that ignores <c>quorumd</c> was active after the given time.</summary>
     public async Task<bool> HasLegacyReplicaAsync(DateTimeOffset since) => await connection.ExecuteScalarAsync<long>(
@@ -238,6 +239,17 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 Membership = JsonSerializer.Serialize(next.Membership, JsonSerializerOptions.Web),
             },
             transaction) == 1;
+
+    /// <summary>Stores the cluster lock and the drained nodes.</summary>
+    public Task RestrainAsync(ArbiterState state) => connection.ExecuteAsync(
+        "UPDATE quorum_state SET is_locked = @IsLocked, drained = @Drained, drain_requests = @DrainRequests WHERE id = 1",
+        new
+        {
+            IsLocked = state.IsLocked ? 1 : 0,
+            Drained = StateRecord.TextOf(state.Drained),
+            DrainRequests = JsonSerializer.Serialize(state.DrainRequests, JsonSerializerOptions.Web),
+        },
+        transaction);
 
     /// <summary>Rule S14: this database went back; nothing is granted until an operator accepts it. For the transaction of a beat, which has the row.</summary>
     public async Task DistrustAsync()

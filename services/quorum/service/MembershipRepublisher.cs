@@ -10,7 +10,9 @@ namespace Quorate.Quorum.Service;
 internal sealed class MembershipRepublisher(
     QuorumTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
 {
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {

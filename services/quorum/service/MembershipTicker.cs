@@ -5,9 +5,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
-using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
-using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
@@ -16,6 +14,7 @@ using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
 
@@ -24,13 +23,13 @@ namespace Quorate.Quorum.Service;
 /// read, together with the messages it causes, so that several replicas may come to the same conclusion and only one acts.
 /// </summary>
 internal sealed class MembershipTicker(
-    IDatabase database, UnitOfWorkFactory units, ConfigurationInForce configuration, QuorumTiming timing, QuorateOptions options,
-    FailsafeReporter failsafe,
-    ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, MessageRaiser raiser, TimeProvider time, ILogger<MembershipTicker> logger) : BackgroundService
+    IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, QuorateOptions options, FailsafeReporter failsafe,
+    ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, TimeProvider time, ILogger<MembershipTicker> logger)
+    : BackgroundService
 {
     private const string Component = "quorum";
 
-    private readonly IDatabase _beats = database.Reserve(connectionsMax: 2, timing.Ttl);
+    private readonly IQuorumStore _beats = store.Reserve(connectionsMax: 2, timing.Ttl);
     private readonly long _begun = failsafe.Begun;
     private Watch _watch = Watch.Nothing;
     private FenceDeferral _deferral = new(options.Replica, timing);
@@ -46,7 +45,9 @@ internal sealed class MembershipTicker(
 
     private TimeSpan Monotonic => time.GetElapsedTime(_begun);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
@@ -127,15 +128,13 @@ internal sealed class MembershipTicker(
     {
         TimeSpan beganAt = Monotonic;
         ArbiterSight highest = view.Highest;
-        await using DatabaseTransaction work = await _beats.BeginAsync(cancellationToken);
-        LeaseStore store = new(work.Connection, work.Transaction, _beats.Dialect);
-        StateRecord state = await store.BeatAsync(options.Replica, time.GetUtcNow());
-        ArbiterState beaten = state.ToState();
+        await using IQuorumConnection work = await _beats.BeginAsync(cancellationToken);
+        (ArbiterState beaten, MembershipChanged? membership) = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
         bool hasGoneBack = beaten.IsTrusted && highest.IsAheadBefore(beaten);
         if (hasGoneBack)
         {
             // With the beat: nobody sees a count that goes on as if nothing had been forgotten.
-            await store.DistrustAsync();
+            await work.Leases.DistrustAsync();
         }
 
         // At once, for the beat holds the one row that every replica needs: should this process be frozen before, all would wait for it.
@@ -145,18 +144,17 @@ internal sealed class MembershipTicker(
             await SayItWentBackAsync(beaten, highest, cancellationToken);
         }
 
-        TickRows rows = await TickRows.ReadAsync(work.Connection);
+        TickRows rows = await work.ReadTickAsync();
         if (rows.ConfigurationDigest != configuration.Current.Digest)
         {
-            await new ConfigurationStore(work.Connection, null).RefreshAsync(configuration);
+            await work.RefreshAsync(configuration);
         }
 
-        IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await new FenceStore(work.Connection, null).ReadOpenAsync() : [];
-        await ReadFenceDevicesAsync(work.Connection, rows);
-        IReadOnlyList<MaintenanceRequest> requests =
-            rows.MaintenanceRequests > 0 ? await new MaintenanceStore(work.Connection, null).ReadOpenAsync() : [];
+        IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await work.Fences.ReadOpenAsync() : [];
+        await ReadFenceDevicesAsync(work, rows);
+        IReadOnlyList<MaintenanceRequest> requests = rows.MaintenanceRequests > 0 ? await work.ReadMaintenanceRequestsAsync() : [];
         _hasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
-            && await new LeaseStore(work.Connection, null, _beats.Dialect).HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
+            && await work.Leases.HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
         Reading reading = new()
         {
             BeganAt = beganAt,
@@ -166,16 +164,16 @@ internal sealed class MembershipTicker(
             Rows = rows.Leases,
             Fences = [.. fences],
         };
-        reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work.Connection);
-        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.ToMembership(), requests);
+        reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work);
+        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, membership, requests);
     }
 
-    private async Task ReadFenceDevicesAsync(DbConnection connection, TickRows rows)
+    private async Task ReadFenceDevicesAsync(IQuorumConnection connection, TickRows rows)
     {
         bool hasDevices = configuration.Current.Nodes.Any(node => node.HasFenceDevice);
         bool mayBeFencing = hasDevices && rows.OpenFences > 0;
-        view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await new FenceStore(connection, null).ReadRunningAsync()] : [], Monotonic);
-        _fenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await new FenceWarningStore(connection, null).ReadAsync() : [];
+        view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await connection.Fences.ReadRunningAsync()] : [], Monotonic);
+        _fenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await connection.ReadFenceWarningsAsync() : [];
     }
 
     private MembershipTransition? Evaluate(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>
@@ -198,46 +196,47 @@ internal sealed class MembershipTicker(
     {
         List<LeaseRow> stored = [];
         MembershipTransition? next = null;
-        StateRecord state = new();
+        StateRow state = StateRow.New;
         ImmutableArray<LeaseRow> rows = [];
         using GenerationSpans spans = new();
-        await units.Create().RunAsync(
-            async (work, token) =>
+        await store.RunAsync(
+            async work =>
             {
-                LeaseStore store = new(work.Connection, work.Transaction, work.Dialect);
-                state = await store.ReadStateAsync(forUpdate: true);
+                ILeaseStore leases = work.Leases;
+                state = await leases.ReadStateAsync(forUpdate: true);
                 // Another replica may count by a newer one already; two that disagreed would undo each other's generations.
-                await new ConfigurationStore(work.Connection, work.Transaction).RefreshAsync(configuration);
+                await work.RefreshAsync(configuration);
                 foreach (LeaseRow change in changes)
                 {
-                    if (await store.ChangeStateAsync(reading.Rows.Single(row => row.Node == change.Node), change))
+                    if (await leases.ChangeStateAsync(reading.Rows.Single(row => row.Node == change.Node), change))
                     {
                         stored.Add(change);
                         if (change.State == LeaseState.Lost)
                         {
-                            await spans.LostAsync(store, change);
+                            await spans.LostAsync(leases, change);
                         }
                     }
                 }
 
-                rows = [.. await store.ReadCurrentAsync()];
-                MembershipChanged? before = state.ToMembership();
-                next = Evaluate(state.ToState(), before, rows);
+                rows = [.. await leases.ReadCurrentAsync()];
+                MembershipChanged? before = state.Membership;
+                next = Evaluate(state.State, before, rows);
                 if (next is null)
                 {
                     return;
                 }
 
-                using Activity? span = GenerationSpans.Begin(await GenerationSpans.CausesAsync(store, before, next.Membership), next);
-                next = next with { Membership = next.Membership with { Trace = Traces.Here, DatabaseCreatedAt = await DatabaseOrigin.ReadAsync(work) } };
-                if (await store.AdvanceAsync(state.Generation, next))
+                using Activity? span = GenerationSpans.Begin(await GenerationSpans.CausesAsync(leases, before, next.Membership), next);
+                long createdAt = await work.ReadDatabaseCreatedAtAsync();
+                next = next with { Membership = next.Membership with { Trace = Traces.Here, DatabaseCreatedAt = createdAt } };
+                if (await leases.AdvanceAsync(state.State.Generation, next))
                 {
                     await PublishAsync(work, next);
                 }
             },
             cancellationToken);
         // Only now: what was not committed must not be told to anybody.
-        view.Show(next?.Arbiter ?? state.ToState(), next?.Membership ?? state.ToMembership(), rows);
+        view.Show(next?.Arbiter ?? state.State, next?.Membership ?? state.Membership, rows);
         Tell(stored, next);
         if (stored.Count > 0)
         {
@@ -246,19 +245,18 @@ internal sealed class MembershipTicker(
         }
     }
 
-    private async Task PublishAsync(UnitOfWork work, MembershipTransition next)
+    private static async Task PublishAsync(IQuorumTransaction work, MembershipTransition next)
     {
-        await work.Outbox.PublishAsync(next.Membership, Component);
+        await work.PublishAsync(next.Membership, Component);
         if (next.HasFormed)
         {
-            await work.Outbox.PublishAsync(new QuorumFormed { Generation = next.Arbiter.Generation }, Component);
+            await work.PublishAsync(new QuorumFormed { Generation = next.Arbiter.Generation }, Component);
         }
 
         if (next.HasDissolved)
         {
-            await work.Outbox.PublishAsync(new QuorumDissolved { Generation = next.Arbiter.Generation }, Component);
-            await raiser.RaiseAsync(
-                work, (int)CatalogueMessage.QuorumDissolved, MessageText.Format(CatalogueMessage.QuorumDissolved), Component);
+            await work.PublishAsync(new QuorumDissolved { Generation = next.Arbiter.Generation }, Component);
+            await work.RaiseAsync(CatalogueMessage.QuorumDissolved, node: null);
         }
     }
 
@@ -288,13 +286,11 @@ internal sealed class MembershipTicker(
         ArbiterSight standing = ArbiterSight.Of(beaten);
         (string stored, string seen) = (standing.ToString(), highest.ToString());
         logger.ArbiterWentBack(stored, seen);
-        await units.Create().RunAsync(
-            async (work, _) =>
+        await store.RunAsync(
+            async work =>
             {
-                LeaseStore store = new(work.Connection, work.Transaction, work.Dialect);
-                await store.NoteArbiterAsync("went back", standing, highest, $"noticed by {options.Replica}", time.GetUtcNow());
-                await raiser.RaiseAsync(
-                    work, (int)CatalogueMessage.ArbiterWentBack, MessageText.Format(CatalogueMessage.ArbiterWentBack, stored, seen), Component);
+                await work.Leases.NoteArbiterAsync("went back", standing, highest, $"noticed by {options.Replica}", time.GetUtcNow());
+                await work.RaiseAsync(CatalogueMessage.ArbiterWentBack, node: null, stored, seen);
             },
             cancellationToken);
     }

@@ -15,7 +15,7 @@ internal sealed class PendingHeartbeat(NodeHeartbeat heartbeat)
     public bool IsAbandoned => _isAbandoned;
 
     /// <summary>Null when it could not be stored: there is no answer, and the node asks again.</summary>
-    public Task<HeartbeatAnswer?> Answered => _answer.Task;
+    public async Task<HeartbeatAnswer?> AnsweredAsync() => await _answer.Task;
 
     public void Abandon() => _isAbandoned = true;
 

@@ -9,13 +9,14 @@ using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Service.Arbiter;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
 
@@ -76,23 +77,28 @@ public static class QuorumHost
             .Handler<HeartbeatHandler, NodeHeartbeat>()
             .Handler<RequestMembershipHandler, RequestMembership>()
             .Bounds(Prefetch, Concurrency));
-        services.AddQuorateFanOut("quorum.arbiter", endpoint => endpoint.Handler<ArbiterSeenHandler, ArbiterSeen>());
-        services.AddSingleton(new ConfigurationInForce(cluster, text));
+        services.AddQuorateFanOut("quorum.arbiter", endpoint => endpoint.Handler<PeerPositionHandler, ArbiterSeen>());
+        services.AddSingleton(new ActiveConfiguration(cluster, text));
         services.AddHostedService<ConfigurationStartup>();
         services.AddSingleton(timing);
-        ArbiterFile file = new(options.StateDirectory);
+        PositionFile file = new(options.StateDirectory);
         ArbiterSight remembered = file.Read();
-        services.AddSingleton(file);
+        services.AddSingleton<IQuorumStore, SqlQuorumStore>();
+        services.AddSingleton<IPositionFile>(file);
         services.AddSingleton(_ =>
         {
             ReplicaView view = new();
             view.Note(remembered);
             return view;
         });
-        services.AddSingleton<ArbiterKeeper>();
-        services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<ArbiterKeeper>());
+        services.AddSingleton<PositionKeeper>();
+        services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<PositionKeeper>());
         services.AddSingleton<IGaugeSource, QuorumGauges>();
-        services.AddSingleton<HeartbeatIntake>();
+        services.AddSingleton(static provider =>
+        {
+            BusProbe probe = provider.GetRequiredService<BusProbe>();
+            return ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe.IsAlive);
+        });
         AddFencing(services, options);
         services.AddSingleton<MaintenanceAnswers>();
         services.AddSingleton<OrderKeeper>();
@@ -104,7 +110,7 @@ public static class QuorumHost
         services.AddHostedService<MembershipRepublisher>();
         services.AddSingleton<ReplicaReporter>().AddHostedService(provider => provider.GetRequiredService<ReplicaReporter>());
         services.AddHostedService<RecordCleaning>();
-        services.AddHostedService(provider => provider.GetRequiredService<ArbiterKeeper>());
+        services.AddHostedService(provider => provider.GetRequiredService<PositionKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);
         AddFailsafe(builder, options, firstOwn);
     }
@@ -112,7 +118,7 @@ public static class QuorumHost
     private static void AddFencing(IServiceCollection services, QuorateOptions options)
     {
         services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
-        services.AddSingleton<FenceAgents>();
+        services.AddSingleton<IFenceAgents, FenceAgents>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();
         services.AddHostedService<FenceMonitor>();
@@ -137,7 +143,7 @@ public static class QuorumHost
 
         // Not options.Replica, whose default changes with every process.
         string name = builder.Configuration[$"{QuorateOptions.Section}:{nameof(QuorateOptions.Replica)}"] ?? QuorumTables.Prefix;
-        services.AddSingleton(_ => new FailsafeFiles(options.StateDirectory, name));
+        services.AddSingleton<IFailsafeFiles>(_ => new FailsafeFiles(options.StateDirectory, name));
         services.AddSingleton<FailsafeKeeper>();
         services.AddSingleton<FailsafeReporter>();
         services.AddSingleton<FailsafeResponder>();

@@ -17,7 +17,9 @@ internal sealed class ReplicaReporter(
     public Task PublishAsync(FenceCheckReport? fenceCheck, CancellationToken cancellation) =>
         bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status(), FenceCheck = fenceCheck }, cancellation);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
@@ -8,12 +9,13 @@ using Quorate.Quorum.Core.Fencing;
 namespace Quorate.Quorum.Service;
 
 /// <summary>What this replica knows at the moment, for answers and for its own tasks. A hint: the rows decide.</summary>
-internal sealed class ReplicaView : IDisposable
+internal sealed class ReplicaView
 {
     private readonly Lock _lock = new();
-    private readonly SemaphoreSlim _kicks = new(0, 1);
+    private readonly Channel<bool> _kicks = Channel.CreateBounded<bool>(1);
     private readonly TaskCompletionSource _firstLook = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _nextLook = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task? _firstLookRelay;
     private ArbiterSight _highest;
     private bool _renewalsFailed;
 
@@ -36,7 +38,7 @@ internal sealed class ReplicaView : IDisposable
         {
             lock (_lock)
             {
-                return _nextLook.Task;
+                return RelayAsync(_nextLook.Task);
             }
         }
     }
@@ -143,32 +145,29 @@ internal sealed class ReplicaView : IDisposable
     }
 
     /// <summary>Something changed: evaluate now instead of at the next tick. Many kicks before that are one.</summary>
-    public void Kick()
-    {
-        try
-        {
-            _kicks.Release();
-        }
-        catch (SemaphoreFullException)
-        {
-            // A kick is waiting to be seen: it covers this one.
-        }
-    }
+    public void Kick() => _kicks.Writer.TryWrite(true);
 
     /// <summary>When the next look at the database begins, unless something happens before; null during one.</summary>
     public DateTimeOffset? LooksAgainAt { get; private set; }
 
     public async Task WaitForTickAsync(TimeSpan interval, TimeProvider time, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task kick = _kicks.WaitAsync(either.Token);
-        Task tick = Task.Delay(interval, time, either.Token);
+        using ITimer tick = time.CreateTimer(_ => Kick(), null, interval, Timeout.InfiniteTimeSpan);
         LooksAgainAt = time.GetUtcNow() + interval;
-        await Task.WhenAny(kick, tick);
-        await either.CancelAsync();
-        LooksAgainAt = null;
-        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            await _kicks.Reader.ReadAsync(cancellationToken);
+        }
+        finally
+        {
+            LooksAgainAt = null;
+        }
     }
 
-    public void Dispose() => _kicks.Dispose();
+    /// <exception cref="TimeoutException"><see cref="FirstLook"/> did not end in time.</exception>
+    public Task WaitForFirstLookAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken) =>
+        (_firstLookRelay ??= RelayAsync(FirstLook)).WaitAsync(timeout, time, cancellationToken);
+
+    // WaitAsync on the signal itself would continue on the thread pool, outside the caller's synchronization context.
+    private static async Task RelayAsync(Task signal) => await signal;
 }

@@ -16,7 +16,7 @@ internal sealed class TickRows
             (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests
         """;
 
-    public ImmutableArray<LeaseRow> Leases { get; private set; }
+    public ImmutableArray<LeaseRow> Leases { get; set; }
 
     public string? ConfigurationDigest { get; set; }
 

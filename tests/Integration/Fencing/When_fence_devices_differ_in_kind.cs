@@ -146,11 +146,7 @@ public sealed class When_fence_devices_differ_in_kind : IDisposable
         Assert.Equal(["a monitor", "a status"], _sandbox.Calls.Distinct());
     }
 
-    public void Dispose()
-    {
-        _sandbox.Dispose();
-        _view.Dispose();
-    }
+    public void Dispose() => _sandbox.Dispose();
 
     private async Task UntilFencedAsync(QuorumReplica replica)
     {

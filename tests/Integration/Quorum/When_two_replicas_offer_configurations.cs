@@ -24,7 +24,7 @@ public sealed class When_two_replicas_offer_configurations(RealEngines engines) 
         await using IDatabase database = await MigratedAsync(engine);
         await using DbConnection connection = await database.OpenAsync();
         ConfigurationStore store = new(connection, null);
-        ConfigurationInForce own = new(Read(3, "a").Configuration, Read(3, "a").Text);
+        ActiveConfiguration own = new(Read(3, "a").Configuration, Read(3, "a").Text);
 
         bool[] taken =
         [
@@ -48,7 +48,7 @@ public sealed class When_two_replicas_offer_configurations(RealEngines engines) 
     {
         await using IDatabase database = await MigratedAsync(engine);
         await using DbConnection connection = await database.OpenAsync();
-        ConfigurationInForce own = new(Read(3, "a").Configuration, Read(3, "a").Text);
+        ActiveConfiguration own = new(Read(3, "a").Configuration, Read(3, "a").Text);
 
         Assert.False(await new ConfigurationStore(connection, null).RefreshAsync(own));
         Assert.Equal(3, own.Current.Version);

@@ -157,7 +157,7 @@ public sealed class When_two_replicas_store_leases(RealEngines engines) : IClass
             bool isSecond = await store.AdvanceAsync(0, Generation(1));
 
             Assert.Equal((true, false), (isFirst, isSecond));
-            Assert.Equal(1, (await store.ReadStateAsync()).Generation);
+            Assert.Equal(1, (await store.ReadStateAsync()).State.Generation);
         });
     }
 

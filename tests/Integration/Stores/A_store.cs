@@ -220,13 +220,53 @@ public abstract class A_store : IAsyncLifetime
                 ? Admission.Renewed(lease, heartbeat, arbiter)
                 : null;
 
-            (LeaseRow? said, LeaseRow stored) = await Store.RenewAsync(lease, arbiter, heartbeat);
+            await Store.WithLeaseAsync(lease, arbiter, async leases =>
+            {
+                LeaseRow? said = (await leases.RenewAsync([heartbeat])).SingleOrDefault();
 
-            Assert.True(expected == said, $"{lease}\n{arbiter}\n{heartbeat}\nexpected {expected}\nbut was {said}");
-            Assert.Equal(expected ?? lease, stored);
+                Assert.True(expected == said, $"{lease}\n{arbiter}\n{heartbeat}\nexpected {expected}\nbut was {said}");
+                Assert.Equal([expected ?? lease], await leases.ReadCurrentAsync());
+            });
             granted += expected?.GrantedSequence == heartbeat.Sequence ? 1 : 0;
         }
         Assert.InRange(granted, 3, 1000);
+    }
+
+    [Theory, Trait("Rule", "S3"), Trait("Rule", "S5")]
+    [InlineData(LeaseState.Lost, LeaseState.Live, "a", 10, 10, true)]
+    [InlineData(LeaseState.Lost, LeaseState.Live, "a", 9, 10, false)]
+    [InlineData(LeaseState.Fenced, LeaseState.Live, "a", 9, 10, true)]
+    [InlineData(LeaseState.Fenced, LeaseState.Live, "a", 10, 9, false)]
+    [InlineData(LeaseState.Fenced, LeaseState.Lost, "a", 10, 10, false)]
+    [InlineData(LeaseState.Fenced, LeaseState.Live, "b", 10, 10, false)]
+    public Task A_lease_changes_state_only_if_it_is_as_it_was_read(
+        LeaseState next, LeaseState state, string incarnation, long sequence, long granted, bool changes)
+    {
+        LeaseRow stored = Lease(LeaseState.Live, grantedIn: 7);
+        LeaseRow seen = stored with { State = state, Incarnation = new(incarnation), Sequence = sequence, GrantedSequence = granted };
+
+        return Store.WithLeaseAsync(stored, ArbiterState.New, async leases =>
+        {
+            Assert.Equal(changes, await leases.ChangeStateAsync(seen, seen.Become(next, Noon, "why")));
+            Assert.Equal([changes ? stored.Become(next, Noon, "why") : stored], await leases.ReadCurrentAsync());
+        });
+    }
+
+    [Fact, Trait("Rule", "S14")]
+    public Task Only_the_untrusted_era_is_accepted_and_its_leases_are_withdrawn()
+    {
+        LeaseRow stored = Lease(LeaseState.Live, grantedIn: 0);
+
+        return Store.WithLeaseAsync(stored, ArbiterState.New with { IsQuorate = true }, async leases =>
+        {
+            Assert.False(await leases.AcceptAsync(fromEra: 1, toEra: 3));
+            await leases.DistrustAsync();
+            Assert.False(await leases.AcceptAsync(fromEra: 2, toEra: 3));
+            Assert.True(await leases.AcceptAsync(fromEra: 1, toEra: 3));
+
+            Assert.True((await leases.ReadStateAsync()).State is { Era: 3, IsTrusted: true, IsQuorate: false });
+            Assert.Equal([stored with { IsSelfFencing = false, GrantedIn = LeaseRow.ForgottenFormation }], await leases.ReadCurrentAsync());
+        });
     }
 
     private static IEnumerable<(LeaseRow Lease, ArbiterState Arbiter, NodeHeartbeat Heartbeat)> Renewals()

@@ -1,5 +1,5 @@
-using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Service;
 
 namespace Quorate.Tests.Integration.Stores;
 
@@ -22,7 +22,6 @@ internal interface IStoreUnderTest : IAsyncDisposable
     /// <summary>Takes the lock of the evaluation, and lets it go again: the token is stale once this was called a second time.</summary>
     Task<long> TakeTokenAsync();
 
-    /// <summary>Stores a lease and the arbiter, and renews by one statement.</summary>
-    /// <returns>What the statement said, and the row as it is stored then.</returns>
-    Task<(LeaseRow? Said, LeaseRow Stored)> RenewAsync(LeaseRow lease, ArbiterState arbiter, NodeHeartbeat heartbeat);
+    /// <summary>Stores a lease and the quorum state, and runs statements on them in one transaction.</summary>
+    Task WithLeaseAsync(LeaseRow lease, ArbiterState arbiter, Func<ILeaseStore, Task> use);
 }

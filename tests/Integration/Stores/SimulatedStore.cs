@@ -1,8 +1,8 @@
-using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation;
-using Quorate.Tests.Simulation.Arbiter;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Placing;
 
 namespace Quorate.Tests.Integration.Stores;
@@ -41,12 +41,18 @@ internal sealed class SimulatedStore : IStoreUnderTest
         return taken[0];
     }
 
-    public async Task<(LeaseRow? Said, LeaseRow Stored)> RenewAsync(LeaseRow lease, ArbiterState arbiter, NodeHeartbeat heartbeat)
+    public Task WithLeaseAsync(LeaseRow lease, ArbiterState arbiter, Func<ILeaseStore, Task> use)
     {
-        _store.Plant(ArbiterRow.Key, new ArbiterRow(arbiter, null));
+        _store.Plant(LeaseTable.StateKey, new StateRow(arbiter, null));
         _store.Plant(NodeLeases.KeyOf(lease.Node), NodeLeases.None.With(lease));
-        LeaseRow? said = (await StepAsync(() => new[] { RenewAsync(heartbeat) }))[0];
-        return (said, _store.Peek<NodeLeases>(NodeLeases.KeyOf(lease.Node))!.Current!); // both planted above
+        return StepAsync(() => new[] { UseAsync() });
+
+        async Task<bool> UseAsync()
+        {
+            using Session session = new(_store, NextLife(), beginsTransaction: true);
+            await use(new LeaseTable(_world, session, [lease.Node]));
+            return true;
+        }
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
@@ -54,6 +60,7 @@ internal sealed class SimulatedStore : IStoreUnderTest
     /// <summary>On a thread of the pool, where no context puts continuations elsewhere: the world has one thread.</summary>
     private Task<IReadOnlyList<T>> StepAsync<T>(Func<Task<T>[]> begin) => Task.Run<IReadOnlyList<T>>(async () =>
     {
+        _world.MoveToCurrentThread();
         Task<T>[] running = begin();
         while (running.Any(task => !task.IsCompleted))
         {
@@ -62,14 +69,6 @@ internal sealed class SimulatedStore : IStoreUnderTest
         Assert.Empty(_world.Violations);
         return await Task.WhenAll(running);
     });
-
-    private async Task<LeaseRow?> RenewAsync(NodeHeartbeat heartbeat)
-    {
-        using Transaction work = _store.Begin(NextLife());
-        LeaseRow? renewed = await NodeLeases.RenewAsync(work, heartbeat, isAnySequence: false);
-        await work.CommitAsync();
-        return renewed;
-    }
 
     private async Task<Exception?> RunAsync(Func<IStoreWork, Task> body)
     {

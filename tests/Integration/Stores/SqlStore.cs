@@ -75,7 +75,7 @@ internal sealed class SqlStore : IStoreUnderTest
         return handle.FencingToken;
     }
 
-    public async Task<(LeaseRow? Said, LeaseRow Stored)> RenewAsync(LeaseRow lease, ArbiterState arbiter, NodeHeartbeat heartbeat)
+    public async Task WithLeaseAsync(LeaseRow lease, ArbiterState arbiter, Func<ILeaseStore, Task> use)
     {
         await using DbConnection connection = await _database.OpenAsync();
         // Never committed: some thousand combinations would wait for the disk each.
@@ -97,8 +97,7 @@ internal sealed class SqlStore : IStoreUnderTest
             },
             transaction);
         await store.AdmitAsync(lease);
-        LeaseRow? said = (await store.RenewAsync([heartbeat])).SingleOrDefault();
-        return (said, (await store.ReadCurrentAsync()).Single());
+        await use(store);
     }
 
     public async ValueTask DisposeAsync()

@@ -13,6 +13,7 @@ internal sealed class Store
     private readonly Dictionary<string, Queue<(Transaction Waiter, TaskCompletionSource Granted)>> _waiting = [];
     private readonly List<Transaction> _open = [];
     private readonly List<Envelope> _outbox = [];
+    private readonly List<(Life Sender, TaskCompletionSource Filled)> _idleSenders = [];
     private readonly World _world;
     private readonly Network _network;
 
@@ -72,7 +73,7 @@ internal sealed class Store
         }
 
         _outbox.Clear();
-        _outbox.AddRange(kept.Outbox);
+        AddToOutbox(kept.Outbox);
     }
 
     public Transaction Begin(Life life)
@@ -114,9 +115,14 @@ internal sealed class Store
 
     public async Task<bool> LockAsync(Transaction transaction, string key, bool isPatient)
     {
+        if (!transaction.IsOpen)
+        {
+            throw new StoreGoneException("the session is gone");
+        }
+
         if (!_locks.TryGetValue(key, out Transaction? holder))
         {
-            _locks[key] = transaction;
+            Grant(key, transaction);
             return true;
         }
 
@@ -147,12 +153,24 @@ internal sealed class Store
             _rows[key] = row;
         }
 
-        _outbox.AddRange(sent);
+        AddToOutbox(sent);
         Release(transaction);
         if (_world.Chance.PerThousand(UnknownCommits))
         {
             throw new StoreGoneException("committed, and the session ended before it could say so");
         }
+    }
+
+    /// <summary>Ends once the outbox has a message.</summary>
+    public Task WaitForOutboxAsync(Life sender)
+    {
+        if (_outbox.Count > 0)
+        {
+            return Task.CompletedTask;
+        }
+
+        _idleSenders.Add((sender, new TaskCompletionSource()));
+        return _idleSenders[^1].Filled.Task;
     }
 
     public void Sent(Envelope envelope) => _outbox.Remove(envelope);
@@ -165,11 +183,27 @@ internal sealed class Store
         }
 
         transaction.Close();
-        foreach (string key in _locks.Where(held => held.Value == transaction).Select(held => held.Key).Order(StringComparer.Ordinal).ToList())
+        foreach (string key in transaction.Locks)
         {
             _locks.Remove(key);
             PassOn(key);
         }
+    }
+
+    private void AddToOutbox(IReadOnlyList<Envelope> envelopes)
+    {
+        if (envelopes.Count > 0)
+        {
+            _outbox.AddRange(envelopes);
+            _idleSenders.ForEach(idle => _world.After(0, idle.Sender, idle.Filled.SetResult));
+            _idleSenders.Clear();
+        }
+    }
+
+    private void Grant(string key, Transaction transaction)
+    {
+        _locks[key] = transaction;
+        transaction.Locks.Add(key);
     }
 
     private void PassOn(string key)
@@ -178,7 +212,7 @@ internal sealed class Store
         {
             if (next.Waiter.IsOpen && !next.Granted.Task.IsCompleted)
             {
-                _locks[key] = next.Waiter;
+                Grant(key, next.Waiter);
                 _world.After(0, next.Waiter.Life, () => next.Granted.TrySetResult());
                 return;
             }

@@ -14,6 +14,11 @@ internal sealed class Transaction(Store store, Life life) : IDisposable
 
     public bool IsOpen { get; private set; } = true;
 
+    /// <summary>Only by <see cref="Store"/>.</summary>
+    public List<string> Locks { get; } = [];
+
+    public bool HasWritten => _written.Count > 0;
+
     /// <summary>Which of the server's sessions this is in.</summary>
     public long Sessions { get; } = store.Sessions;
 

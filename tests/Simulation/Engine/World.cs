@@ -12,7 +12,7 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
 {
     private readonly PriorityQueue<Event, (long At, long Order)> _events = new();
     private readonly List<Event> _held = [];
-    private readonly int _thread = Environment.CurrentManagedThreadId;
+    private int _thread = Environment.CurrentManagedThreadId;
     private long _order;
 
     public Chance Chance { get; } = new(seed);
@@ -91,6 +91,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
             Died?.Invoke(life);
         }
     }
+
+    /// <summary>Lets the calling thread run this world from now on.</summary>
+    public void MoveToCurrentThread() => _thread = Environment.CurrentManagedThreadId;
 
     public void Pause(Life life) => life.Pause(true);
 

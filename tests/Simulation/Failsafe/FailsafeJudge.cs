@@ -1,8 +1,9 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core.Failsafe;
-using Quorate.Tests.Simulation.Arbiter;
+using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 
 namespace Quorate.Tests.Simulation.Failsafe;
 
@@ -54,11 +55,12 @@ internal sealed class FailsafeJudge
     {
         foreach (FailsafeReport report in ((after as StoredReports)?.All ?? []).Where(_reports.Add))
         {
+            _cluster.World.Tell($"{transaction.Life}: reports {report.Subject}");
             CheckReport(report, _cluster.Installations[transaction.Life.Host]);
         }
 
         if (_cluster is { World.HasFailsafe: true, TimeFences: true }
-            && before is ArbiterRow old && after is ArbiterRow next && next.State.Era > old.State.Era
+            && before is StateRow old && after is StateRow next && next.State.Era > old.State.Era
             && _cluster.AllMachines.FirstOrDefault(machine => machine.LeasedIncarnation is not null) is { } holder)
         {
             _cluster.World.Violate($"a restored database is accepted while {holder.Incarnation} holds a lease");

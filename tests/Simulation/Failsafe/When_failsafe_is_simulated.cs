@@ -13,7 +13,7 @@ public sealed class When_failsafe_is_simulated
         Campaign campaign = new(
             Mutation.None, hasSlowEvaluators: false,
             "leaves failsafe", "replica set shrinks", "replica set cleared", "reports lease", "reports era", "failsafe permits no start",
-            "an old version may not fence", "replaced by a replica with a new ID", "alone reaches the database");
+            "time_fencing_needs_an_upgraded_replica", "replaced by a replica with a new ID", "alone reaches the database");
 
         campaign.Run(Schedule.FirstFailsafeSeed, Schedules, stopsAtFirst: false);
 

@@ -103,10 +103,10 @@ internal sealed class ExecutorProcess
             _cluster.Bus.Publish(_machine.Host, new Envelope("quorum", heartbeat));
         }
 
-        foreach (Arbiter.QuorumReplica replica in _cluster.QuorumReplicas)
+        foreach (Leasing.QuorumReplica replica in _cluster.QuorumReplicas)
         {
             Life life = replica.Life;
-            _cluster.Network.Post(_machine.Host, life, AnswerLagMax, () => replica.Failsafe.Hear(heartbeat, answer =>
+            _cluster.Network.Post(_machine.Host, life, AnswerLagMax, () => replica.Hear(heartbeat, answer =>
                 _cluster.Network.Post(life.Host, Life, AnswerLagMax, () => Take(answer, overBus: false))));
         }
     }

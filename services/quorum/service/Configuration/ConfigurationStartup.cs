@@ -8,8 +8,8 @@ namespace Quorate.Quorum.Service.Configuration;
 /// there is none: whether a newer one may come into force depends on what runs, which a scheduler knows. It publishes what it took.
 /// </summary>
 internal sealed class ConfigurationStartup(
-    UnitOfWorkFactory units, ConfigurationInForce configuration, QuorateOptions options, TimeProvider time, ILogger<ConfigurationStartup> logger)
-    : IHostedService
+    UnitOfWorkFactory units, ActiveConfiguration configuration, QuorateOptions options, TimeProvider time,
+    ILogger<ConfigurationStartup> logger) : IHostedService
 {
     public Task StartAsync(CancellationToken cancellationToken) => units.Create().RunAsync(
         async (work, _) =>

@@ -15,7 +15,7 @@ internal sealed class ConfigurationStore(DbConnection connection, DbTransaction?
 
     /// <summary>Makes a replica follow what is stored.</summary>
     /// <returns>True when that was another one than before.</returns>
-    public async Task<bool> RefreshAsync(ConfigurationInForce inForce)
+    public async Task<bool> RefreshAsync(ActiveConfiguration inForce)
     {
         if (await NewestDigestAsync() is not { } digest || digest == inForce.Current.Digest)
         {

@@ -11,7 +11,7 @@ namespace Quorate.Quorum.Service.Failsafe;
 /// <summary>A replica's ID and known leases in its state directory.</summary>
 /// <param name="directory">Of this replica alone; empty when it has none.</param>
 /// <param name="name">The configured replica name. It is part of the ID, so that a cloned machine with a new name has a new ID.</param>
-internal sealed class FailsafeFiles(string directory, string name) : IDisposable
+internal sealed class FailsafeFiles(string directory, string name) : IFailsafeFiles, IDisposable
 {
     private const int NameLengthMax = 100;
     private const int TokenLength = 12;
@@ -58,17 +58,19 @@ internal sealed class FailsafeFiles(string directory, string name) : IDisposable
             entry.Node, entry.Incarnation, entry.GrantedIn, entry.Ttl, entry.StopTime, ReplicaSet.Parse(entry.Replicas), entry.IsOpen))]
         : [];
 
-    public void WriteLeases(ImmutableArray<KnownLease> leases) => DurableFile.Write(LeasesPath, JsonSerializer.SerializeToUtf8Bytes(
-        leases.Select(lease => new Entry(
-            lease.Node, lease.Incarnation, lease.GrantedIn, lease.Ttl, lease.StopTime, lease.Replicas.ToString(), lease.IsOpen)),
-        Json));
+    public Task WriteLeasesAsync(ImmutableArray<KnownLease> leases) => Task.Run(() =>
+    {
+        IEnumerable<Entry> entries = leases.Select(lease => new Entry(
+            lease.Node, lease.Incarnation, lease.GrantedIn, lease.Ttl, lease.StopTime, lease.Replicas.ToString(), lease.IsOpen));
+        DurableFile.Write(LeasesPath, JsonSerializer.SerializeToUtf8Bytes(entries, Json));
+    });
 
     /// <summary>Truncates the file, which needs no free space. After a restart the replica then extends no lease from it.</summary>
-    public void ClearLeases()
+    public Task ClearLeasesAsync() => Task.Run(() =>
     {
         using FileStream file = new(LeasesPath, FileMode.Create, FileAccess.Write);
         file.Flush(flushToDisk: true);
-    }
+    });
 
     public void Dispose() => _lockedId?.Dispose();
 

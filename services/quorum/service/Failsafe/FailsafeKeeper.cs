@@ -12,13 +12,13 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
 {
     private readonly Channel<bool> _saveRequests = Channel.CreateBounded<bool>(1);
     private readonly Lock _gate = new();
-    private readonly FailsafeFiles _files;
+    private readonly IFailsafeFiles _files;
     private readonly TimeProvider _time;
     private readonly ILogger<FailsafeKeeper> _logger;
     private volatile FailsafeLedger _ledger;
     private volatile string? _failure;
 
-    public FailsafeKeeper(FailsafeFiles files, TimeProvider time, ILogger<FailsafeKeeper> logger)
+    public FailsafeKeeper(IFailsafeFiles files, TimeProvider time, ILogger<FailsafeKeeper> logger)
     {
         (_files, _time, _logger, Begun) = (files, time, logger, time.GetTimestamp());
         ImmutableArray<KnownLease> leases = [];
@@ -81,13 +81,15 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
             while (await _saveRequests.Reader.ReadAsync(stoppingToken))
             {
-                await Task.Run(Save, stoppingToken);
+                await SaveAsync();
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -96,14 +98,14 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
         }
     }
 
-    private void Save()
+    private async Task SaveAsync()
     {
         FailsafeLedger saving = _ledger;
-        if (Try(() => _files.WriteLeases(saving.Leases)))
+        if (await TryAsync(() => _files.WriteLeasesAsync(saving.Leases)))
         {
             _failure = null;
         }
-        else if (!Try(_files.ClearLeases))
+        else if (!await TryAsync(_files.ClearLeasesAsync))
         {
             return;
         }
@@ -114,11 +116,11 @@ internal sealed class FailsafeKeeper : BackgroundService, IDegradation
         }
     }
 
-    private bool Try(Action write)
+    private async Task<bool> TryAsync(Func<Task> write)
     {
         try
         {
-            write();
+            await write();
             return true;
         }
         catch (Exception failure) when (FailsafeFiles.IsFailure(failure))

@@ -1,12 +1,11 @@
 using System.Collections.Immutable;
-using System.Data.Common;
-using Dapper;
 using Quorate.Contracts;
 using Quorate.Hosting.Telemetry;
 using Quorate.Model.Configuration;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
@@ -27,17 +26,16 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, QuorumTiming timin
         [.. _overdue.Select(pair => $"the takeover from node {pair.Key} waits for failsafe reports from quorum replicas {pair.Value}")];
 
     /// <summary>Closes leases, stores the reports that are due, and returns the reading with the failsafe facts added.</summary>
-    public async Task<Reading> ObserveAsync(Reading reading, int era, DbConnection connection)
+    public async Task<Reading> ObserveAsync(Reading reading, int era, IQuorumConnection connection)
     {
         FailsafeLedger ledger = keeper.Take(reading);
         List<FailsafeReport> reports = [];
         if (FailsafeLedger.NeedsReports(reading))
         {
-            reports.AddRange(await connection.QueryAsync<FailsafeReport>("SELECT subject, replica FROM quorum_failsafe_report"));
+            reports.AddRange(await connection.ReadReportsAsync());
             foreach (FailsafeReport report in ledger.FindDueReports(reading, reports, era))
             {
-                await connection.ExecuteAsync(
-                    "INSERT INTO quorum_failsafe_report (subject, replica) VALUES (@Subject, @Replica) ON CONFLICT DO NOTHING", report);
+                await connection.AddReportAsync(report);
                 reports.Add(report);
             }
         }

@@ -8,7 +8,7 @@ using Quorate.Quorum.Core.Fencing;
 namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>Classifies fence devices by their installed agents, runs the agents and interprets their exit status.</summary>
-internal sealed class FenceAgents(FenceAgentSettings settings)
+internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
 {
     private const int ExitDone = 0;
     private const int ExitOff = 2;

@@ -18,7 +18,7 @@ namespace Quorate.Quorum.Service.Fencing;
 /// because any of them may have to fence and each has its own agents and network path. A failure only defers this replica.
 /// </summary>
 internal sealed class FenceMonitor(
-    IDatabase database, ConfigurationInForce configuration, FenceAgents agents, ReplicaView view, QuorateOptions options,
+    IDatabase database, ActiveConfiguration configuration, IFenceAgents agents, ReplicaView view, QuorateOptions options,
     FenceCheckRequests requests, TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
 {
     private const int ParallelDevicesMax = 4;

@@ -10,7 +10,7 @@ namespace Quorate.Quorum.Service.Fencing;
 /// <summary>The statements of fencing. None of them decides; each says under which condition it changes something (rule S6).</summary>
 /// <param name="connection">Open.</param>
 /// <param name="transaction">Null where each statement commits by itself.</param>
-internal sealed class FenceStore(DbConnection connection, DbTransaction? transaction)
+internal sealed class FenceStore(DbConnection connection, DbTransaction? transaction) : IFenceStore
 {
     /// <summary>The attempts kept of each node: more than a day of a device that does not answer.</summary>
     public const int AttemptsMax = 10_000;
@@ -45,23 +45,26 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             $"SELECT {FenceRecord.Columns} FROM quorum_fence WHERE state = 'running'", transaction: transaction))
             .Select(record => record.ToRow());
 
+    /// <summary>The row as a successful claim leaves it.</summary>
+    public static FenceRow Claimed(FencingClaim claim, string replica, TimeSpan patience) => new()
+    {
+        Node = claim.Node,
+        Incarnation = claim.Incarnation,
+        State = FenceState.Running,
+        Claim = (claim.Seen?.Claim ?? 0) + 1,
+        Step = (claim.Seen?.Step ?? 0) + 1,
+        Round = claim.Round,
+        Patience = patience,
+        Replica = replica,
+        Reason = claim.Reason,
+        SwitchedOff = claim.Seen?.SwitchedOff ?? [],
+    };
+
     /// <summary>Takes a fencing for this replica, if it still is as it was seen.</summary>
     /// <returns>The row as it is now; null when somebody was faster.</returns>
     public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan patience)
     {
-        FenceRow row = new()
-        {
-            Node = claim.Node,
-            Incarnation = claim.Incarnation,
-            State = FenceState.Running,
-            Claim = (claim.Seen?.Claim ?? 0) + 1,
-            Step = (claim.Seen?.Step ?? 0) + 1,
-            Round = claim.Round,
-            Patience = patience,
-            Replica = replica,
-            Reason = claim.Reason,
-            SwitchedOff = claim.Seen?.SwitchedOff ?? [],
-        };
+        FenceRow row = Claimed(claim, replica, patience);
         string statement = claim.Seen is null
             ? """
                 INSERT INTO quorum_fence (node, incarnation, state, claim, step, round, patience_milliseconds, replica, reason)

@@ -1,14 +1,14 @@
 using System.Data.Common;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
-using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>Runs the transactions of a fencing, and retries them while the claim is certain to be this replica's.</summary>
 /// <remarks>Without retries, one lost connection would leave the claim in place, and the node would wait until it times out.</remarks>
-internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimTimeout, TimeProvider time, ILogger logger)
+internal sealed class FenceTransactions(IQuorumStore store, TimeSpan claimTimeout, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
 
@@ -17,7 +17,7 @@ internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimT
         [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(400), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)];
 
     /// <summary>Runs one transaction. The body must check the claim, so that running it twice is harmless (rule S6).</summary>
-    public async Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellation)
+    public async Task<T> RunAsync<T>(Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellation)
     {
         long began = time.GetTimestamp();
         OutageLog outage = new(logger, "The database statement for fencing", time);
@@ -25,7 +25,7 @@ internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimT
         {
             try
             {
-                T result = await units.Create().RunAsync((work, _) => body(new(work.Connection, work.Transaction), work), cancellation);
+                T result = await store.RunAsync(body, cancellation);
                 outage.Succeeded();
                 return result;
             }
@@ -43,7 +43,7 @@ internal sealed class FenceTransactions(UnitOfWorkFactory units, TimeSpan claimT
         using CancellationTokenSource limit = new(ReleaseTimeout, time);
         try
         {
-            await RunAsync((store, _) => store.ReleaseAsync(row), limit.Token);
+            await RunAsync(work => work.Fences.ReleaseAsync(row), limit.Token);
         }
         catch (Exception failure) when (failure is OperationCanceledException || IsOutage(failure))
         {

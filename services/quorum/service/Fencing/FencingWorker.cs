@@ -7,14 +7,13 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
-using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
-using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Tracing;
-using Quorate.Quorum.Service.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Fencing;
 
@@ -24,11 +23,9 @@ namespace Quorate.Quorum.Service.Fencing;
 /// lost its claim runs nothing more.
 /// </summary>
 internal sealed class FencingWorker(
-    UnitOfWorkFactory units, ConfigurationInForce configuration, FenceAgents agents, FenceAgentSettings settings, QuorateOptions options,
-    ReplicaView view, MessageRaiser raiser, TimeProvider time, ILogger<FencingWorker> logger) : BackgroundService
+    IQuorumStore store, ActiveConfiguration configuration, IFenceAgents agents, FenceAgentSettings settings, QuorateOptions options,
+    ReplicaView view, TimeProvider time, ILogger<FencingWorker> logger) : BackgroundService
 {
-    private const string Component = "quorum";
-
     /// <summary>Claims that may wait; what is dropped is found due again at the next tick.</summary>
     private const int ClaimsMax = 256;
 
@@ -37,7 +34,7 @@ internal sealed class FencingWorker(
 
     private readonly Channel<FencingClaim> _claims = Channel.CreateBounded<FencingClaim>(new BoundedChannelOptions(ClaimsMax) { SingleReader = true });
     private readonly ConcurrentDictionary<NodeName, Task> _working = new();
-    private readonly FenceTransactions _transactions = new(units, PatienceFor(settings.Timeout), time, logger);
+    private readonly FenceTransactions _transactions = new(store, PatienceFor(settings.Timeout), time, logger);
 
     /// <summary>While its step stands still for no longer than this, a fencing is this replica's.</summary>
     private TimeSpan Patience => PatienceFor(settings.Timeout);
@@ -51,15 +48,18 @@ internal sealed class FencingWorker(
         }
     }
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
-            await foreach (FencingClaim claim in _claims.Reader.ReadAllAsync(stoppingToken))
+            while (true)
             {
+                FencingClaim claim = await _claims.Reader.ReadAsync(stoppingToken);
                 if (!IsWorkingOn(claim.Node))
                 {
-                    _working[claim.Node] = Task.Run(() => FenceSafelyAsync(claim, stoppingToken), CancellationToken.None);
+                    _working[claim.Node] = FenceSafelyAsync(claim, stoppingToken);
                 }
             }
         }
@@ -73,12 +73,14 @@ internal sealed class FencingWorker(
 
     private async Task FenceSafelyAsync(FencingClaim claim, CancellationToken cancellationToken)
     {
+        // SQLite runs statements synchronously, and the claims of other nodes must not wait for them.
+        await Task.Yield();
         FenceRow? row = null;
         try
         {
             ImmutableArray<FenceMethod> methods =
                 configuration.Current.FindNode(claim.Node) is { } node ? await agents.MethodsOfAsync(node, cancellationToken) : [];
-            row = await RunAsync((store, _) => store.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
+            row = await RunAsync(work => work.Fences.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
             if (row is not null)
             {
                 logger.FencingBegins(row.Node.Value, row.Incarnation.Value, row.Claim, row.Reason);
@@ -100,7 +102,7 @@ internal sealed class FencingWorker(
 
     /// <summary>Where the trace of the loss stands, or of the order to fence; null when there is none.</summary>
     private async Task<string?> TraceAsync(FenceRow row, CancellationToken cancellationToken) => (await RunAsync(
-        (_, work) => new LeaseStore(work.Connection, work.Transaction, work.Dialect).TracesAsync([(row.Node, row.Incarnation)]), cancellationToken))
+        work => work.Leases.TracesAsync([(row.Node, row.Incarnation)]), cancellationToken))
         .GetValueOrDefault(row.Node);
 
     /// <summary>Asked of the task itself: one that ends before it is noted down would stay noted, and the node never be fenced again.</summary>
@@ -125,7 +127,7 @@ internal sealed class FencingWorker(
 
             logger.FencingRoundFailed(row.Node.Value, round, FenceProcedure.RoundsMax, failure);
             await Task.Delay(FenceProcedure.RoundPause, time, cancellationToken);
-            if (!await RunAsync((store, _) => store.NextRoundAsync(row, round + 1), cancellationToken))
+            if (!await RunAsync(work => work.Fences.NextRoundAsync(row, round + 1), cancellationToken))
             {
                 return;
             }
@@ -141,7 +143,7 @@ internal sealed class FencingWorker(
         FenceRow row, ImmutableArray<FenceMethod> methods, int round, CancellationToken cancellationToken)
     {
         ImmutableArray<FenceResult> results = [];
-        bool hasEnded = await RunAsync((store, _) => store.HasEndedAsync(row), cancellationToken);
+        bool hasEnded = await RunAsync(work => work.Fences.HasEndedAsync(row), cancellationToken);
         while (true)
         {
             switch (FenceProcedure.Next(methods, results, row.SwitchedOff, hasEnded))
@@ -152,14 +154,14 @@ internal sealed class FencingWorker(
                     {
                         Patience = PatienceFor(agents.LimitOf(methods[run.Method].Devices[run.Device], run.Action)),
                     };
-                    if (await RunAsync((store, _) => store.StepAsync(next, run.Action), cancellationToken))
+                    if (await RunAsync(work => work.Fences.StepAsync(next, run.Action), cancellationToken))
                     {
                         row = next;
                         results = results.Add(await RunAgentAsync(row, methods, round, run, cancellationToken));
                         break;
                     }
 
-                    if (!hasEnded && await RunAsync((store, _) => store.HasEndedAsync(row), cancellationToken))
+                    if (!hasEnded && await RunAsync(work => work.Fences.HasEndedAsync(row), cancellationToken))
                     {
                         hasEnded = true;
                         break;
@@ -182,7 +184,7 @@ internal sealed class FencingWorker(
                     await EndAsync(row, FenceState.Done, CatalogueMessage.NodeStaysOff, staysOff.Reason, cancellationToken);
                     return (row, null);
                 default:
-                    await RunAsync((store, _) => store.EndAsync(row, FenceState.Done), cancellationToken);
+                    await RunAsync(work => work.Fences.EndAsync(row, FenceState.Done), cancellationToken);
                     return (row, null);
             }
         }
@@ -195,7 +197,7 @@ internal sealed class FencingWorker(
     {
         for (TimeSpan left = run.Pause; left > TimeSpan.Zero; left -= FenceProcedure.RoundPause)
         {
-            if (!await RunAsync((store, _) => store.StepAsync(row, run.Action), cancellationToken))
+            if (!await RunAsync(work => work.Fences.StepAsync(row, run.Action), cancellationToken))
             {
                 return;
             }
@@ -212,7 +214,7 @@ internal sealed class FencingWorker(
         {
             foreach ((int position, FenceDevice device) in method.Devices.Index().Where(pair => pair.Item.Proof == FenceProof.KeyRemoval))
             {
-                if (await RunAsync((store, _) => store.WasKeyRemovedAsync(row, method.Name, device.Name, position), cancellationToken))
+                if (await RunAsync(work => work.Fences.WasKeyRemovedAsync(row, method.Name, device.Name, position), cancellationToken))
                 {
                     FenceDevice removed = device with { Proof = FenceProof.Status };
                     methods = methods.SetItem(index, method with { Devices = methods[index].Devices.SetItem(position, removed) });
@@ -238,7 +240,7 @@ internal sealed class FencingWorker(
         logger.FencingNotOurs(row.Node.Value, row.Incarnation.Value);
         if (hasEnded)
         {
-            await RunAsync((store, _) => store.EndAsync(row, FenceState.Failed), cancellationToken);
+            await RunAsync(work => work.Fences.EndAsync(row, FenceState.Failed), cancellationToken);
         }
     }
 
@@ -269,22 +271,22 @@ internal sealed class FencingWorker(
         };
         string told = FenceProcedure.Describe(methods, result);
         logger.FenceAgentEnded(row.Node.Value, told);
-        await RunAsync((store, work) => RecordAsync(store, work, attempt, run.Device, result, told), cancellationToken);
+        await RunAsync(work => RecordAsync(work, attempt, run.Device, result, told), cancellationToken);
         return result;
     }
 
     /// <summary>Keeps and tells what came of a run; a failure that stays as it was is raised once and not every minute.</summary>
-    private async Task<bool> RecordAsync(FenceStore store, UnitOfWork work, FenceAttempted attempt, int position, FenceResult result, string told)
+    private async Task<bool> RecordAsync(IQuorumTransaction work, FenceAttempted attempt, int position, FenceResult result, string told)
     {
         bool isFailure = result.Outcome is FenceOutcome.Failed or FenceOutcome.TimedOut or FenceOutcome.Unstartable;
-        bool isKnown = isFailure && FenceFailure.IsAsBefore(result, await store.FindLastAsync(attempt, position));
+        bool isKnown = isFailure && FenceFailure.IsAsBefore(result, await work.Fences.FindLastAsync(attempt, position));
         FenceAttempted kept = isKnown ? attempt with { Detail = FenceFailure.AsBefore(attempt.Detail) } : attempt;
-        await store.RecordAsync(kept, position);
-        await work.Outbox.PublishAsync(kept, attempt.Node.Value);
+        await work.Fences.RecordAsync(kept, position);
+        await work.PublishAsync(kept, attempt.Node.Value);
         if (isFailure && !isKnown)
         {
             logger.FenceDeviceFailed(attempt.Node.Value, told);
-            await RaiseAsync(work, attempt.Node, CatalogueMessage.FenceDeviceFailed, attempt.Node.Value, told);
+            await work.RaiseAsync(CatalogueMessage.FenceDeviceFailed, attempt.Node, attempt.Node.Value, told);
         }
 
         return true;
@@ -295,12 +297,12 @@ internal sealed class FencingWorker(
     private async Task<bool> ConcludeAsync(FenceRow row, string reason, CancellationToken cancellationToken)
     {
         bool isStored = await RunAsync(
-            async (store, work) =>
+            async work =>
             {
                 // The lease is locked before the fence row, as an order to fence locks them: the other way round both could wait for ever.
-                LeaseStore leases = new(work.Connection, work.Transaction, work.Dialect);
+                ILeaseStore leases = work.Leases;
                 LeaseRow? known = await leases.FindAsync(row.Node, row.Incarnation);
-                if (!await store.StepAsync(row, action: null))
+                if (!await work.Fences.StepAsync(row, action: null))
                 {
                     return false;
                 }
@@ -312,7 +314,7 @@ internal sealed class FencingWorker(
 
                 // Read under its lock, so it still is what is changed.
                 await leases.ChangeStateAsync(lease, lease.Become(LeaseState.Fenced, time.GetUtcNow(), $"fenced by {reason}"));
-                await RaiseAsync(work, row.Node, CatalogueMessage.NodeFenced, row.Node.Value, reason);
+                await work.RaiseAsync(CatalogueMessage.NodeFenced, row.Node, row.Node.Value, reason);
                 return true;
             },
             cancellationToken);
@@ -329,10 +331,11 @@ internal sealed class FencingWorker(
     private async Task GiveUpAsync(FenceRow row, string failure, CancellationToken cancellationToken)
     {
         string why = await RunAsync(
-            async (_, work) =>
+            async work =>
             {
-                LeaseStore leases = new(work.Connection, work.Transaction, work.Dialect);
-                return FenceOrder.Explain(await leases.FindAsync(row.Node, row.Incarnation), (await leases.ReadStateAsync()).ToState(), failure);
+                ILeaseStore leases = work.Leases;
+                LeaseRow? lease = await leases.FindAsync(row.Node, row.Incarnation);
+                return FenceOrder.Explain(lease, (await leases.ReadStateAsync()).State, failure);
             },
             cancellationToken);
         await EndAsync(row, FenceState.Failed, CatalogueMessage.FencingFailed, why, cancellationToken);
@@ -342,14 +345,14 @@ internal sealed class FencingWorker(
     private async Task EndAsync(FenceRow row, FenceState state, CatalogueMessage message, string why, CancellationToken cancellationToken)
     {
         bool isStored = await RunAsync(
-            async (store, work) =>
+            async work =>
             {
-                if (!await store.EndAsync(row, state))
+                if (!await work.Fences.EndAsync(row, state))
                 {
                     return false;
                 }
 
-                await RaiseAsync(work, row.Node, message, row.Node.Value, why);
+                await work.RaiseAsync(message, row.Node, row.Node.Value, why);
                 return true;
             },
             cancellationToken);
@@ -363,9 +366,6 @@ internal sealed class FencingWorker(
         }
     }
 
-    private Task RaiseAsync(UnitOfWork work, NodeName node, CatalogueMessage message, params string[] arguments) =>
-        raiser.RaiseAsync(work, (int)message, MessageText.Format(message, arguments), Component, node: node);
-
-    private Task<T> RunAsync<T>(Func<FenceStore, UnitOfWork, Task<T>> body, CancellationToken cancellationToken) =>
+    private Task<T> RunAsync<T>(Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellationToken) =>
         _transactions.RunAsync(body, cancellationToken);
 }

@@ -1,7 +1,8 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Refusals;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Orders;
 
@@ -14,27 +15,27 @@ internal sealed class OrderKeeper(TimeProvider time)
     /// <param name="orderingKey">Among which messages the answer keeps its place.</param>
     /// <param name="carryOut">Called with the cluster's state locked: one order at a time.</param>
     public async Task CarryOutAsync(
-        UnitOfWork work, ICommand order, string orderingKey, Func<LeaseStore, StateRecord, Task<(ResultCode Result, string Reason)>> carryOut)
+        IQuorumTransaction work, ICommand order, string orderingKey,
+        Func<ILeaseStore, ArbiterState, Task<(ResultCode Result, string Reason)>> carryOut)
     {
-        LeaseStore leases = new(work.Connection, work.Transaction, work.Dialect);
-        StateRecord state = await leases.ReadStateAsync(forUpdate: true);
+        ArbiterState state = (await work.Leases.ReadStateAsync(forUpdate: true)).State;
         if (await TurnAwayAsync(work, order, orderingKey))
         {
             // A scheduler repeats an order to fence for as long as its service waits: forgotten, it would be a new one.
-            await new OrderStore(work.Connection, work.Transaction).KeepAsync(order.RequestId, time.GetUtcNow());
+            await work.Orders.KeepAsync(order.RequestId, time.GetUtcNow());
             return;
         }
 
-        (ResultCode result, string reason) = await carryOut(leases, state);
+        (ResultCode result, string reason) = await carryOut(work.Leases, state);
         (string name, NodeName? node) = OrderName.Of(order);
         CommandAnswered answer = CommandAnswers.Of(order.RequestId, result, [reason]) with { Command = name, Node = node };
         // A refusal to fence did nothing, and what stood in the way may be gone when it is asked for again: a scheduler does so after a failed stop (S11).
         if (order is not FenceNode || result == ResultCode.Success)
         {
-            await new OrderStore(work.Connection, work.Transaction).AddAsync(answer, OrderContent.Of(order), time.GetUtcNow());
+            await work.Orders.AddAsync(answer, OrderContent.Of(order), time.GetUtcNow());
         }
 
-        await work.Outbox.PublishAsync(answer, orderingKey);
+        await work.PublishAsync(answer, orderingKey);
     }
 
     /// <summary>
@@ -42,14 +43,14 @@ internal sealed class OrderKeeper(TimeProvider time)
     /// one. One that is new and came too late is refused. To be called with the cluster's state locked, so that no two copies are new at once.
     /// </summary>
     /// <returns>False for one to be carried out; nothing is answered then.</returns>
-    public static async Task<bool> TurnAwayAsync(UnitOfWork work, ICommand order, string orderingKey)
+    public static async Task<bool> TurnAwayAsync(IQuorumTransaction work, ICommand order, string orderingKey)
     {
-        if (await new OrderStore(work.Connection, work.Transaction).FindAsync(order.RequestId) is not { } known)
+        if (await work.Orders.FindAsync(order.RequestId) is not { } known)
         {
-            bool isTooLate = work.Delivery is { IsExpired: true };
+            bool isTooLate = work.IsExpired;
             if (isTooLate)
             {
-                await work.Outbox.PublishAsync(Refusal.Expired(order, null), orderingKey);
+                await work.PublishAsync(Refusal.Expired(order, null), orderingKey);
             }
 
             return isTooLate;
@@ -60,11 +61,11 @@ internal sealed class OrderKeeper(TimeProvider time)
             string reason = $"the request id '{order.RequestId}' was used for {content}, and this is {OrderContent.Of(order)}: choose another id";
             CommandAnswered refusal = CommandAnswers.Of(order.RequestId, ResultCode.Invalid, [reason]);
             // While the first one has no answer yet, its askers must not take this for it.
-            await work.Outbox.PublishAsync(known.Answer is null ? refusal with { Operation = "" } : refusal, orderingKey);
+            await work.PublishAsync(known.Answer is null ? refusal with { Operation = "" } : refusal, orderingKey);
         }
         else if (known.Answer is { } answered)
         {
-            await work.Outbox.PublishAsync(answered, orderingKey);
+            await work.PublishAsync(answered, orderingKey);
         }
 
         return true;

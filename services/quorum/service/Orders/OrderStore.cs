@@ -6,7 +6,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Quorum.Service.Orders;
 
 /// <summary>The orders about nodes and the cluster that were carried out, each with its one answer.</summary>
-internal sealed class OrderStore(DbConnection connection, DbTransaction? transaction)
+internal sealed class OrderStore(DbConnection connection, DbTransaction? transaction) : IOrderStore
 {
     /// <summary>An order that is known by its id, whatever it asked; null for a new one.</summary>
     public async Task<KnownOrder?> FindAsync(string requestId) =>

@@ -1,70 +1,44 @@
 using Quorate.Contracts.V1;
-using Quorate.Hosting.Bus;
-using Quorate.Hosting.Outbox;
-using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Core.Restraints;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Restraints;
 
 /// <summary>Locks the cluster.</summary>
-internal sealed class LockServicesConsumer(RestraintKeeper keeper, ILogger<LockServicesConsumer> logger) : InboxConsumer<LockServices>
+internal sealed class LockServicesConsumer(IQuorumStore store, RestraintKeeper keeper, ILogger<LockServicesConsumer> logger)
+    : OrderConsumer<LockServices>(store, logger)
 {
-    public override async Task HandleAsync(LockServices message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
-    {
-        if (await CommandAnswers.RefuseAsync(work, message.RequestId) is { } fault)
-        {
-            logger.OrderUnusable(delivery.MessageId, fault);
-            return;
-        }
-
-        await keeper.ApplyAsync(work, message, static state => Restraint.Lock(state, isOn: true));
-    }
+    protected override Task CarryOutAsync(LockServices message, IQuorumTransaction work) =>
+        keeper.ApplyAsync(work, message, static state => Restraint.Lock(state, isOn: true));
 }
 
 /// <summary>Unlocks the cluster.</summary>
-internal sealed class UnlockServicesConsumer(RestraintKeeper keeper, ILogger<UnlockServicesConsumer> logger) : InboxConsumer<UnlockServices>
+internal sealed class UnlockServicesConsumer(IQuorumStore store, RestraintKeeper keeper, ILogger<UnlockServicesConsumer> logger)
+    : OrderConsumer<UnlockServices>(store, logger)
 {
-    public override async Task HandleAsync(UnlockServices message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
-    {
-        if (await CommandAnswers.RefuseAsync(work, message.RequestId) is { } fault)
-        {
-            logger.OrderUnusable(delivery.MessageId, fault);
-            return;
-        }
-
-        await keeper.ApplyAsync(work, message, static state => Restraint.Lock(state, isOn: false));
-    }
+    protected override Task CarryOutAsync(UnlockServices message, IQuorumTransaction work) =>
+        keeper.ApplyAsync(work, message, static state => Restraint.Lock(state, isOn: false));
 }
 
 /// <summary>Takes a node out of use.</summary>
-internal sealed class DrainNodeConsumer(RestraintKeeper keeper, ConfigurationInForce configuration, ILogger<DrainNodeConsumer> logger)
-    : InboxConsumer<DrainNode>
+internal sealed class DrainNodeConsumer(
+    IQuorumStore store, RestraintKeeper keeper, ActiveConfiguration configuration, ILogger<DrainNodeConsumer> logger)
+    : OrderConsumer<DrainNode>(store, logger)
 {
-    public override async Task HandleAsync(DrainNode message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
+    protected override Task CarryOutAsync(DrainNode message, IQuorumTransaction work)
     {
-        if (await CommandAnswers.RefuseAsync(work, message.RequestId, message.Node, null) is { } fault)
-        {
-            logger.OrderUnusable(delivery.MessageId, fault);
-            return;
-        }
-
         DrainRequest request = new(message.Node, message.RequestId, message.AllowsRestart == true);
-        await keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, request));
+        return keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, request));
     }
 }
 
 /// <summary>Puts a node into use again.</summary>
-internal sealed class UndrainNodeConsumer(RestraintKeeper keeper, ConfigurationInForce configuration, ILogger<UndrainNodeConsumer> logger)
-    : InboxConsumer<UndrainNode>
+internal sealed class UndrainNodeConsumer(
+    IQuorumStore store, RestraintKeeper keeper, ActiveConfiguration configuration, ILogger<UndrainNodeConsumer> logger)
+    : OrderConsumer<UndrainNode>(store, logger)
 {
-    public override async Task HandleAsync(UndrainNode message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
-    {
-        if (await CommandAnswers.RefuseAsync(work, message.RequestId, message.Node, null) is { } fault)
-        {
-            logger.OrderUnusable(delivery.MessageId, fault);
-            return;
-        }
-
-        await keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, message.Node, isOn: false));
-    }
+    protected override Task CarryOutAsync(UndrainNode message, IQuorumTransaction work) =>
+        keeper.ApplyAsync(work, message, state => Restraint.Drain(state, configuration.Current, message.Node, isOn: false));
 }

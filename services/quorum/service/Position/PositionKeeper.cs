@@ -1,15 +1,16 @@
 using Quorate.Hosting.Telemetry;
 using Quorate.Quorum.Core;
 
-namespace Quorate.Quorum.Service.Arbiter;
+namespace Quorate.Quorum.Service.Position;
 
 /// <summary>
 /// Writes down how far the database was seen to count, every heartbeat interval and at the end. A task of its own: a disk that hangs must not
 /// keep a replica from its beat. What the file misses in between, the nodes' heartbeats know.
 /// </summary>
-internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTiming timing, TimeProvider time, ILogger<ArbiterKeeper> logger)
+internal sealed class PositionKeeper(IPositionFile file, ReplicaView view, QuorumTiming timing, TimeProvider time, ILoggerFactory logs)
     : BackgroundService, IDegradation
 {
+    private readonly ILogger _logger = logs.CreateLogger("Quorate.Quorum.Service.Arbiter.ArbiterKeeper");
     private ArbiterSight _written;
     private volatile string? _failure;
 
@@ -23,7 +24,9 @@ internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTi
             $"cannot write the replica heartbeat, so failure detection is paused on this replica: {beat}" } : [],
     ];
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         if (!file.IsKept)
         {
@@ -35,16 +38,16 @@ internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTi
             while (true)
             {
                 await Task.Delay(timing.HeartbeatInterval, time, stoppingToken);
-                await Task.Run(Write, CancellationToken.None);
+                await WriteAsync();
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            Write();
+            await WriteAsync();
         }
     }
 
-    private void Write()
+    private async Task WriteAsync()
     {
         ArbiterSight highest = view.Highest;
         if (highest == _written || highest.Era == 0)
@@ -54,7 +57,7 @@ internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTi
 
         try
         {
-            file.Write(highest);
+            await file.WriteAsync(highest);
             _written = highest;
             _failure = null;
         }
@@ -62,7 +65,7 @@ internal sealed class ArbiterKeeper(ArbiterFile file, ReplicaView view, QuorumTi
         {
             if (_failure is null)
             {
-                logger.ArbiterNotWritten(failure.Message);
+                _logger.ArbiterNotWritten(failure.Message);
             }
 
             _failure = failure.Message;

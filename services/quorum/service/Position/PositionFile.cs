@@ -4,11 +4,11 @@ using Quorate.Hosting.Files;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 
-namespace Quorate.Quorum.Service.Arbiter;
+namespace Quorate.Quorum.Service.Position;
 
 /// <summary>Where a replica remembers, outside the database, how far it saw it count (rule S14).</summary>
 /// <param name="directory">Of this replica alone; empty remembers nothing.</param>
-internal sealed class ArbiterFile(string directory)
+internal sealed class PositionFile(string directory) : IPositionFile
 {
     private const string Name = "arbiter.json";
 
@@ -47,7 +47,8 @@ internal sealed class ArbiterFile(string directory)
 
     /// <exception cref="IOException">The disk refuses.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write there.</exception>
-    public void Write(ArbiterSight sight) => DurableFile.Write(FullName, JsonSerializer.SerializeToUtf8Bytes(sight.ToPoint(), Json));
+    public Task WriteAsync(ArbiterSight sight) =>
+        Task.Run(() => DurableFile.Write(FullName, JsonSerializer.SerializeToUtf8Bytes(sight.ToPoint(), Json)));
 
     private SettingsException Unusable(string reason, Exception? cause = null)
     {

@@ -2,10 +2,10 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Quorum.Core;
 
-namespace Quorate.Quorum.Service.Arbiter;
+namespace Quorate.Quorum.Service.Position;
 
 /// <summary>Remembers how far a peer saw the arbiter count (rule S14).</summary>
-internal sealed class ArbiterSeenHandler(ReplicaView view) : IMessageHandler<ArbiterSeen>
+internal sealed class PeerPositionHandler(ReplicaView view) : IMessageHandler<ArbiterSeen>
 {
     public Task HandleAsync(ArbiterSeen message, Delivery delivery, CancellationToken cancellationToken)
     {

@@ -3,7 +3,7 @@ using Quorate.Model.Configuration;
 namespace Quorate.Quorum.Service.Configuration;
 
 /// <summary>The <c>cluster.conf</c> this replica decides by. Replaced whole, never changed.</summary>
-internal sealed class ConfigurationInForce(ClusterConfiguration first, string text)
+internal sealed class ActiveConfiguration(ClusterConfiguration first, string text)
 {
     private volatile ClusterConfiguration _current = first;
 

@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using Quorate.Contracts.V1;
+using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Core.Maintenance;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Fencing;
+
+namespace Quorate.Quorum.Service.Store;
+
+/// <summary>A connection for heartbeats and ticks. Disposing it rolls back what is not committed.</summary>
+internal interface IQuorumConnection : IAsyncDisposable
+{
+    ILeaseStore Leases { get; }
+
+    IFenceStore Fences { get; }
+
+    /// <summary>Commits the transaction. From then on, each statement commits by itself.</summary>
+    Task CommitAsync(CancellationToken cancellationToken);
+
+    /// <summary>Waits until a synchronous standby has everything that this connection has read.</summary>
+    Task AwaitReplicationAsync();
+
+    Task<TickRows> ReadTickAsync();
+
+    Task RefreshAsync(ActiveConfiguration configuration);
+
+    Task<ImmutableArray<FenceDeviceWarning>> ReadFenceWarningsAsync();
+
+    Task<IReadOnlyList<MaintenanceRequest>> ReadMaintenanceRequestsAsync();
+
+    Task<IEnumerable<FailsafeReport>> ReadReportsAsync();
+
+    Task AddReportAsync(FailsafeReport report);
+}

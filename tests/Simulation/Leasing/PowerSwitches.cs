@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Fencing;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Nodes;
+
+namespace Quorate.Tests.Simulation.Leasing;
+
+/// <summary>The fence agents of one replica. Every device switches the power of its machine.</summary>
+internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenceAgents
+{
+    private const int RunMin = 50;
+    private const int RunMax = 600;
+
+    private readonly World _world = cluster.World;
+
+    public static FenceAgentSettings Settings { get; } = new([], TimeSpan.FromMilliseconds(RunMax));
+
+    public Task<ImmutableArray<FenceMethod>> MethodsOfAsync(ClusterNode node, CancellationToken cancellation) =>
+        Task.FromResult(node.FenceMethods);
+
+    public TimeSpan LimitOf(FenceDevice device, FenceAction action) => Settings.Timeout;
+
+    public async Task<(FenceOutcome Outcome, string Detail)> RunAsync(
+        NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
+    {
+        _world.Tell($"{life}: runs the fence agent of {device.Name}: {action}");
+        await _world.Delay(_world.Chance.Between(RunMin, RunMax), life);
+        int method = cluster.Configuration.Nodes.Single(known => known.Name == node).FenceMethods
+            .TakeWhile(known => !known.Devices.Contains(device)).Count();
+        return (cluster.IsBroken(node, method) ? FenceOutcome.Failed : Act(cluster.MachineOf(node), action), "");
+    }
+
+    private FenceOutcome Act(Machine machine, FenceAction action)
+    {
+        bool lies = _world.Breaks(Mutation.FencingSkipped);
+        switch (action)
+        {
+            case FenceAction.Status:
+                return machine.IsOn && !lies ? FenceOutcome.IsOn : FenceOutcome.IsOff;
+            case FenceAction.Off when !lies:
+                machine.SwitchOff("fenced");
+                break;
+            case FenceAction.On:
+                machine.SwitchOn();
+                break;
+        }
+
+        return FenceOutcome.Done;
+    }
+}

@@ -1,0 +1,149 @@
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Settings;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Service;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Failsafe;
+using Quorate.Quorum.Service.Fencing;
+using Quorate.Quorum.Service.Maintenance;
+using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Position;
+using Quorate.Quorum.Service.Restraints;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
+
+namespace Quorate.Tests.Simulation.Leasing;
+
+/// <summary>Runs the real quorum service on the simulated store, bus, disk, clock and fence agents.</summary>
+internal sealed class QuorumReplica : IBusSender
+{
+    private const long Hour = 3_600_000;
+
+    private static readonly Delivery Delivery = new(Guid.Empty, null, IsRedelivered: false, "quorum");
+
+    private readonly SimulatedCluster _cluster;
+    private readonly World _world;
+    private readonly bool _isOldVersion;
+    private readonly QuorumStore _store;
+    private readonly FailsafeResponder _responder;
+    private readonly Func<object, Task> _consume;
+    private readonly Func<CancellationToken, Task>[] _loops;
+    private long _clockJump;
+
+    public QuorumReplica(SimulatedCluster cluster, Host host, QuorumTiming timing)
+    {
+        (_cluster, _world, Timing) = (cluster, cluster.World, timing);
+        Life = _world.NewProcess($"quorum {cluster.QuorumHosts.IndexOf(host) + 1}", host);
+        ReplicaInstallation installation = cluster.Installations[host];
+        _isOldVersion = !_world.HasFailsafe || installation.IsOldVersion;
+        QuorateOptions options = new() { Replica = Life.ToString() };
+        SimulatedTime time = new(_world, Life, () => cluster.WallOf(host), Monotonic);
+        ActiveConfiguration configuration = new(cluster.Configuration, "");
+        ReplicaDisk disk = new(cluster, Life, _isOldVersion);
+        ReplicaView view = new();
+        view.Note(cluster.SavedPositions.GetValueOrDefault(host));
+        _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, timing) };
+
+        FailsafeKeeper keeper = new(disk, _world.Breaks(Mutation.ExtendedNodeIsSilent) ? StoppedClock() : time, Log<FailsafeKeeper>());
+        _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
+        FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
+        HeartbeatIntake intake = new(
+            _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), time, Log<HeartbeatIntake>());
+        _responder = new FailsafeResponder(intake, keeper, view, options, time, Log<FailsafeResponder>());
+        FencingWorker fencing = new(
+            _store, configuration, new PowerSwitches(cluster, Life), PowerSwitches.Settings, options, view, time, Log<FencingWorker>());
+        MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
+        ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
+        MembershipTicker ticker = new(
+            _store, configuration, timing, options, failsafe, view, fencing, maintenance, time, Log<MembershipTicker>());
+        _loops =
+        [
+            intake.RunAsync, fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
+            new MembershipRepublisher(timing, view, this, time).RunAsync,
+            new PositionKeeper(disk, view, timing, time, Log<PositionKeeper>()).RunAsync,
+            _ => cluster.SendOutboxAsync(Life),
+        ];
+
+        OrderKeeper orders = new(time);
+        RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
+        QuorumTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? timing with { Ttl = StoreMutations.NoWait } : timing;
+        _consume = message => message switch
+        {
+            NodeHeartbeat heartbeat => new HeartbeatHandler(intake, this).HandleAsync(Received(heartbeat), Delivery, default),
+            ArbiterSeen seen => new PeerPositionHandler(view).HandleAsync(seen, Delivery, default),
+            RequestMembership request =>
+                new RequestMembershipHandler(view, timing, options, this, time, new(reporter), Log<RequestMembershipHandler>())
+                    .HandleAsync(request, Delivery, default),
+            FenceNode order => ConsumeAsync(order, new FenceNodeConsumer(_store, orders, configuration, view, Log<FenceNodeConsumer>())),
+            AcknowledgeFence order =>
+                ConsumeAsync(order, new AcknowledgeFenceConsumer(_store, orders, view, time, Log<AcknowledgeFenceConsumer>())),
+            DrainNode order => ConsumeAsync(order, new DrainNodeConsumer(_store, restraints, configuration, Log<DrainNodeConsumer>())),
+            UndrainNode order =>
+                ConsumeAsync(order, new UndrainNodeConsumer(_store, restraints, configuration, Log<UndrainNodeConsumer>())),
+            AcceptArbiter order => ConsumeAsync(
+                order, new AcceptArbiterConsumer(_store, orders, view, configuration, acceptance, time, failsafe, Log<AcceptArbiter>())),
+            _ => throw new NotSupportedException($"quorum has no consumer for {message.GetType().Name}"),
+        };
+    }
+
+    public Life Life { get; }
+
+    public QuorumTiming Timing { get; }
+
+    public void Start()
+    {
+        _world.Tell($"{Life}: starts, ttl {Timing.Ttl.TotalMilliseconds} ms");
+        _cluster.Bus.Consume("quorum", Life, envelope => _consume(envelope.Message));
+        _cluster.Bus.Consume(SimulatedCluster.SeenQueueOf(Life.Host), Life, envelope => _consume(envelope.Message));
+        Array.ForEach(_loops, loop => _world.Begin(Life, () => loop(CancellationToken.None)));
+    }
+
+    /// <summary>Takes a heartbeat over HTTP. <paramref name="respond"/> is not called where the status would be 503.</summary>
+    public void Hear(NodeHeartbeat heartbeat, Action<HeartbeatAnswer> respond) => _world.Begin(Life, async () =>
+    {
+        if (await _responder.RespondAsync(Received(heartbeat), CancellationToken.None) is not { } answer)
+        {
+            return;
+        }
+
+        if (answer is { Verdict: HeartbeatVerdict.Extended, FailsafeReplica: { } id })
+        {
+            _cluster.FailsafeJudge.CheckExtension(id, answer);
+        }
+
+        if (answer.Verdict != HeartbeatVerdict.Extended || !_world.Breaks(Mutation.NeverExtends))
+        {
+            respond(Sent(answer));
+        }
+    });
+
+    public Task<bool> TryPublishAsync<T>(T message, CancellationToken cancellationToken = default) where T : class =>
+        Task.FromResult(_cluster.SubscribersOf(message).All(queue => _cluster.Bus.Publish(Life.Host, new Envelope(queue, message))));
+
+    public Task<bool> TrySendAsync<T>(T message, string exchangeName, CancellationToken cancellationToken = default) where T : class =>
+        message is HeartbeatAnswer answer
+            ? Task.FromResult(_cluster.Bus.Publish(Life.Host, new(_cluster.QueueOf(answer.Node, answer.Incarnation), Sent(answer))))
+            : throw new NotSupportedException();
+
+    Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    // The release before failsafe does not know these two fields.
+    private NodeHeartbeat Received(NodeHeartbeat heartbeat) => _isOldVersion ? heartbeat with { FailsafeReplicas = null } : heartbeat;
+
+    private HeartbeatAnswer Sent(HeartbeatAnswer answer) => _isOldVersion ? answer with { StoredFailsafeReplicas = null } : answer;
+
+    private long Monotonic() => _world.Now + (_world.Breaks(Mutation.LossByWallClock) ? _cluster.SkewOf(Life.Host) : _clockJump);
+
+    private SimulatedTime StoppedClock()
+    {
+        long now = Monotonic();
+        return new SimulatedTime(_world, Life, () => SimulatedCluster.Epoch, () => now);
+    }
+
+    private Task ConsumeAsync<T>(T order, OrderConsumer<T> consumer) where T : class, ICommand =>
+        _store.ConsumeAsync(work => consumer.HandleAsync(order, Delivery, work));
+
+    private ReplicaLog<T> Log<T>() => new(_world, Life);
+}

@@ -1,0 +1,47 @@
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Failsafe;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
+
+namespace Quorate.Tests.Simulation.Leasing;
+
+/// <summary>The mutations that make the database return wrong rows to one replica.</summary>
+internal sealed class StoreMutations(SimulatedCluster cluster, string replica, QuorumTiming timing)
+{
+    /// <summary>A lease length that cancels every wait to which it is added.</summary>
+    public static readonly TimeSpan NoWait = TimeSpan.FromHours(-1);
+
+    private const double TtlWithMargin = 1.1;
+
+    private readonly World _world = cluster.World;
+
+    public LeaseRow ForTick(LeaseRow row) =>
+        _world.Breaks(Mutation.SettingsOfToday) ? row with { Ttl = timing.Ttl }
+        : _world.Breaks(Mutation.MarginDropped) ? row with { Ttl = LessMargin(row.Ttl) }
+        : _world.Breaks(Mutation.TimeFencesAnyNode) ? row with { IsSelfFencing = true }
+        // Only a watchdog lets time fence a node that has a device.
+        : _world.Breaks(Mutation.TimeFencesBesideDevices) ? row with { Watchdog = row.Watchdog + TimeSpan.FromMilliseconds(1) }
+        : _world.Breaks(Mutation.ReportTooEarly) && row.State == LeaseState.Lost ? row with { Ttl = NoWait }
+        : _world.Breaks(Mutation.ClosedLeaseExtended) && row.State == LeaseState.Lost && IsReported(row)
+            ? row with { State = LeaseState.Live }
+        : row;
+
+    public LeaseRow ForCommand(LeaseRow row) => _world.Breaks(Mutation.AcceptanceTooEarly) ? row with { Ttl = NoWait } : row;
+
+    public IEnumerable<FailsafeReport> ForgedReports()
+    {
+        IEnumerable<string> subjects = _world.Breaks(Mutation.AcceptanceWithoutReports) ? [FailsafeReport.SubjectOf(cluster.Arbiter.Era)]
+            : _world.Breaks(Mutation.ReportsIgnored) ? cluster.Configuration.Nodes
+                .SelectMany(node => cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(node.Name))?.Rows ?? [])
+                .Select(row => FailsafeReport.SubjectOf(row.Node, row.Incarnation))
+            : [];
+        return subjects.SelectMany(subject => cluster.Installations.Values.Select(other => new FailsafeReport(subject, other.Id)));
+    }
+
+    /// <summary>The length that equals <paramref name="ttl"/> once the core has added its margin.</summary>
+    private static TimeSpan LessMargin(TimeSpan ttl) =>
+        QuorumTiming.MarginFor(ttl / TtlWithMargin) > QuorumTiming.MarginMin ? ttl / TtlWithMargin : ttl - QuorumTiming.MarginMin;
+
+    private bool IsReported(LeaseRow row) => cluster.Store.Peek<StoredReports>(StoredReports.Key) is { } reports
+        && reports.All.Contains(new FailsafeReport(FailsafeReport.SubjectOf(row.Node, row.Incarnation), replica));
+}

@@ -20,6 +20,7 @@ internal sealed class Judge
     private readonly SimulatedCluster _cluster;
     private readonly World _world;
     private readonly HashSet<(Incarnation, FenceTarget)> _cutOff = [];
+    private readonly Dictionary<long, long> _dissolvedAt = [];
     private long _quorateAt;
     private bool _isRestoreUnchecked;
 
@@ -28,6 +29,7 @@ internal sealed class Judge
         (_cluster, _world) = (cluster, cluster.World);
         cluster.Store.Committing += OnCommitting;
         cluster.Store.Restored += () => _isRestoreUnchecked = true;
+        cluster.Store.Restored += _dissolvedAt.Clear;
     }
 
     /// <summary>To be called whenever something began to run: never two owners (rules S7 to S9).</summary>
@@ -91,6 +93,11 @@ internal sealed class Judge
             case (StateRow old, StateRow next):
                 _quorateAt = old.State is { IsQuorate: true, IsTrusted: true } ? _world.Now : _quorateAt;
                 Require(next.State.Generation >= old.State.Generation && next.State.Sequence >= old.State.Sequence, "the arbiter goes back");
+                if (old.State.IsQuorate && !next.State.IsQuorate)
+                {
+                    _dissolvedAt[old.State.FormedAt] = _world.Now;
+                }
+
                 break;
             case (CommandRow, CommandRow next):
                 Require(next.Answers <= 1, $"{next.RequestId} is answered twice");
@@ -147,7 +154,7 @@ internal sealed class Judge
     private void CheckLeases(Transaction transaction, NodeLeases old, NodeLeases next)
     {
         Require(next.Rows.Count(row => !row.HasEnded) <= 1, $"two incarnations of {next.Current?.Node} have not ended");
-        foreach (LeaseRow row in next.Rows)
+        foreach (LeaseRow row in next.Rows.Where((row, index) => !ReferenceEquals(row, old.Rows.ElementAtOrDefault(index))))
         {
             LeaseRow? known = old.Find(row.Incarnation);
             if (known?.State != row.State)
@@ -160,6 +167,12 @@ internal sealed class Judge
             if (row.State == LeaseState.Fenced && known?.State != LeaseState.Fenced)
             {
                 CheckFenced(row);
+            }
+
+            if (row.GrantedSequence > known?.GrantedSequence && _dissolvedAt.TryGetValue(row.GrantedIn, out long at)
+                && transaction.BeganAt > at)
+            {
+                _world.Violate($"{row.Incarnation} is granted a lease of the quorum that dissolved at {at} ms");
             }
 
             Require(known is not { State: LeaseState.Lost } || row.State != LeaseState.Live, $"{row.Incarnation} was lost and lives");

@@ -78,7 +78,7 @@ internal sealed class Store
 
     public Transaction Begin(Life life)
     {
-        Transaction transaction = new(this, life);
+        Transaction transaction = new(this, life) { BeganAt = _world.Now };
         _open.Add(transaction);
         return transaction;
     }

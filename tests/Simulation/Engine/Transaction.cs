@@ -12,6 +12,8 @@ internal sealed class Transaction(Store store, Life life) : IDisposable
 
     public Life Life => life;
 
+    public long BeganAt { get; init; }
+
     public bool IsOpen { get; private set; } = true;
 
     /// <summary>Only by <see cref="Store"/>.</summary>

@@ -45,7 +45,10 @@ internal sealed class QuorumReplica : IBusSender
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
         _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, timing) };
 
-        FailsafeKeeper keeper = new(disk, _world.Breaks(Mutation.ExtendedNodeIsSilent) ? StoppedClock() : time, Log<FailsafeKeeper>());
+        // Two mutations change a clock once the keeper has noted its start: one dates extensions back, one makes the process seem old.
+        long lag = 0;
+        FailsafeKeeper keeper = new(disk, new SimulatedTime(_world, Life, time.GetUtcNow, () => Monotonic() - lag), Log<FailsafeKeeper>());
+        lag = _world.Breaks(Mutation.ExtendedNodeIsSilent) ? (long)StoreMutations.ExtensionLag.TotalMilliseconds : 0;
         _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
         FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
         HeartbeatIntake intake = new(
@@ -68,6 +71,9 @@ internal sealed class QuorumReplica : IBusSender
         OrderKeeper orders = new(time);
         RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
         QuorumTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? timing with { Ttl = StoreMutations.NoWait } : timing;
+        FailsafeReporter reports = _world.Breaks(Mutation.AcceptanceWithoutReports)
+            ? new(keeper, timing, Log<FailsafeReporter>()) // Never ticked, so it misses no report.
+            : failsafe;
         _consume = message => message switch
         {
             NodeHeartbeat heartbeat => new HeartbeatHandler(intake, this).HandleAsync(Received(heartbeat), Delivery, default),
@@ -82,7 +88,7 @@ internal sealed class QuorumReplica : IBusSender
             UndrainNode order =>
                 ConsumeAsync(order, new UndrainNodeConsumer(_store, restraints, configuration, Log<UndrainNodeConsumer>())),
             AcceptArbiter order => ConsumeAsync(
-                order, new AcceptArbiterConsumer(_store, orders, view, configuration, acceptance, time, failsafe, Log<AcceptArbiter>())),
+                order, new AcceptArbiterConsumer(_store, orders, view, configuration, acceptance, time, reports, Log<AcceptArbiter>())),
             _ => throw new NotSupportedException($"quorum has no consumer for {message.GetType().Name}"),
         };
     }
@@ -135,12 +141,6 @@ internal sealed class QuorumReplica : IBusSender
     private HeartbeatAnswer Sent(HeartbeatAnswer answer) => _isOldVersion ? answer with { StoredFailsafeReplicas = null } : answer;
 
     private long Monotonic() => _world.Now + (_world.Breaks(Mutation.LossByWallClock) ? _cluster.SkewOf(Life.Host) : _clockJump);
-
-    private SimulatedTime StoppedClock()
-    {
-        long now = Monotonic();
-        return new SimulatedTime(_world, Life, () => SimulatedCluster.Epoch, () => now);
-    }
 
     private Task ConsumeAsync<T>(T order, OrderConsumer<T> consumer) where T : class, ICommand =>
         _store.ConsumeAsync(work => consumer.HandleAsync(order, Delivery, work));

@@ -11,6 +11,9 @@ internal sealed class StoreMutations(SimulatedCluster cluster, string replica, Q
     /// <summary>A lease length that cancels every wait to which it is added.</summary>
     public static readonly TimeSpan NoWait = TimeSpan.FromHours(-1);
 
+    /// <summary>By how much a mutation dates extensions back. The wait for a report is longer by as much, so it stays correct.</summary>
+    public static readonly TimeSpan ExtensionLag = TimeSpan.FromSeconds(4);
+
     private const double TtlWithMargin = 1.1;
 
     private readonly World _world = cluster.World;
@@ -22,21 +25,18 @@ internal sealed class StoreMutations(SimulatedCluster cluster, string replica, Q
         // Only a watchdog lets time fence a node that has a device.
         : _world.Breaks(Mutation.TimeFencesBesideDevices) ? row with { Watchdog = row.Watchdog + TimeSpan.FromMilliseconds(1) }
         : _world.Breaks(Mutation.ReportTooEarly) && row.State == LeaseState.Lost ? row with { Ttl = NoWait }
+        : _world.Breaks(Mutation.ExtendedNodeIsSilent) && row.State == LeaseState.Lost ? row with { Ttl = row.Ttl + ExtensionLag }
         : _world.Breaks(Mutation.ClosedLeaseExtended) && row.State == LeaseState.Lost && IsReported(row)
             ? row with { State = LeaseState.Live }
         : row;
 
     public LeaseRow ForCommand(LeaseRow row) => _world.Breaks(Mutation.AcceptanceTooEarly) ? row with { Ttl = NoWait } : row;
 
-    public IEnumerable<FailsafeReport> ForgedReports()
-    {
-        IEnumerable<string> subjects = _world.Breaks(Mutation.AcceptanceWithoutReports) ? [FailsafeReport.SubjectOf(cluster.Arbiter.Era)]
-            : _world.Breaks(Mutation.ReportsIgnored) ? cluster.Configuration.Nodes
-                .SelectMany(node => cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(node.Name))?.Rows ?? [])
-                .Select(row => FailsafeReport.SubjectOf(row.Node, row.Incarnation))
-            : [];
-        return subjects.SelectMany(subject => cluster.Installations.Values.Select(other => new FailsafeReport(subject, other.Id)));
-    }
+    public IEnumerable<FailsafeReport> ForgedReports() => !_world.Breaks(Mutation.ReportsIgnored) ? [] :
+        from node in cluster.Configuration.Nodes
+        from row in cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(node.Name))?.Rows ?? []
+        from other in cluster.Installations.Values
+        select new FailsafeReport(FailsafeReport.SubjectOf(row.Node, row.Incarnation), other.Id);
 
     /// <summary>The length that equals <paramref name="ttl"/> once the core has added its margin.</summary>
     private static TimeSpan LessMargin(TimeSpan ttl) =>

@@ -9,21 +9,11 @@ namespace Quorate.Tests.Unit.Catalogue;
 /// </summary>
 internal static partial class OperatorsDocument
 {
-    /// <summary>The document's text, or null where it is not at hand.</summary>
-    public static string? Text { get; } = Read();
+    private static readonly string Location = Path.Combine(Repository.Root, "..", "shared", "reference", "errors.txt");
 
     /// <summary>Number and wording of every message in the order of the document, wrapped lines joined.</summary>
-    public static IEnumerable<(int Number, string Wording)> Headlines(string text) =>
-        Headline().Matches(text).Select(match => (int.Parse(match.Groups[1].Value), OneSpace(match.Groups[2].Value)));
-
-    /// <summary>A text as a list of lower-case words, for finding sentences that were copied.</summary>
-    public static string[] Words(string text) => [.. Word().Matches(text).Select(match => match.Value.ToUpperInvariant())];
-
-    private static string? Read()
-    {
-        string path = Path.Combine(Repository.Root, "..", "shared", "reference", "errors.txt");
-        return File.Exists(path) ? File.ReadAllText(path) : null;
-    }
+    public static IEnumerable<(int Number, string Wording)> Headlines() =>
+        Headline().Matches(File.ReadAllText(Location)).Select(match => (int.Parse(match.Groups[1].Value), OneSpace(match.Groups[2].Value)));
 
     // Only line ends become spaces: the two spaces inside #2 are part of its wording.
     private static string OneSpace(string wrapped) => LineEnd().Replace(wrapped.Trim(), " ");
@@ -34,6 +24,10 @@ internal static partial class OperatorsDocument
     [GeneratedRegex(@"[ \r]*\n[ ]*")]
     private static partial Regex LineEnd();
 
-    [GeneratedRegex(@"[\w']+")]
-    private static partial Regex Word();
+    /// <summary>A test that is skipped without the document.</summary>
+    [AttributeUsage(AttributeTargets.Method)]
+    public sealed class FactAttribute : Xunit.FactAttribute
+    {
+        public FactAttribute() => Skip = File.Exists(Location) ? null : "rgmanager's errors.txt is not beside this checkout";
+    }
 }

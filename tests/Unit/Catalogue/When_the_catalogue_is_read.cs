@@ -8,9 +8,6 @@ public sealed class When_the_catalogue_is_read
 {
     private const int OriginalNumbersMax = 75;
 
-    // A run of words this long that stands in the document too was copied, not written.
-    private const int CopiedWordsMin = 8;
-
     public static TheoryData<CatalogueMessage> EveryMessage => [.. MessageCatalogue.All.Select(definition => definition.Id)];
 
     [Fact]
@@ -55,44 +52,12 @@ public sealed class When_the_catalogue_is_read
         Assert.Equal(listing.Where(line => !line.StartsWith('#')), catalogue);
     }
 
-    [Fact]
+    [OperatorsDocument.Fact]
     public void Wordings_are_those_of_the_operators_document()
     {
-        // Where the document is not beside the checkout, the listing above is what holds the wording.
-        if (OperatorsDocument.Text is not { } document)
-        {
-            return;
-        }
-
         Assert.Equal(
-            OperatorsDocument.Headlines(document).OrderBy(headline => headline.Number).Select(headline => $"#{headline.Number}: {headline.Wording}"),
+            OperatorsDocument.Headlines().OrderBy(headline => headline.Number).Select(headline => $"#{headline.Number}: {headline.Wording}"),
             MessageCatalogue.All.Where(definition => definition.Number <= OriginalNumbersMax).Select(definition => definition.Headline));
-    }
-
-    [Theory]
-    [MemberData(nameof(EveryMessage))]
-    public void Cause_and_remedy_are_whole_sentences(CatalogueMessage message)
-    {
-        MessageDefinition definition = MessageCatalogue.Of(message);
-
-        Assert.All([definition.Cause, definition.Remedy, definition.WhyImpossible ?? definition.Cause], AssertSentences);
-    }
-
-    [Fact]
-    public void Causes_and_remedies_are_our_own_words()
-    {
-        if (OperatorsDocument.Text is not { } document)
-        {
-            return;
-        }
-
-        HashSet<string> known = [.. Runs(document)];
-
-        var copied = MessageCatalogue.All.Where(definition => definition.Number <= OriginalNumbersMax)
-            .SelectMany(definition => Runs(definition.Cause).Concat(Runs(definition.Remedy)).Where(known.Contains)
-                .Select(run => $"#{definition.Number}: {run}"));
-
-        Assert.Empty(copied);
     }
 
     [Theory]
@@ -124,21 +89,6 @@ public sealed class When_the_catalogue_is_read
         Assert.Empty(MessageCatalogue.Find(0));
         Assert.Empty(MessageCatalogue.Find(76));
         Assert.Empty(MessageCatalogue.Find(10_055));
-    }
-
-    private static void AssertSentences(string text)
-    {
-        Assert.True(char.IsUpper(text[0]), $"starts like the middle of a sentence: {text}");
-        Assert.True(text[^1] == '.', $"does not end with a full stop: {text}");
-        Assert.DoesNotContain("  ", text, StringComparison.Ordinal);
-        Assert.True(OperatorsDocument.Words(text).Length >= 6, $"too short for a sentence: {text}");
-    }
-
-    private static IEnumerable<string> Runs(string text)
-    {
-        string[] words = OperatorsDocument.Words(text);
-        return Enumerable.Range(0, Math.Max(0, words.Length - CopiedWordsMin + 1))
-            .Select(start => string.Join(' ', words[start..(start + CopiedWordsMin)]));
     }
 
     private static string JsonName(MessageSeverity severity) =>

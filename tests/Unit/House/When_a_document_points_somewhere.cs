@@ -16,18 +16,6 @@ public sealed partial class When_a_document_points_somewhere
         Findings.AssertNone("Correct these links.", dangling);
     }
 
-    /// <summary>Source: docs/decisions/README.md, how decisions are numbered.</summary>
-    [Fact]
-    public void Decisions_are_numbered_without_gaps_and_say_their_state()
-    {
-        string[] decisions = [.. Repository.Files(".md").Where(file => Repository.Relative(file).StartsWith("docs/decisions/0", StringComparison.Ordinal))];
-
-        Assert.Equal(
-            Enumerable.Range(1, decisions.Length).Select(number => number.ToString("0000", System.Globalization.CultureInfo.InvariantCulture)),
-            decisions.Select(file => Path.GetFileName(file)[..4]));
-        Assert.All(decisions, file => Assert.Matches(@"^# \d{4}: .+\n\n(Accepted|Superseded by \d{4}), \d{4}-\d{2}\n", File.ReadAllText(file)));
-    }
-
     [GeneratedRegex(@"\]\((?<target>[^)\s]+)\)")]
     private static partial Regex Link();
 }

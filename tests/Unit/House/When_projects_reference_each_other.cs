@@ -25,17 +25,15 @@ public sealed class When_projects_reference_each_other
     // Tests and measurements may reach everything; they are not part of what runs.
     private static readonly string[] UnboundFolders = ["tests", "bench"];
 
-    public static TheoryData<string> EveryProject => [.. ProjectFiles().Select(Repository.Relative)];
+    public static TheoryData<string> ShippedProjects => [.. ProjectFiles().Select(Repository.Relative).Where(file => !IsUnbound(file))];
+
+    public static TheoryData<string> PureProjectFiles =>
+        [.. ProjectFiles().Select(Repository.Relative).Where(file => IsPure(Path.GetFileNameWithoutExtension(file)))];
 
     [Theory]
-    [MemberData(nameof(EveryProject))]
+    [MemberData(nameof(ShippedProjects))]
     public void A_project_references_only_what_its_rule_allows(string project)
     {
-        if (IsUnbound(project))
-        {
-            return;
-        }
-
         string name = Path.GetFileNameWithoutExtension(project);
 
         (string[] projects, string[] packages) = RuleOf(name);
@@ -49,14 +47,9 @@ public sealed class When_projects_reference_each_other
     }
 
     [Theory]
-    [MemberData(nameof(EveryProject))]
+    [MemberData(nameof(PureProjectFiles))]
     public void A_pure_project_takes_nothing_but_the_plain_framework(string project)
     {
-        if (!IsPure(Path.GetFileNameWithoutExtension(project)))
-        {
-            return;
-        }
-
         XElement root = Load(project);
 
         Assert.Equal("Microsoft.NET.Sdk", root.Attribute("Sdk")?.Value);

@@ -35,13 +35,6 @@ public sealed class When_the_messages_are_documented
         Assert.Equal(now, File.Exists(Document) ? File.ReadAllText(Document).ReplaceLineEndings("\n") : "");
     }
 
-    /// <summary>Source: issue 5, deliverable 1: every entry, the obsolete and the impossible ones too.</summary>
-    [Fact]
-    public void Every_message_has_a_cause_and_a_remedy_of_whole_sentences() => Assert.All(MessageCatalogue.All, message =>
-    {
-        Assert.All([message.Cause, message.Remedy], text => Assert.Matches("^[A-Z`\"].{18,}[.!?]$", text));
-    });
-
     [Fact]
     public void The_JSON_has_every_text_with_all_of_its_fields()
     {

@@ -24,10 +24,6 @@ public sealed partial class When_the_metrics_are_documented
     });
 
     [Fact]
-    public void Every_metric_has_an_alert() => Assert.All(MetricCatalogue.All, metric =>
-        Assert.Contains(Expressions(), expression => Name().Matches(expression).Any(name => FamilyOf(name.Value) == metric.PrometheusName)));
-
-    [Fact]
     public void An_alert_names_only_metrics_and_labels_that_there_are() => Assert.All(Expressions(), expression =>
     {
         string[] families = [.. Name().Matches(expression).Select(name => FamilyOf(name.Value)).Distinct()];

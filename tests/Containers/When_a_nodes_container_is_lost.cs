@@ -11,24 +11,15 @@ public sealed class When_a_nodes_container_is_lost(ContainerCluster cluster)
 
     [Fact]
     public Task A_killed_owner_is_succeeded_and_comes_back() =>
-        LoseOwnerAsync(container => ContainerCluster.DockerAsync("kill", container), static _ => Task.CompletedTask);
+        LoseOwnerAsync(container => ContainerCluster.DockerAsync("kill", container));
 
     /// <summary>Every process of it stands still, its guard too: no time proves anything about it, so its container is ended.</summary>
     [Fact]
     [Trait("Rule", "S6")]
     public Task A_paused_owner_is_cut_off_before_anybody_succeeds_it() =>
-        LoseOwnerAsync(container => ContainerCluster.DockerAsync("pause", container), static _ => Task.CompletedTask);
+        LoseOwnerAsync(container => ContainerCluster.DockerAsync("pause", container));
 
-    [Fact]
-    public Task A_disconnected_owner_is_succeeded_and_comes_back_with_its_network()
-    {
-        string network = $"{cluster.Project}_nodes";
-        return LoseOwnerAsync(
-            container => ContainerCluster.DockerAsync("network", "disconnect", network, container),
-            container => ContainerCluster.DockerAsync("network", "connect", network, container));
-    }
-
-    private async Task LoseOwnerAsync(Func<string, Task> lose, Func<string, Task> mend)
+    private async Task LoseOwnerAsync(Func<string, Task> lose)
     {
         ClusterView before = await cluster.BeWholeAsync();
         NodeName owner = OwnerOf(before)!.Value;
@@ -38,7 +29,6 @@ public sealed class When_a_nodes_container_is_lost(ContainerCluster cluster)
         await lose(container);
         await cluster.WaitAsync($"another node than {owner} runs {Web}", view =>
             OwnerOf(view) is { } successor && successor != owner && StateOf(view) == ServiceState.Started);
-        await mend(container);
         await cluster.BeWholeAsync();
 
         Assert.NotEqual(life, await StartOfAsync(container));

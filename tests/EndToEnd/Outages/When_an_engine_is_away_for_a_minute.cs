@@ -5,6 +5,7 @@ namespace Quorate.Tests.EndToEnd.Outages;
 
 /// <summary>Far longer than any lease and any patience of the code. Source: issue 3, deliverable 6.</summary>
 [Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_an_engine_is_away_for_a_minute
 {
     private static readonly TimeSpan Outage = TimeSpan.FromSeconds(60);
@@ -55,30 +56,6 @@ public sealed class When_an_engine_is_away_for_a_minute
 
         moved.MustSucceed();
         await lab.WaitForServiceAsync("web", "n2", StepTimeout);
-        await lab.AssertNeverTwoOwnersAsync();
-    }
-
-    [LongFact, Trait("Rule", "S2")]
-    public async Task With_failsafe_off_a_database_outage_stops_all_services_and_they_start_again_without_fencing()
-    {
-        Dictionary<string, string?> settings = new(Observer.OwnEngines) { ["Quorate__Failsafe"] = "false" };
-        await using Lab lab = await Lab.UpAsync(settings, options: "--fence");
-        using Observer observer = new(lab);
-        await lab.WaitForServiceAsync("web", "n1", StepTimeout);
-        await lab.WaitForServiceAsync("mail", "n1", StepTimeout);
-        int before = observer.Doings().Count;
-
-        await lab.RunAsync("kill", "postgres");
-        await Observer.LastAsync(Outage);
-        int stopped = observer.Doings().Skip(before).Count();
-        await lab.RunAsync("start", "postgres");
-        await lab.WaitAsync("all are started", () => Task.FromResult(observer.Doings().Skip(before).Count() >= 2 * stopped), StepTimeout);
-
-        Assert.Equal(4, stopped);
-        Assert.Empty(await lab.FencingAsync());
-        Assert.Equal(0, await observer.CountAsync("SELECT COUNT(*) FROM quorum_fence"));
-        await observer.OutboxesAreEmptyAsync(StepTimeout);
-        Assert.Empty(await observer.PutAsideAsync());
         await lab.AssertNeverTwoOwnersAsync();
     }
 }

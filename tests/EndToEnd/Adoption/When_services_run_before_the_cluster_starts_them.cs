@@ -5,7 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Adoption;
 
 /// <summary>A script or a guest runs on a node while the file <c>NAME.NODE</c> exists. Every start and stop is logged.</summary>
-[Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_services_run_before_the_cluster_starts_them(When_services_run_before_the_cluster_starts_them.Story story)
     : IClassFixture<When_services_run_before_the_cluster_starts_them.Story>
 {

@@ -8,6 +8,7 @@ namespace Quorate.Tests.EndToEnd.Dashboard;
 
 /// <summary>Chromium against a lab. Each test leaves the cluster healthy.</summary>
 [Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutputHelper output) : IClassFixture<DashboardLab>
 {
     private const string N1 = "[aria-label='Node n1']", N2 = "[aria-label='Node n2']", N3 = "[aria-label='Node n3']";

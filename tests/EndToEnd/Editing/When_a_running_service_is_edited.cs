@@ -6,6 +6,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary>Mistaken and correct edits of running services. Each script records its starts and stops in a file of its service.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_running_service_is_edited(When_a_running_service_is_edited.Story story)
     : IClassFixture<When_a_running_service_is_edited.Story>
 {

@@ -5,7 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary>A service with an ext4 disk runs on n3, where the planner would not put it, and is renamed with all its resources.</summary>
-[Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-rename-");

@@ -8,6 +8,7 @@ using Xunit.Abstractions;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary><c>QUORATE_FUZZ=N</c> applies N versions, and <c>QUORATE_FUZZ_SEED</c> selects other edits.</summary>
+[Trait("Level", "2")]
 public sealed class When_edits_are_random(ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const int StepsPerFailover = 20;

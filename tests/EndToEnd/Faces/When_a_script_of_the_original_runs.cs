@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace Quorate.Tests.EndToEnd.Faces;
 
 /// <summary>A shell script written against the documented output of the original's tools works on a real cluster. Source: rgmanager.md 5.</summary>
-[Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_script_of_the_original_runs(When_a_script_of_the_original_runs.Story story, ITestOutputHelper output)
     : IClassFixture<When_a_script_of_the_original_runs.Story>
 {

@@ -8,16 +8,28 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// An enable whose scheduler, or whose executor, is killed with SIGKILL at each point between two steps: the command is carried out
 /// once all the same. Source: issue "The backbone", deliverable 10; DESIGN 8.4; rules S8, S12, S13.
 /// </summary>
-[Collection(SecondLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_process_dies_in_the_middle_of_a_command(When_a_process_dies_in_the_middle_of_a_command.Story story)
     : IClassFixture<When_a_process_dies_in_the_middle_of_a_command.Story>
 {
     private const string Service = "spare";
     private static readonly TimeSpan StepTimeout = TimeSpan.FromSeconds(90);
 
-    public sealed class Story(SharedLab shared) : SharedStory(shared)
+    public sealed class Story : LabStory, IDisposable
     {
-        public string CrashDirectory { get; } = shared.CrashDirectory;
+        /// <summary>A file in it names the point at which a process dies.</summary>
+        public string CrashDirectory { get; } = Directory.CreateTempSubdirectory("quorate-crash-").FullName;
+
+        protected override int TtlMilliseconds => SharedLab.TtlMilliseconds;
+
+        protected override IReadOnlyDictionary<string, string?> Environment => new Dictionary<string, string?>
+        {
+            [Lab.ProgramsVariable] = null,
+            ["QUORATE_LAB_SET_SCHEDULER"] = $"Quorate__CrashDirectory={CrashDirectory}",
+            ["QUORATE_LAB_SET_NODE"] = $"Quorate__CrashDirectory={CrashDirectory}",
+        };
+
+        public void Dispose() => Directory.Delete(CrashDirectory, recursive: true);
 
         /// <summary>The service has run once: from then on the unsafe switch concerns it, and every case is seen to be able to fail.</summary>
         protected override async Task HappenAsync() => (await Lab.QuorateAsync("enable", Service)).MustSucceed();

@@ -5,6 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Failover;
 
 /// <summary>The domain of web prefers n1.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_service_runs_away_from_its_preferred_node
 {
     private static readonly TimeSpan Step = LabStory.StepTimeout;

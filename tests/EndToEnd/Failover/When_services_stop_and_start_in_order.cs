@@ -5,6 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Failover;
 
 /// <summary>Source: docs/dependencies.md, docs/maintenance.md and docs/sizing.md. The steps share one lab.</summary>
+[Trait("Level", "2")]
 public sealed class When_services_stop_and_start_in_order : IDisposable
 {
     private const string Guest = "vm:guest";

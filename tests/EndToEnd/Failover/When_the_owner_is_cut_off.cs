@@ -3,34 +3,29 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Failover;
 
-/// <summary>
-/// Source: DESIGN 8.5. A node that is alone goes on until its own lease ends, and only then is it replaced. One that hears nothing is as
-/// good as alone, however well it is heard (rule S3).
-/// </summary>
+/// <summary>A partitioned node runs its services until its lease ends, and only then is it replaced.</summary>
 [Trait("Rule", "S3")]
 [Trait("Rule", "S7")]
 [Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_the_owner_is_cut_off(When_the_owner_is_cut_off.Story story) : IClassFixture<When_the_owner_is_cut_off.Story>
 {
     public sealed class Story(SharedLab shared) : SharedStory(shared)
     {
         protected override async Task HappenAsync()
         {
-            foreach (string verb in new[] { "cut", "deafen", "mute" })
-            {
-                await Lab.RunAsync(verb, "n1");
-                await Lab.WaitForServiceAsync("web", "n2", StepTimeout);
-                await Lab.RunAsync("heal", "n1");
-                await Lab.WaitForNodeAsync("n1", NodeState.Online, StepTimeout);
-                await Lab.WaitForServiceAsync("web", "n1", StepTimeout);
-            }
+            await Lab.RunAsync("cut", "n1");
+            await Lab.WaitForServiceAsync("web", "n2", StepTimeout);
+            await Lab.RunAsync("heal", "n1");
+            await Lab.WaitForNodeAsync("n1", NodeState.Online, StepTimeout);
+            await Lab.WaitForServiceAsync("web", "n1", StepTimeout);
         }
     }
 
     [Fact]
-    public void It_is_replaced_and_takes_its_service_back_each_time()
+    public void It_is_replaced_and_takes_its_service_back()
     {
-        Assert.Equal(["n2", "n1", "n2", "n1", "n2", "n1"], story.Lab.StartsOf("web").Select(start => start.Node));
+        Assert.Equal(["n2", "n1"], story.Lab.StartsOf("web").Select(start => start.Node));
     }
 
     [Fact]

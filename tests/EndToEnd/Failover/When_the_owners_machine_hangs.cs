@@ -8,8 +8,8 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// Source: DESIGN 3, S6 and S7: a pause of the whole machine stops its guard too, so only a fence device closes that window. One that
 /// does not answer gives way to the next.
 /// </summary>
-[Collection(SecondLabCollection.Name)]
 [Trait("Rule", "S6")]
+[Trait("Level", "2")]
 public sealed class When_the_owners_machine_hangs(When_the_owners_machine_hangs.Story story) : IClassFixture<When_the_owners_machine_hangs.Story>
 {
     public sealed class Story : LabStory

@@ -15,6 +15,9 @@ public sealed partial class Lab : IAsyncDisposable
     /// <summary>The lease of the tests, in milliseconds: short, so that a failover takes seconds.</summary>
     public const int TtlMilliseconds = 4000;
 
+    /// <summary>The directory of a lab's programs. A story that injects faults sets it to null, and gets those of tests/Host.</summary>
+    public const string ProgramsVariable = "QUORATE_LAB_PROGRAMS";
+
     private const int LogLinesShown = 12;
 
     /// <summary>The last part of the address of n1, in a lab with a network.</summary>
@@ -26,6 +29,9 @@ public sealed partial class Lab : IAsyncDisposable
 
     /// <summary>The witness agent waits a second for the lock before it writes that it was refused.</summary>
     private static readonly TimeSpan RefusalTime = TimeSpan.FromSeconds(2);
+
+    /// <summary>Labs start one at a time: a start takes both processors, and several would delay the heartbeats of running labs.</summary>
+    private static readonly SemaphoreSlim Starting = new(1);
 
     private readonly DirectoryInfo _directory;
     private readonly HttpClient _client = new() { Timeout = AnswerTimeout };
@@ -43,6 +49,9 @@ public sealed partial class Lab : IAsyncDisposable
 
     /// <summary>The clone that these tests were built in.</summary>
     public static string Root { get; } = FindRoot();
+
+    /// <summary>The output of <c>scripts/publish</c> if <c>./test</c> has made it. Labs then run these programs, which start faster.</summary>
+    public static string? Published { get; } = Environment.GetEnvironmentVariable("QUORATE_TEST_PUBLISHED");
 
     private static IReadOnlyDictionary<string, string?> Nothing { get; } = new Dictionary<string, string?>();
 
@@ -65,6 +74,7 @@ public sealed partial class Lab : IAsyncDisposable
         DirectoryInfo directory, IReadOnlyDictionary<string, string?> environment, IReadOnlyList<string> options)
     {
         Lab lab = new(directory, environment);
+        await Starting.WaitAsync();
         try
         {
             await lab.RunAsync(["up", .. options]);
@@ -73,6 +83,10 @@ public sealed partial class Lab : IAsyncDisposable
         {
             await lab.DisposeAsync();
             throw;
+        }
+        finally
+        {
+            Starting.Release();
         }
 
         return lab;
@@ -93,18 +107,17 @@ public sealed partial class Lab : IAsyncDisposable
     public async Task RunAsync(params string[] verb) => (await TryAsync(verb)).MustSucceed();
 
     /// <summary>Runs a verb that the lab may refuse, such as <c>kill n1</c> when n1 is off already.</summary>
-    public Task<ProcessRun> TryAsync(params string[] verb) =>
-        ProcessRun.RunAsync(Path.Combine(Root, "lab"), [.. verb, "--dir", _directory.FullName], _environment, VerbTimeout);
+    public Task<ProcessRun> TryAsync(params string[] verb) => ProcessRun.RunAsync(
+        Path.Combine(Root, "lab"),
+        [.. verb, "--dir", _directory.FullName],
+        new Dictionary<string, string?>(_environment) { [ProgramsVariable] = _environment.GetValueOrDefault(ProgramsVariable, Published) },
+        VerbTimeout);
 
     /// <summary>Ends all that the lab started; its logs and witness files stay.</summary>
     public Task DownAsync() => RunAsync("down");
 
-    /// <summary>Runs <c>./quorate</c> against this lab.</summary>
-    public Task<ProcessRun> QuorateAsync(params string[] arguments) => ProcessRun.RunAsync(
-        Path.Combine(Root, "quorate"),
-        arguments,
-        EnvironmentFile().ToDictionary(entry => entry.Key, entry => (string?)entry.Value),
-        VerbTimeout);
+    /// <summary>Runs <c>quorate</c> against this lab.</summary>
+    public Task<ProcessRun> QuorateAsync(params string[] arguments) => ProgramAsync(Path.Combine(Published ?? Root, "quorate"), arguments);
 
     /// <summary>Runs a shell script against this lab, with the tools of the original on its path.</summary>
     public Task<ProcessRun> ScriptAsync(string file) => ProcessRun.RunAsync(

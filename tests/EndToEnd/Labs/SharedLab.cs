@@ -19,9 +19,6 @@ public sealed class SharedLab : IAsyncLifetime
 
     public Lab Lab => _lab ?? throw new InvalidOperationException("the lab is not up");
 
-    /// <summary>Where a file says at which point a process is to die.</summary>
-    public string CrashDirectory { get; } = Directory.CreateTempSubdirectory("quorate-crash-").FullName;
-
     /// <inheritdoc/>
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -32,7 +29,6 @@ public sealed class SharedLab : IAsyncLifetime
         {
             await _lab.DisposeAsync();
         }
-        Directory.Delete(CrashDirectory, recursive: true);
     }
 
     /// <summary>
@@ -69,9 +65,8 @@ public sealed class SharedLab : IAsyncLifetime
     private Task<Lab> UpAsync() => Lab.UpAsync(
         new Dictionary<string, string?>(Observer.OwnEngines)
         {
-            ["QUORATE_LAB_SET_SCHEDULER"] = $"Quorate__CrashDirectory={CrashDirectory}",
             // An executor serves HTTP where it is told to; which port it was given, its log says.
-            ["QUORATE_LAB_SET_NODE"] = $"Quorate__CrashDirectory={CrashDirectory} Quorate__Urls=http://0.0.0.0:0",
+            ["QUORATE_LAB_SET_NODE"] = "Quorate__Urls=http://0.0.0.0:0",
         },
         TtlMilliseconds,
         "--network");

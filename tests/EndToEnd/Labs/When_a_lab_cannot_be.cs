@@ -1,7 +1,6 @@
 namespace Quorate.Tests.EndToEnd.Labs;
 
 /// <summary>Source: issue "The backbone", deliverable 9. What makes no sense is refused before anything is started, and says what does.</summary>
-[Collection(SecondLabCollection.Name)]
 public sealed class When_a_lab_cannot_be
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(30);

@@ -9,7 +9,8 @@ namespace Quorate.Tests.EndToEnd.Outage;
 /// fenced by time, and afterwards everything is looked at again.
 /// </summary>
 [Trait("Rule", "S7")]
-[Collection(SecondLabCollection.Name)]
+[Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_an_operator_works_on_the_cluster(When_an_operator_works_on_the_cluster.Story story) : IClassFixture<When_an_operator_works_on_the_cluster.Story>
 {
     public sealed class Story(SharedLab shared) : SharedStory(shared)
@@ -53,7 +54,6 @@ public sealed class When_an_operator_works_on_the_cluster(When_an_operator_works
 
             Off = await Lab.QuorateAsync("maintenance", "off");
             await Lab.WaitForNodeAsync(Dead, NodeState.Lost, StepTimeout);
-            await AwhileAsync();
             int beforeAcknowledged = Lab.StartsOf("files").Count;
             (await Lab.QuorateAsync("fence", "ack", Dead)).MustSucceed();
             await Lab.WaitAsync("files is taken over", async () => (await FilesAsync())?.Owner is { } owner && owner.Value != Dead && Lab.StartsOf("files").Count > 0, StepTimeout);

@@ -10,6 +10,7 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// it all that its senders send; whatever was in this one is asked again. Source: docs/outages.md.
 /// </summary>
 [Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_broker_dies_as_a_node_joins(When_a_broker_dies_as_a_node_joins.Story story, ITestOutputHelper output)
     : IClassFixture<When_a_broker_dies_as_a_node_joins.Story>
 {

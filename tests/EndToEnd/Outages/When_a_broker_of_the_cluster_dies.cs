@@ -10,6 +10,7 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// Source: issue 3, deliverable 6.
 /// </summary>
 [Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_broker_of_the_cluster_dies(When_a_broker_of_the_cluster_dies.Story story, ITestOutputHelper output)
     : IClassFixture<When_a_broker_of_the_cluster_dies.Story>
 {
@@ -30,8 +31,6 @@ public sealed class When_a_broker_of_the_cluster_dies(When_a_broker_of_the_clust
         public Dictionary<string, TimeSpan> Measured { get; } = [];
 
         private const int Brokers = 3;
-
-        protected override bool IsLong => true;
 
         protected override IReadOnlyList<string> Options => ["--brokers", "3"];
 
@@ -66,7 +65,7 @@ public sealed class When_a_broker_of_the_cluster_dies(When_a_broker_of_the_clust
         }
     }
 
-    [LongFact]
+    [Fact]
     public void Commands_go_on()
     {
         foreach ((string what, TimeSpan time) in story.Measured)
@@ -77,20 +76,20 @@ public sealed class When_a_broker_of_the_cluster_dies(When_a_broker_of_the_clust
         Assert.Equal(["Success", "Success", "Success", "Success"], story.Answers);
     }
 
-    [LongFact, Trait("Rule", "S3")]
+    [Fact, Trait("Rule", "S3")]
     public void No_service_stops_and_no_node_is_lost()
     {
         Assert.DoesNotContain(story.Done, doing => !doing.Contains(" spare ", StringComparison.Ordinal));
         Assert.Equal(story.LivesBefore, story.LivesAfter);
     }
 
-    [LongFact]
+    [Fact]
     public void Nothing_is_put_aside()
     {
         Assert.Empty(story.PutAside);
     }
 
-    [LongFact]
+    [Fact]
     public async Task No_service_ever_has_two_owners()
     {
         await story.Lab.AssertNeverTwoOwnersAsync();

@@ -6,6 +6,7 @@ namespace Quorate.Tests.EndToEnd.Outages;
 
 /// <summary>Each machine has a node, a quorum replica, a scheduler, a broker, etcd and PostgreSQL. The lease is the default.</summary>
 [Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_machine_of_the_replicated_layout_dies(ITestOutputHelper output)
 {
     private static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);

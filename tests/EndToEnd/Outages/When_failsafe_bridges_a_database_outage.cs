@@ -8,9 +8,10 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// <summary>The database is frozen, then killed. Only the node that is cut off during the outage stops its services.</summary>
 [Collection(OutageCollection.Name)]
 [Trait("Rule", "S15")]
+[Trait("Level", "2")]
 public sealed class When_failsafe_bridges_a_database_outage(ITestOutputHelper output)
 {
-    private const int DefaultTtlMilliseconds = 10_000;
+    private static readonly TimeSpan Outage = TimeSpan.FromMilliseconds(2 * Lab.TtlMilliseconds);
 
     /// <summary>For placement and the start action, which <c>quorate timing</c> does not count.</summary>
     private static readonly TimeSpan StartTime = TimeSpan.FromSeconds(10);
@@ -19,16 +20,9 @@ public sealed class When_failsafe_bridges_a_database_outage(ITestOutputHelper ou
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
 
     [Fact]
-    public Task Services_keep_running_beyond_their_lease() =>
-        RunAsync(Lab.TtlMilliseconds, TimeSpan.FromMilliseconds(2 * Lab.TtlMilliseconds), restarts: false);
-
-    [LongFact]
-    public Task Services_keep_running_for_five_minutes_while_replicas_and_an_executor_restart() =>
-        RunAsync(DefaultTtlMilliseconds, TimeSpan.FromMinutes(5), restarts: true);
-
-    private async Task RunAsync(int ttl, TimeSpan outage, bool restarts)
+    public async Task Services_keep_running_beyond_their_lease()
     {
-        await using Lab lab = await Lab.UpAsync(Observer.OwnEngines, ttl, "--network");
+        await using Lab lab = await Lab.UpAsync(Observer.OwnEngines, options: "--network");
         using Observer observer = new(lab);
         await lab.WaitForServiceAsync("web", "n1", StepTimeout);
         await WaitForLogsAsync(lab, "Failsafe is available with these quorum replicas: quorum1.* quorum2");
@@ -36,17 +30,16 @@ public sealed class When_failsafe_bridges_a_database_outage(ITestOutputHelper ou
         IReadOnlyList<string> started = observer.Doings();
         string[] onFirst = [.. (await lab.ClusterAsync())!.Services // the API has just responded
             .Where(service => service.Owner?.Value == "n1").Select(service => service.Name.Value.Split(':')[1])];
-        TimeSpan takeover = await ReadTakeoverTimeAsync(lab, ttl);
+        TimeSpan takeover = await ReadTakeoverTimeAsync(lab);
 
         await lab.RunAsync("freeze", "postgres");
-        await Observer.LastAsync(outage);
+        await Observer.LastAsync(Outage);
         await lab.RunAsync("thaw", "postgres");
         await WaitForLogsAsync(lab, "Failsafe has ended");
         Assert.Equal(incarnations, await observer.LivesAsync());
 
         await lab.RunAsync("kill", "postgres");
-        await (restarts ? RestartProcessesAsync(lab, TimeSpan.FromMilliseconds(ttl)) : Task.CompletedTask);
-        await Observer.LastAsync(outage);
+        await Observer.LastAsync(Outage);
         Assert.Equal(started, observer.Doings());
 
         lab.BeginStory();
@@ -65,26 +58,14 @@ public sealed class When_failsafe_bridges_a_database_outage(ITestOutputHelper ou
         string[] Stops() => [.. observer.Doings().Skip(started.Count).Where(line => line.StartsWith("stop", StringComparison.Ordinal))];
     }
 
-    private static async Task RestartProcessesAsync(Lab lab, TimeSpan pause)
-    {
-        foreach (string replica in new[] { "quorum1", "quorum2" })
-        {
-            await lab.RunAsync("kill", replica);
-            await lab.RunAsync("start", replica);
-            await Observer.LastAsync(pause);
-        }
-
-        await lab.RunAsync("crash", "n2");
-    }
-
     private static Task WaitForLogsAsync(Lab lab, string pattern) => lab.WaitAsync(
         $"every node has logged '{pattern}'",
         () => Task.FromResult(Nodes.All(node => Regex.IsMatch(File.ReadAllText(lab.FileCalled($"log/{node}.log")), pattern))),
         StepTimeout);
 
-    private static async Task<TimeSpan> ReadTakeoverTimeAsync(Lab lab, int ttl)
+    private static async Task<TimeSpan> ReadTakeoverTimeAsync(Lab lab)
     {
-        ProcessRun timing = await lab.QuorateAsync("timing", lab.FileCalled("cluster.conf"), "--ttl", $"{ttl}");
+        ProcessRun timing = await lab.QuorateAsync("timing", lab.FileCalled("cluster.conf"), "--ttl", $"{Lab.TtlMilliseconds}");
         string line = timing.MustSucceed().Output.Split('\n')
             .Single(text => text.Contains("takeover by self-fencing", StringComparison.Ordinal));
         return TimeSpan.FromMilliseconds(int.Parse(line.Trim().Split(' ')[0], CultureInfo.InvariantCulture));

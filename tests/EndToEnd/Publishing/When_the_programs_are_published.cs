@@ -3,7 +3,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Publishing;
 
 /// <summary>Runs the output of <c>scripts/publish</c>, and compares the native client with the managed build.</summary>
-[Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_the_programs_are_published : IDisposable
 {
     private static readonly TimeSpan PublishTimeout = TimeSpan.FromMinutes(15);
@@ -27,10 +27,10 @@ public sealed class When_the_programs_are_published : IDisposable
 
     private string Native => Path.Combine(_programs.FullName, "quorate");
 
-    [LongFact]
+    [Fact]
     public async Task They_run_a_cluster_and_the_native_client_prints_the_same()
     {
-        Dictionary<string, string?> environment = new() { ["QUORATE_LAB_PROGRAMS"] = _programs.FullName };
+        Dictionary<string, string?> environment = new() { [Lab.ProgramsVariable] = _programs.FullName };
         (await ProcessRun.RunAsync($"{Lab.Root}/scripts/publish", [_programs.FullName], environment, PublishTimeout)).MustSucceed();
         await using Lab lab = await Lab.UpAsync(environment);
         string link = File.CreateSymbolicLink(lab.FileCalled("clusvcadm"), Native).FullName;

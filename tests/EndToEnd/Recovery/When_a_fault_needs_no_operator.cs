@@ -5,7 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Recovery;
 
 /// <summary>Faults after which a service or a node comes back without a command.</summary>
-[Collection(OutageCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_a_fault_needs_no_operator(When_a_fault_needs_no_operator.Story story)
     : IClassFixture<When_a_fault_needs_no_operator.Story>
 {

@@ -7,6 +7,7 @@ namespace Quorate.Tests.EndToEnd.Telemetry;
 
 /// <summary>Source: issue 5, deliverable 7: <c>/metrics</c> of each service, after a takeover, read as strictly as the format is written.</summary>
 [Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed partial class When_the_processes_are_scraped(When_the_processes_are_scraped.Story story) : IClassFixture<When_the_processes_are_scraped.Story>
 {
     private static readonly TimeSpan ScrapeMax = TimeSpan.FromSeconds(2);

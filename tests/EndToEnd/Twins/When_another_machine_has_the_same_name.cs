@@ -10,6 +10,7 @@ namespace Quorate.Tests.EndToEnd.Twins;
 /// </summary>
 [Trait("Rule", "S5")]
 [Collection(SharedLabCollection.Name)]
+[Trait("Level", "2")]
 public sealed class When_another_machine_has_the_same_name(When_another_machine_has_the_same_name.Story story)
     : IClassFixture<When_another_machine_has_the_same_name.Story>
 {

@@ -5,23 +5,28 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Upgrade;
 
-/// <summary>Replaces the processes of version 0.1.0 one at a time. The old version is built from the repository's history.</summary>
-[Collection(OutageCollection.Name)]
+/// <summary>Replaces the processes of a release one at a time. The release is built from the repository's history.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_running_cluster_is_upgraded : IDisposable
 {
-    private const string Release = "8bfec8a";
-
+    private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
     private static readonly string[] Replicas = ["quorum1", "scheduler1", "quorum2", "scheduler2"];
     private static readonly string[] Services = ["web", "mail", "files", "batch", "spare"];
 
     private readonly DirectoryInfo _programs = Directory.CreateTempSubdirectory("quorate-upgrade-");
 
-    [LongFact]
-    public async Task State_and_history_are_kept_and_only_a_node_restart_moves_services()
+    [ReleaseFact("0.1.0")]
+    public Task From_0_1_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.1.0");
+
+    [ReleaseFact("0.2.0")]
+    public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0");
+
+    private async Task UpgradeAsync(string release)
     {
-        Install(await BuildReleaseAsync(), "quorum", "scheduler", "executor", "guard");
-        await using Lab lab = await Lab.UpAsync(new Dictionary<string, string?> { ["QUORATE_LAB_PROGRAMS"] = _programs.FullName }, 10_000);
+        ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);
+        Install(built.MustSucceed().Output.Trim(), "quorum", "scheduler", "executor", "guard");
+        await using Lab lab = await Lab.UpAsync(new Dictionary<string, string?> { [Lab.ProgramsVariable] = _programs.FullName }, 10_000);
         (await lab.QuorateAsync("relocate", "mail", "--node", "n3")).MustSucceed();
         (await lab.QuorateAsync("disable", "batch")).MustSucceed();
         string[] history = await HistoryAsync(lab);
@@ -68,19 +73,6 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
 
     public void Dispose() => _programs.Delete(recursive: true);
 
-    private static async Task<string> BuildReleaseAsync()
-    {
-        string tree = Path.Combine(Lab.Root, ".build", $"release-{Release}");
-        const string Build = """
-            set -eo pipefail
-            if [ ! -e "$2/.build/stamp" ]; then mkdir -p "$2"; git -C "$0" archive "$1" | tar -x -C "$2"; "$2/quorate" --version; fi
-            """;
-        ProcessRun built = await ProcessRun.RunAsync(
-            "/bin/bash", ["-c", Build, Lab.Root, Release, tree], new Dictionary<string, string?>(), TimeSpan.FromMinutes(10));
-        built.MustSucceed();
-        return tree;
-    }
-
     private static async Task RunSpareAsync(Lab lab, string node)
     {
         (await lab.QuorateAsync("enable", "spare", "--node", node)).MustSucceed();
@@ -109,8 +101,9 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
         {
             string link = Path.Combine(_programs.FullName, $"quorate-{program}");
             string project = program == "guard" ? "executor/guard" : $"{program}/service";
+            string directory = (tree == Lab.Root ? Lab.Published : null) ?? $"{tree}/services/{project}/bin/Release/net10.0";
             File.Delete(link);
-            File.CreateSymbolicLink(link, $"{tree}/services/{project}/bin/Release/net10.0/quorate-{program}");
+            File.CreateSymbolicLink(link, $"{directory}/quorate-{program}");
         }
     }
 }

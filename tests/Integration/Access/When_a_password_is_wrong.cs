@@ -11,6 +11,7 @@ namespace Quorate.Tests.Integration.Access;
 
 /// <summary>What fails is told often and by many; none of it may tell the password.</summary>
 [Collection(BrokerWithUsers.Collection)]
+[Trait("Level", "2")]
 public sealed class When_a_password_is_wrong(BrokerWithUsers broker)
 {
     private const string Password = "A-password-like-no-other";

@@ -4,6 +4,7 @@ using Quorate.Hosting.Access;
 
 namespace Quorate.Tests.Integration.Access;
 
+[Trait("Level", "2")]
 public sealed class When_an_observer_reads_everything(ApisUnderTokens apis) : IClassFixture<ApisUnderTokens>
 {
     private const string Secret = "hunter2";

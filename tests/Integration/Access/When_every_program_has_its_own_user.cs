@@ -13,6 +13,7 @@ namespace Quorate.Tests.Integration.Access;
 
 /// <summary>A cluster works with no more rights than it has, and who has fewer is refused by the broker.</summary>
 [Collection(BrokerWithUsers.Collection)]
+[Trait("Level", "2")]
 public sealed class When_every_program_has_its_own_user(BrokerWithUsers broker)
 {
     [Fact]

@@ -9,6 +9,7 @@ namespace Quorate.Tests.Integration.Access;
 
 /// <summary>What the broker lets each user do, asked of the broker. The virtual host has no programs, only the exchanges that were imported.</summary>
 [Collection(BrokerWithUsers.Collection)]
+[Trait("Level", "2")]
 public sealed class When_the_broker_has_users(BrokerWithUsers broker)
 {
     private const string VirtualHost = "matrix";

@@ -10,6 +10,7 @@ namespace Quorate.Tests.Integration.Access;
 
 /// <summary>A real scheduler's process, since whom a process trusts is decided once in its life.</summary>
 [Collection(BrokerWithUsers.Collection)]
+[Trait("Level", "2")]
 public sealed class When_the_broker_is_reached_over_TLS(BrokerWithUsers broker)
 {
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(40);

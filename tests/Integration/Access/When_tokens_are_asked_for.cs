@@ -6,6 +6,7 @@ using Quorate.Tests.Integration.Cli;
 namespace Quorate.Tests.Integration.Access;
 
 /// <summary>Every way into the two programs that serve HTTP, tried with every token: a new endpoint is in here without anybody's doing.</summary>
+[Trait("Level", "2")]
 public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixture<ApisUnderTokens>
 {
     /// <summary>What everybody may ask: orchestrators, balancers and collectors of metrics come without a token.</summary>

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>The types of the issue with the agents people have: fs, ip, script and ocf, started, probed, stopped and proven stopped.</summary>
+[Trait("Level", "2")]
 public sealed class When_Debian_agents_run : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new();

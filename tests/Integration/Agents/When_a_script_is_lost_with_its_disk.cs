@@ -4,6 +4,7 @@ using Quorate.Tests.Integration.Guard;
 namespace Quorate.Tests.Integration.Agents;
 
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_a_script_is_lost_with_its_disk
 {
     /// <summary>EXT4_IOC_SHUTDOWN without a flush: every later access fails with an I/O error.</summary>

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>Quorate's own agents against the real kernel.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_shipped_agent_returns_an_error
 {
     [DebianAgentsFact]

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>Bad input gets a clear error: what is missing, where it was looked for, and the agent's own words.</summary>
+[Trait("Level", "2")]
 public sealed class When_an_agent_cannot_do_it : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new();

@@ -4,6 +4,7 @@ namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>Debian's heartbeat agents against the real kernel and exportfs. libvirt and device-mapper are mocks.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new(ttlMilliseconds: 3_000);

@@ -4,6 +4,7 @@ using Quorate.Tests.Integration.Executor;
 namespace Quorate.Tests.Integration.Agents;
 
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_an_agent_refuses_to_start : IAsyncLifetime, IAsyncDisposable
 {
     private const string Resources =

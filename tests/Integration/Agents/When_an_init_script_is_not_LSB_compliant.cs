@@ -5,6 +5,7 @@ using Quorate.Tests.Integration.Support;
 namespace Quorate.Tests.Integration.Agents;
 
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_an_init_script_is_not_LSB_compliant : IAsyncLifetime, IAsyncDisposable
 {
     /// <summary>The daemon keeps standard output open and needs a while to exit. The stop does not wait for it.</summary>

@@ -4,6 +4,7 @@ using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Agents;
 
+[Trait("Level", "2")]
 public sealed class When_an_operator_confirms_a_stop
 {
     [Theory]

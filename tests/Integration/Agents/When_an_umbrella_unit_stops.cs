@@ -8,6 +8,7 @@ namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>A real systemd, with units shaped like Debian's postgresql.service and postgresql@.service.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposable
 {
     private readonly ExecutingNode _node = new() { TtlMilliseconds = 3_000, StopDeadline = TimeSpan.FromSeconds(5) };

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>A running service is looked at by interval and depth, and what is found wrong is told. Source: rgmanager.md 2.7.</summary>
+[Trait("Level", "2")]
 public sealed class When_status_is_checked : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new();

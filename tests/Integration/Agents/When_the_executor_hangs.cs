@@ -7,6 +7,7 @@ namespace Quorate.Tests.Integration.Agents;
 /// At the end of the lease the guard stops by its journal what real agents started, a daemon included that its own stop leaves
 /// running inside the mounted file system. Source: rules S7 and S9.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_the_executor_hangs : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new(isGuardParent: true, ttlMilliseconds: 3_000);

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Agents;
 
 /// <summary>An executor that dies alone takes nothing with it: the next one of the same incarnation carries its services on. Source: rule S10.</summary>
+[Trait("Level", "2")]
 public sealed class When_the_executor_is_killed : IAsyncLifetime, IAsyncDisposable
 {
     private readonly SecludedNode _node = new(isGuardParent: true);

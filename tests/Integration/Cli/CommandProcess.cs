@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Cli;
 
@@ -16,7 +17,7 @@ internal static class CommandProcess
 
     /// <summary>The same with more in its environment.</summary>
     public static Task<CommandEnd> RunAsync(Dictionary<string, string> environment, params string[] words) =>
-        RunProgramAsync(Path.Combine(AppContext.BaseDirectory, "quorate"), environment, words);
+        RunProgramAsync(Programs.Client, environment, words);
 
     /// <summary>Another program in the same way, such as a script that runs the command.</summary>
     public static async Task<CommandEnd> RunProgramAsync(string program, Dictionary<string, string> environment, params string[] words)

@@ -1,6 +1,7 @@
 namespace Quorate.Tests.Integration.Cli;
 
 /// <summary>Source: issue "The backbone", deliverable 6: exit status 2 for usage; nothing is sent and nothing is thrown.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_command_line_makes_no_sense
 {
     [Theory]

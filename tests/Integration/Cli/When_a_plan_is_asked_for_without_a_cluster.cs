@@ -3,6 +3,7 @@ using System.Text.Json;
 namespace Quorate.Tests.Integration.Cli;
 
 /// <summary>Source: issue "The backbone", deliverable 6, <c>simulate</c>; rgmanager.md, table 1.2, for the scores.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_plan_is_asked_for_without_a_cluster : IDisposable
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-");

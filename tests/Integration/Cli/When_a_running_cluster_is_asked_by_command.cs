@@ -5,6 +5,7 @@ using Quorate.Tests.Integration.Scheduler;
 namespace Quorate.Tests.Integration.Cli;
 
 /// <summary><c>quorate simulate</c>, <c>operations</c> and <c>history</c> against a scheduler, as a shell runs them.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_running_cluster_is_asked_by_command() : A_scheduler(null)
 {
     [Fact]

@@ -4,6 +4,7 @@ using Quorate.Tests.Integration.Agents;
 namespace Quorate.Tests.Integration.Daemons;
 
 /// <summary>Oracle's tools are replaced by oracle.sh.</summary>
+[Trait("Level", "2")]
 public sealed class When_Oracle_agents_run
 {
     private const string Common = "name='SHOP' user='nobody' home='/srv' tns_admin='/srv/tns'";

@@ -4,6 +4,7 @@ using Quorate.Tests.Integration.Agents;
 namespace Quorate.Tests.Integration.Daemons;
 
 /// <summary>Apache and PostgreSQL are real here; MySQL is a script.</summary>
+[Trait("Level", "2")]
 public sealed class When_daemon_agents_run
 {
     private const string MySql = """

@@ -1,8 +1,10 @@
 using System.Diagnostics;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Demo;
 
 /// <summary>Source: issue "The backbone", deliverable 7.</summary>
+[Trait("Level", "2")]
 public sealed class When_the_demo_plays_by_itself
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(90);
@@ -51,7 +53,7 @@ public sealed class When_the_demo_plays_by_itself
 
     private static async Task<(int Code, string Output, string Errors)> RunAsync(params string[] arguments)
     {
-        ProcessStartInfo command = new(Path.Combine(AppContext.BaseDirectory, "quorate"), arguments)
+        ProcessStartInfo command = new(Programs.Client, arguments)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

@@ -2,9 +2,11 @@ using Quorate.Contracts;
 using Quorate.Tests.Integration.Cli;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Editing;
 
+[Trait("Level", "2")]
 public sealed class When_the_command_line_edits() : A_scheduler(null)
 {
     private const string Web = "<!-- keep --><service name='web' domain='order'/>";
@@ -66,7 +68,7 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
     public async Task An_editor_session_is_refused_and_saved_if_another_edit_came_first()
     {
         await StartAsync(Web);
-        string other = $"'{Path.Combine(AppContext.BaseDirectory, "quorate")}' service add other";
+        string other = $"'{Programs.Client}' service add other";
 
         await ExpectAsync(0, "No change", "config edit", editor: "true");
         string refusal = await ExpectAsync(1, "concurrent change", "config edit", editor: $"{other}; sed -i s/keep/mine/");
@@ -84,7 +86,7 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
     public async Task A_terminal_is_offered_no_retry_after_a_concurrent_change()
     {
         await StartAsync(Web);
-        string quorate = $"'{Path.Combine(AppContext.BaseDirectory, "quorate")}'";
+        string quorate = $"'{Programs.Client}'";
         DirectoryInfo saved = Directory.CreateTempSubdirectory("edit-");
         Dictionary<string, string> environment = new()
         {

@@ -14,6 +14,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Tests.Integration.Scheduler;
+using Quorate.Tests.Integration.Support;
 using Quorate.Tests.Integration.Telemetry;
 
 namespace Quorate.Tests.Integration.Executor;
@@ -71,7 +72,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
     public int TtlMilliseconds { get; init; } = 10_000;
 
     /// <summary>The guard's file, or a program that becomes the guard.</summary>
-    public string GuardFile { get; set; } = GuardStart.BesideThisProgram() ?? throw new InvalidOperationException("quorate-guard is not built");
+    public string GuardFile { get; set; } = Programs.Guard;
 
     /// <summary>Where agents are looked for beside the test's own and the examples'.</summary>
     public IReadOnlyList<string> MoreAgents { get; init; } = [];

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>What an executor needs for an order, or to begin at all, is not there. Source: messages #5, #7 and #36; rules S5 and S10.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_node_cannot_serve
 {
     /// <summary>Nothing is started by a guess: without the very version that the order names there is no tree (rule S10).</summary>

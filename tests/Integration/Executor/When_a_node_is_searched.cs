@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_a_node_is_searched : IAsyncDisposable
 {
     private const string Two = """<ocf agent="test:flag" name="first"/><ocf agent="test:flag" name="second"/>""";

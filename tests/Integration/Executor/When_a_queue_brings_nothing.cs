@@ -10,6 +10,7 @@ namespace Quorate.Tests.Integration.Executor;
 /// The broker is there and heartbeats are answered over HTTP, and yet nothing comes out of the incarnation's queue. The arbiter would give up such a
 /// node after a while, and with it all that runs there. The test plays the arbiter. Source: rule S3.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_a_queue_brings_nothing
 {
     /// <summary>Of the log: it takes orders from the queue that it has just connected.</summary>

@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>The journal, the processes and the checks of a service pass to its new name; no agent starts or stops anything.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_running_service_is_renamed : IAsyncLifetime, IAsyncDisposable
 {
     private static readonly ServiceName Shop = new("service:shop");

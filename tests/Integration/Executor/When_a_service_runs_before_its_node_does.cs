@@ -5,6 +5,7 @@ namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>Source: rgmanager.md 4.2, stop-before-start. A machine that boots may have started what its cluster manages.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_a_service_runs_before_its_node_does : IAsyncDisposable
 {
     private const string Configuration = """

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>A start stops at the first failure, a stop at none. Source: rgmanager.md 2.4 to 2.6; with a real guard.</summary>
+[Trait("Level", "2")]
 public sealed class When_agents_fail_or_hang : IAsyncLifetime, IAsyncDisposable
 {
     private readonly ExecutingNode _node = new();

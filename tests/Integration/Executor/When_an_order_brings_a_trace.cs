@@ -8,6 +8,7 @@ using Quorate.Tests.Integration.Telemetry;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>Source: issue 5, deliverable 7: runs of agents are spans with their result, and are measured.</summary>
+[Trait("Level", "2")]
 public sealed class When_an_order_brings_a_trace : IAsyncLifetime, IAsyncDisposable
 {
     private const string Flag = "<ocf name='one' agent='test:flag'><action name='status' interval='1s'/></ocf>";

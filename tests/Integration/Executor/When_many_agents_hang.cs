@@ -6,6 +6,7 @@ using Quorate.Hosting.Settings;
 
 namespace Quorate.Tests.Integration.Executor;
 
+[Trait("Level", "2")]
 public sealed class When_many_agents_hang
 {
     [Theory]

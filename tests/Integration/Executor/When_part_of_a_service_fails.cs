@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>Repairs on the node itself, with a real guard: independent and non-critical subtrees, recover. Source: rgmanager.md 2.8.</summary>
+[Trait("Level", "2")]
 public sealed class When_part_of_a_service_fails : IAsyncLifetime, IAsyncDisposable
 {
     private const string EverySecond = """<action name="status" depth="*" interval="1"/>""";

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>Two services of one node and one mount point. What the agent wrote says when it was mounted and unmounted. Source: rgmanager's reference count.</summary>
+[Trait("Level", "2")]
 public sealed class When_services_share_a_file_system : IAsyncLifetime, IAsyncDisposable
 {
     private const string Netfs = """<netfs name="data" mountpoint="/d" host="nas" export="/x"/>""";

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>A real executor, a real guard, and an arbiter that is away or takes its permission back. Source: rules S1 and S9; errors.txt #9, #67, #69.</summary>
+[Trait("Level", "2")]
 public sealed class When_the_cluster_is_lost
 {
     /// <summary>Source: message #9, "unable to find a plugin which was able to talk to the cluster infrastructure".</summary>

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
-using Quorate.Executor.Service.Guard;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -14,6 +14,7 @@ namespace Quorate.Tests.Integration.Executor;
 /// Source: DESIGN rule S5. A real guard, parent of a real executor, gets SIGTERM; the test plays the arbiter over HTTP.
 /// </summary>
 [Trait("Rule", "S5")]
+[Trait("Level", "2")]
 public sealed class When_the_guard_is_told_to_stop : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -66,9 +67,9 @@ public sealed class When_the_guard_is_told_to_stop : IAsyncLifetime
 
     private Process StartGuard()
     {
-        string guard = GuardStart.BesideThisProgram() ?? throw new InvalidOperationException("quorate-guard is not built");
+        string guard = Programs.Guard;
         ProcessStartInfo start = new(guard, ["--state", Path.Combine(_root, "guard"), "--node", "n1", "--agents", _root, "--stop-deadline", "5000", "--watchdog", "none",
-            "--", Path.Combine(AppContext.BaseDirectory, "quorate-executor")])
+            "--", Programs.Executor])
         {
             RedirectStandardError = true,
         };

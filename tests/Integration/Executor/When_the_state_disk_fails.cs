@@ -9,6 +9,7 @@ namespace Quorate.Tests.Integration.Executor;
 
 /// <summary>A link to /dev/full makes a write fail as on a full disk; a pipe that has no reader makes it hang.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_the_state_disk_fails
 {
     [Theory]

@@ -7,6 +7,7 @@ using Quorate.Tests.Integration.Quorum;
 namespace Quorate.Tests.Integration.Fencing;
 
 [Trait("Rule", "S6")]
+[Trait("Level", "2")]
 public sealed class When_Debians_fence_agents_are_classified
 {
     /// <summary>From the agents' manual pages. Every other agent controls power and reports its status.</summary>

@@ -5,6 +5,7 @@ using Quorate.Tests.Integration.Executor;
 namespace Quorate.Tests.Integration.Fencing;
 
 [Trait("Rule", "S6")]
+[Trait("Level", "2")]
 public sealed class When_a_node_unfences : IDisposable
 {
     private readonly FenceSandbox _sandbox = new();

@@ -9,6 +9,7 @@ using Quorate.Tests.Integration.Quorum;
 namespace Quorate.Tests.Integration.Fencing;
 
 [Trait("Rule", "S6")]
+[Trait("Level", "2")]
 public sealed class When_fence_devices_differ_in_kind : IDisposable
 {
     private const string OnlyA = """<method><device name="a"/></method>""";

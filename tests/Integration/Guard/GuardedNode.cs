@@ -7,6 +7,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Service.Guard;
 using Quorate.Model.Resources;
+using Quorate.Tests.Integration.Support;
 
 namespace Quorate.Tests.Integration.Guard;
 
@@ -44,7 +45,7 @@ internal sealed class GuardedNode
 
     public ConcurrentQueue<string> Log { get; } = new();
 
-    public static string GuardFile => GuardStart.BesideThisProgram() ?? throw new InvalidOperationException("quorate-guard is not built");
+    public static string GuardFile => Programs.Guard;
 
     public static ServiceName Web => new("service:web");
 

@@ -9,6 +9,7 @@ using Quorate.Executor.Service.Guard;
 namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>Source: DESIGN rule S9. The end that a guard proved is worth nothing when its process exits before the line is out.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_guard_says_its_last_word
 {
     private const int AtOnce = 1000;

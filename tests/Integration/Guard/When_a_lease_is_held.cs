@@ -6,6 +6,7 @@ namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>Source: DESIGN 4, <c>on_lease_loss="keep"</c> and maintenance; rules S8 and S9; ADR 0009.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_a_lease_is_held : IAsyncLifetime
 {
     private readonly GuardedNode _node = new();

@@ -7,6 +7,7 @@ using Quorate.Executor.Service.Guard;
 namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>A line of the executor that the guard cannot read fails the call it was for; no call waits for ever.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_line_is_unreadable
 {
     [Theory]

@@ -12,6 +12,7 @@ namespace Quorate.Tests.Integration.Guard;
 /// escalation is observed and nothing is rebooted.
 /// </summary>
 [Trait("Rule", "S7")]
+[Trait("Level", "2")]
 public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
 {
     private const long StopDeadline = 700;

@@ -8,6 +8,7 @@ using Quorate.Model.Resources;
 namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>The machine's own systemctl, run by a guard against a systemd of this test. Source: systemctl(1), org.freedesktop.systemd1(5); rule S9.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_systemd_unit_is_a_resource : IAsyncLifetime
 {
     private const string Unit = "web.service";

@@ -11,6 +11,7 @@ namespace Quorate.Tests.Integration.Guard;
 /// Source: DESIGN rule S7; issue: a watchdog fed by the guard. The device here is one that counts: a real one would reset this machine.
 /// </summary>
 [Trait("Rule", "S7")]
+[Trait("Level", "2")]
 public sealed class When_a_watchdog_is_fed : IDisposable
 {
     private readonly Log _log = new("n1");

@@ -9,6 +9,7 @@ namespace Quorate.Tests.Integration.Guard;
 /// PID namespace for a machine: reboot(2) ends it and nothing else.
 /// </summary>
 [Trait("Rule", "S7")]
+[Trait("Level", "2")]
 public sealed class When_an_earlier_guard_promised_to_reboot : IAsyncLifetime
 {
     private const string LongOver = "1";

@@ -7,6 +7,7 @@ namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>Source: DESIGN rules S7 and S9: at the lease's end everything is stopped and proven before a new incarnation begins.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_an_incarnation_ends : IAsyncLifetime
 {
     private readonly GuardedNode _node = new();

@@ -8,6 +8,7 @@ namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>A journal that takes its time costs the operation it belongs to, and not the lease of the whole node.</summary>
 [Trait("Rule", "S9")]
+[Trait("Level", "2")]
 public sealed class When_the_disk_hangs
 {
     [Fact]

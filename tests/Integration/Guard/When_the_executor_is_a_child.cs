@@ -9,6 +9,7 @@ namespace Quorate.Tests.Integration.Guard;
 /// Source: DESIGN rules S7 and S9; issue: a stopped or hung executor alone never ends in two owners. The executor here is two
 /// <c>cat</c>s between the guard and files, so that it can be stopped and killed like any other.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_the_executor_is_a_child : IAsyncLifetime
 {
     private readonly GuardedNode _node = new();

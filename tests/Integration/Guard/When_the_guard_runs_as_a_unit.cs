@@ -8,6 +8,7 @@ using Quorate.Executor.Core.Guarding;
 namespace Quorate.Tests.Integration.Guard;
 
 /// <summary>A real guard with a shell script as its executor. tests/Install checks the unit under a real systemd.</summary>
+[Trait("Level", "2")]
 public sealed class When_the_guard_runs_as_a_unit : IAsyncLifetime
 {
     private readonly GuardedNode _node = new();

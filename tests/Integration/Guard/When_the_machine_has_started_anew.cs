@@ -8,6 +8,7 @@ namespace Quorate.Tests.Integration.Guard;
 /// it can: a machine that resets itself for it would never come up.
 /// </summary>
 [Trait("Rule", "S7")]
+[Trait("Level", "2")]
 public sealed class When_the_machine_has_started_anew
 {
     private const int StopDeadlineMilliseconds = 500;

@@ -8,6 +8,7 @@ using Quorate.Tests.Integration.Scheduler;
 namespace Quorate.Tests.Integration.Injection;
 
 /// <summary>A program with MassTransit and our contracts gets typed answers from its request client, also those that take a while.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_client_of_MassTransit_asks(RealEngines servers) : A_scheduler(servers), IAsyncLifetime, IClassFixture<RealEngines>
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);

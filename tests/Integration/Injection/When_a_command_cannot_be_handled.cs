@@ -7,6 +7,7 @@ using Quorate.Tests.Integration.Scheduler;
 namespace Quorate.Tests.Integration.Injection;
 
 /// <summary>A sound command over which its handler fails is parked, and whoever waits for it is told. Previously he waited for ever.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_command_cannot_be_handled(RealEngines servers) : An_outsider(servers), IClassFixture<RealEngines>
 {
     private const string ErrorQueue = "scheduler.v1_error";

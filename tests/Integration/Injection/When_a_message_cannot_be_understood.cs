@@ -6,6 +6,7 @@ using RabbitMQ.Client;
 namespace Quorate.Tests.Integration.Injection;
 
 /// <summary>What comes in that is no command: raised under its number, answered with the reason, kept in the error queue. Source: #37 to #39.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_message_cannot_be_understood(RealEngines servers) : An_outsider(servers), IClassFixture<RealEngines>
 {
     private const string Envelope = "application/vnd.masstransit+json";

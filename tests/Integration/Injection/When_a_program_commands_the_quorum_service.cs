@@ -6,6 +6,7 @@ using Quorate.Tests.Integration.Quorum;
 namespace Quorate.Tests.Integration.Injection;
 
 /// <summary>The commands about nodes and the whole cluster are answered to reply_to like those about services, some of them long after they came.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_program_commands_the_quorum_service(RealEngines servers) : IClassFixture<RealEngines>
 {
     private const string Devices = """<fencedevices><fencedevice name="pdu" agent="fence_none"/></fencedevices>""";

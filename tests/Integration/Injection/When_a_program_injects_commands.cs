@@ -7,6 +7,7 @@ using Quorate.Tests.Integration.Scheduler;
 namespace Quorate.Tests.Integration.Injection;
 
 /// <summary>Any language may command the cluster: plain JSON to the exchange of the command, an answer to the queue it names. Source: DESIGN 5.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_program_injects_commands(RealEngines servers) : An_outsider(servers), IClassFixture<RealEngines>
 {
     private const string Envelope = "application/vnd.masstransit+json";

@@ -12,6 +12,7 @@ namespace Quorate.Tests.Integration.Injection;
 /// <c>./test --long</c> sends 10,000 by each way, <c>QUORATE_FUZZ=N</c> N, <c>QUORATE_FUZZ_SEED</c> other ones. Orders that the quorum service takes
 /// are in <see cref="When_orders_are_fuzzed"/>.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_bodies_are_fuzzed(RealEngines servers) : A_scheduler(servers), IClassFixture<RealEngines>
 {
     private const int BetweenValid = 20;

@@ -9,6 +9,7 @@ namespace Quorate.Tests.Integration.Injection;
 /// What <see cref="When_bodies_are_fuzzed"/> asks, of the quorum service. Its nodes are online and have no fence devices, so an order to fence one, or
 /// to take it for fenced, is refused also where it is whole: whatever the seed, the cluster stays quorate.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_orders_are_fuzzed(RealEngines servers) : IClassFixture<RealEngines>
 {
     private const int BetweenValid = 20;

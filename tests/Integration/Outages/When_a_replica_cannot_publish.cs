@@ -12,6 +12,7 @@ using RabbitMQ.Client;
 
 namespace Quorate.Tests.Integration.Outages;
 
+[Trait("Level", "2")]
 public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassFixture<RealEngines>
 {
     private const int ConnectionLost = 1561;

@@ -13,6 +13,7 @@ namespace Quorate.Tests.Integration.Outages;
 
 /// <summary>Source: issue 3, deliverable 6: what was committed leaves when the broker is back, and no row is blamed for the outage (rule S13).</summary>
 [Trait("Rule", "S13")]
+[Trait("Level", "2")]
 public sealed class When_the_broker_is_away(RealEngines servers) : IAsyncLifetime, IClassFixture<RealEngines>
 {
     private const int Messages = 20;

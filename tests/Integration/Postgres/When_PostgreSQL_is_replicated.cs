@@ -17,6 +17,7 @@ using Quorate.Tests.Integration.Scheduler;
 namespace Quorate.Tests.Integration.Postgres;
 
 [Trait("Rule", "S14")]
+[Trait("Level", "2")]
 public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
 {
     private const string Waiting = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'";

@@ -8,6 +8,7 @@ using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Postgres;
 
+[Trait("Level", "2")]
 public sealed class When_events_are_stored_in_PostgreSQL(RealEngines servers) : IClassFixture<RealEngines>
 {
     private const string Insert = "INSERT INTO scheduler_event (at, kind, text, document) VALUES (0, 'test', @text, '{}')";

@@ -13,6 +13,7 @@ namespace Quorate.Tests.Integration.Quorum;
 /// <summary>Source: DESIGN 3, S6, with real processes for agents.</summary>
 [Trait("Rule", "S6")]
 [SupportedOSPlatform("linux")]
+[Trait("Level", "2")]
 public sealed class When_a_lost_node_has_fence_devices : IDisposable
 {
     private static readonly (string, string)[] Others = [("n1", "a"), ("n2", "b")];

@@ -7,6 +7,7 @@ namespace Quorate.Tests.Integration.Quorum;
 /// <summary>Source: DESIGN 3, S6: whether it is still wanted. The node is online, and its device does not answer.</summary>
 [Trait("Rule", "S6")]
 [SupportedOSPlatform("linux")]
+[Trait("Level", "2")]
 public sealed class When_an_order_to_fence_fails : IDisposable
 {
     private const int RetriedWithin = 70_000;

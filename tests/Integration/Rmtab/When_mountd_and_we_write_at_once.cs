@@ -14,6 +14,7 @@ namespace Quorate.Tests.Integration.Rmtab;
 /// directories follow, and a third mount point is taken over again and again, which rewrites the table each time.
 /// </summary>
 /// <remarks>Source: rgmanager.md 7.3, the known race.</remarks>
+[Trait("Level", "2")]
 public sealed class When_mountd_and_we_write_at_once(ITestOutputHelper output)
 {
     private const int RoundsMax = 60;

@@ -9,6 +9,7 @@ using Quorate.Tests.Integration.Engines;
 namespace Quorate.Tests.Integration.Scheduler;
 
 /// <summary>Source: docs/sql.md: what a role that may only read sees of the cluster, and what it cannot do.</summary>
+[Trait("Level", "2")]
 public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(servers), IClassFixture<RealEngines>
 {
     private const string InsufficientPrivilege = "42501";

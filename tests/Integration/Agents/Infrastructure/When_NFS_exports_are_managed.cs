@@ -6,6 +6,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>The types nfsclient and nfsserver. exportfs is real; the kernel's NFS server is simulated.</summary>
+[Trait("Level", "2")]
 public sealed class When_NFS_exports_are_managed : IDisposable
 {
     private readonly AgentSandbox _node = new();

@@ -5,6 +5,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>The types fs, clusterfs, netfs and bind-mount, with real mounts except for network file systems.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_file_system_is_managed : IDisposable
 {
     private readonly AgentSandbox _node = new();

@@ -6,6 +6,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>The type vm, with libvirt's test driver and with a mock that keeps state between calls.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_guest_is_managed : IDisposable
 {
     private readonly AgentSandbox _node = new();

@@ -5,6 +5,7 @@ using Quorate.Tests.Integration.Executor;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>What the executor reports, with a site's own heartbeat agents.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_migration_fails
 {
     [Theory]

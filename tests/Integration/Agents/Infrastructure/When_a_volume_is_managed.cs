@@ -4,6 +4,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>The types lvm and drbd. LVM's metadata is real; the device mapper and DRBD are simulated.</summary>
+[Trait("Level", "2")]
 public sealed class When_a_volume_is_managed : IDisposable
 {
     private readonly AgentSandbox _node = new();

@@ -4,6 +4,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
 /// <summary>The type ip, on two veth interfaces in one subnet.</summary>
+[Trait("Level", "2")]
 public sealed class When_an_address_is_managed : IDisposable
 {
     private readonly AgentSandbox _node = new();

@@ -72,8 +72,8 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
                 if (leases.Find(heartbeat.Incarnation) is { State: LeaseState.Live } row
                     && (row.Sequence < heartbeat.Sequence || world.Breaks(Mutation.RenewalWithoutSequence)))
                 {
-                    renewed.Add(Admission.Renewed(row, heartbeat, world.Breaks(Mutation.PresenceIsPermission)
-                        ? state with { IsQuorate = true, FormedAt = row.GrantedIn == 0 ? state.FormedAt : row.GrantedIn }
+                    renewed.Add(Admission.Renewed(row, heartbeat, row.GrantedIn > 0 && world.Breaks(Mutation.PresenceIsPermission)
+                        ? state with { IsQuorate = true, FormedAt = row.GrantedIn }
                         : state));
                     work.Write(NodeLeases.KeyOf(row.Node), leases.With(renewed[^1]));
                 }

@@ -94,16 +94,16 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
     public void KillExecutor()
     {
-        if (AnyMachine() is { IsOn: true, Guard: { Life.IsDead: false } guard })
+        if (AnyMachine() is { Executor: { Life.IsDead: false } executor })
         {
-            guard.KillExecutor("a crash");
-            guard.StartExecutor();
+            _world.Tell($"{executor.Life}: killed");
+            executor.Kill();
         }
     }
 
     private void PauseExecutor()
     {
-        if (AnyMachine() is { IsOn: true, Guard.Executor: { Life.IsDead: false } executor })
+        if (AnyMachine() is { Executor: { Life.IsDead: false } executor })
         {
             Pause(executor.Life);
         }
@@ -122,7 +122,8 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     {
         if (AnyMachine() is { IsOn: true, Guard: { Life.IsDead: false } guard } machine)
         {
-            guard.Leave();
+            guard.Terminate();
+            _world.After(Chance.OneOf([0, LeaveMax]), guard.Life, guard.Terminate);
             _world.After(Chance.Between(LeaveMin, LeaveMax), machine.Life, () => ComeBack(machine, guard));
         }
     }
@@ -165,7 +166,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     {
         if (machine is { IsOn: true, Second.Guard: { Life.IsDead: false } guard })
         {
-            guard.Leave();
+            guard.Terminate();
         }
     }
 
@@ -181,9 +182,10 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     /// <summary>As <see cref="PauseMachine"/>: who relies on time relies on the guard.</summary>
     private void KillGuard()
     {
-        if (!cluster.TimeFences && AnyMachine() is { IsOn: true, Guard: { Life.IsDead: false } guard })
+        if (!cluster.TimeFences && AnyMachine() is { IsOn: true, Guard: { Life.IsDead: false } guard } machine)
         {
             guard.Die();
+            machine.StartGuard();
         }
     }
 
@@ -352,7 +354,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Machine machine = AnyMachine();
         if (machine.Running.Count > 0 && Chance.PerThousand(700))
         {
-            machine.End(Chance.OneOf([.. machine.Running.Keys]), "it crashed");
+            machine.End(Chance.OneOf([.. machine.Running.Keys]), "crashed");
         }
         else
         {

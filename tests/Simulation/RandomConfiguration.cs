@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Domains;
@@ -15,14 +17,7 @@ internal static class RandomConfiguration
 
     private static readonly ImmutableArray<string> Nodes = ["n1", "n2", "n3"];
 
-    private static readonly ResourceType ServiceType = new()
-    {
-        Name = "service",
-        Parameters = [new ResourceParameter("name", true, true, true, false, null, null)],
-        Actions = [],
-        Children = [],
-        MaxInstances = 0,
-    };
+    private static readonly ConcurrentDictionary<(ServiceName, int), ResourceNode> Trees = [];
 
     public static ClusterConfiguration Of(Chance chance, bool hasDevices) => new()
     {
@@ -32,13 +27,21 @@ internal static class RandomConfiguration
         Nodes = [.. Nodes.Select((name, index) => new ClusterNode(new NodeName(name), index + 1, 1) { FenceMethods = hasDevices ? MethodsOf(name, chance) : [] })],
         Quorum = new QuorumSettings(Nodes.Length, false, null),
         Fencing = new FencingSettings(TimeSpan.Zero, TimeSpan.FromSeconds(2)),
-        ResourceManager = new ResourceManagerSettings(false, TimeSpan.FromSeconds(10)),
+        ResourceManager = new ResourceManagerSettings(false, TimeSpan.FromSeconds(2)),
         FailoverDomains = ImmutableSortedDictionary.Create<string, FailoverDomain>(StringComparer.OrdinalIgnoreCase)
             .Add("d1", new FailoverDomain("d1", IsOrdered: true, IsRestricted: false, IsNoFailback: false, Members(("n1", 1), ("n2", 2))))
             .Add("d2", new FailoverDomain("d2", IsOrdered: false, IsRestricted: true, IsNoFailback: false, Members(("n2", null), ("n3", null))))
             .Add("d3", new FailoverDomain("d3", IsOrdered: true, IsRestricted: false, IsNoFailback: true, Members(("n3", 1), ("n1", 2)))),
         Services = [.. Enumerable.Range(1, chance.Between(1, ServicesMax))
             .Select(number => ServiceOf(chance.PerThousand(300) ? $"vm:g{number}" : $"s{number}", chance))],
+    };
+
+    /// <summary>Another version, in which every service but a guest has a different resource.</summary>
+    public static ClusterConfiguration AsVersion(ClusterConfiguration configuration, int version) => configuration with
+    {
+        Version = version,
+        Digest = version.ToString("x64", CultureInfo.InvariantCulture),
+        Services = [.. configuration.Services.Select(service => service with { Tree = TreeOf(service.Name, version) })],
     };
 
     /// <summary>True for a virtual machine. It can migrate, and is the same resource in every configuration version.</summary>
@@ -65,15 +68,18 @@ internal static class RandomConfiguration
         MaxRestarts = chance.Below(2),
         RestartExpireTime = TimeSpan.Zero,
         OnStopFailure = chance.OneOf([StopFailurePolicy.Hold, StopFailurePolicy.Hold, StopFailurePolicy.Fence]),
-        Tree = new ResourceNode
-        {
-            Type = ServiceType,
-            Name = name,
-            Attributes = ImmutableSortedDictionary<string, string>.Empty,
-            Children = [],
-            Actions = IsGuest(ServiceName.Parse(name)) ? [new ResourceAction("migrate", 0, TimeSpan.Zero, TimeSpan.Zero)] : [],
-            Line = 1,
-        },
+        Tree = TreeOf(ServiceName.Parse(name), version: 1),
         Line = 1,
     };
+
+    private static ResourceNode TreeOf(ServiceName service, int version) => Trees.GetOrAdd((service, version), _ =>
+    {
+        const string Actions = """<action name="status" depth="*" interval="2" timeout="2"/><action name="stop" timeout="2"/>""";
+        string element = IsGuest(service)
+            ? $"""<vm name="{service.Name}" xmlfile="/{service.Name}.xml">{Actions}</vm>"""
+            : $"""<service name="{service.Name}"><ocf name="{service.Name}-v{version}" agent="test:Thing">{Actions}</ocf></service>""";
+        ConfigurationResult read = ClusterConfigurationReader.Read(
+            $"""<cluster name="simulated" config_version="1"><rm>{element}</rm></cluster>""", ResourceTypeCatalog.BuiltIn);
+        return read.Configuration!.Services.Single().Tree; // The text is well-formed.
+    });
 }

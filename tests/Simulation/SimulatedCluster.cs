@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
@@ -43,6 +42,7 @@ internal sealed class SimulatedCluster
         IsSelfFencing = world.Chance.PerThousand(550);
         _ttl = world.Chance.OneOf(Ttls);
         Configuration = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(IsSelfFencing ? 300 : 650));
+        Configurations[Configuration.Digest] = Configuration;
         QuorumHosts = world.HasFailsafe && world.Chance.PerThousand(700) ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
         _quorum = new QuorumReplica?[QuorumHosts.Length];
         Installations = QuorumHosts.ToDictionary(host => host, host => new ReplicaInstallation($"{host}"));
@@ -59,6 +59,9 @@ internal sealed class SimulatedCluster
     }
 
     public World World { get; }
+
+    /// <summary>Every version, by digest.</summary>
+    public Dictionary<string, ClusterConfiguration> Configurations { get; } = [];
 
     /// <summary>The newest version of <c>cluster.conf</c>; each scheduler has the one it was started with.</summary>
     public ClusterConfiguration Configuration { get; private set; }
@@ -160,7 +163,8 @@ internal sealed class SimulatedCluster
     public void ChangeConfiguration()
     {
         int version = Configuration.Version + 1;
-        Configuration = Configuration with { Version = version, Digest = version.ToString("x64", CultureInfo.InvariantCulture) };
+        Configuration = RandomConfiguration.AsVersion(Configuration, version);
+        Configurations[Configuration.Digest] = Configuration;
         World.Tell($"version {version} of the configuration");
     }
 

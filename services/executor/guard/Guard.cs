@@ -1,119 +1,92 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
-using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
-using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
-using Quorate.Executor.Guard.Verification;
 using Quorate.Executor.Guard.Watchdogs;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Guard;
 
 /// <summary>
-/// One incarnation after another. While one serves, the executor's requests are carried out and the lease is watched. It ends when
-/// the lease expires, when the executor asks, or when the guard is told to stop; then nothing is admitted until every service is
-/// proven stopped, and only then there is a next one.
+/// Carries out the transitions of <see cref="GuardState"/>. An incarnation ends when its lease expires, when the executor asks, or at
+/// shutdown. The next one begins only after every service is verified stopped.
 /// </summary>
-internal sealed partial class Guard
+internal sealed class Guard
 {
     /// <summary>A longer lease than this is a mistake: 1 hour.</summary>
     private const long LeaseMaxMilliseconds = 3_600_000;
 
+    /// <summary>The time for moving services before a shutdown. With the ending after it, this is well below TimeoutStopSec.</summary>
+    private const long HandOverMaxMilliseconds = 240_000;
+
+    private readonly GuardParts _parts;
     private readonly GuardOptions _options;
     private readonly Log _log;
-    private readonly StateDirectory _state;
-    private readonly IContainment _containment;
-    private readonly AgentRunner _runner;
-    private readonly VerifyingRunner _verifying;
+    private readonly BootClock _clock;
     private readonly ServiceJournal _journal;
-    private readonly StopDeadlineFile _stopDeadline;
+    private readonly Escalation _escalation;
     private readonly IncarnationEnding _incarnationEnding;
-    private readonly LeaseTimer _lease;
-    private readonly Runs _runs = new();
+    private readonly ExecutorAttachment _executor;
+    private readonly GuardRequests _requests;
+    private readonly Action<long> _setLeaseAlarm;
+    private readonly Runs _runs;
     private readonly Lock _gate = new();
-    private readonly TaskCompletionSource _left = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Signal _left = new();
+    private volatile GuardState _state;
+    private IncarnationRecord? _record;
     private WatchdogPromise _watchdog;
     private WatchdogFeeding? _feeding;
-    private IncarnationRecord? _record;
-    private readonly string? _machine;
-    private ExecutorSession? _session;
     private Task _ending = Task.CompletedTask;
-    private TaskCompletionSource _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TaskCompletionSource? _ended;
-    private OnLeaseLoss _onLeaseLoss;
-    private bool _isServing;
-    private bool _isLeaving;
-    private bool _awaitsHello;
+    private Signal _over = new();
+    private Signal? _ended;
     private int _incarnations;
 
-    public Guard(GuardOptions options, Log log, StateDirectory state, IContainment containment, AgentRunner runner)
+    public Guard(GuardParts parts)
     {
-        _options = options;
-        _log = log;
-        _state = state;
-        _containment = containment;
-        _runner = runner;
-        _verifying = new VerifyingRunner(runner, containment, log);
-        _journal = new ServiceJournal(state);
-        _stopDeadline = new StopDeadlineFile(state.Location, options.IsRebooting, log);
-        if (_stopDeadline.IsOfEarlierLife)
+        (_parts, _options, _log, _clock) = (parts, parts.Options, parts.Log, parts.Clock);
+        _journal = new ServiceJournal(parts.Disk);
+        if (parts.StopDeadlineFile.IsOfEarlierLife)
         {
-            state.ForgetAgentFiles();
+            parts.Disk.ForgetAgentFiles();
         }
 
+        _escalation = new Escalation(_options.IsRebooting, parts.StopDeadlineFile, parts.System, _log);
         _incarnationEnding = new IncarnationEnding(
-            new ServiceStopping(_verifying, containment, runner.Groups, log),
-            containment, _journal.Write, options.StopDeadlineMilliseconds, new Escalation(() => _stopDeadline.IsRebooting, log).Escalate, log)
+            new ServiceStopping(parts.Agents, parts.Containment, _clock, _log),
+            parts.Containment, _journal.Write, _options.StopDeadlineMilliseconds, _escalation.Escalate, parts.System, _log)
         {
-            DeadlineChanged = _stopDeadline.Keep,
-            IsEnforced = () => _stopDeadline.IsRebooting || _feeding is not null,
+            DeadlineChanged = _escalation.Keep,
+            IsEnforced = () => _escalation.IsRebooting || _feeding is not null,
             Blocked = ReportBlocked,
         };
-        _record = state.ReadIncarnation();
-        _machine = MachineIdentity.Read();
-        _onLeaseLoss = state.ReadOnLeaseLoss();
-        _lease = new LeaseTimer("lease", OnLeaseExpired);
-        Silence = new ExecutorSilence(options.ExecutorTimeout, () => Volatile.Read(ref _isServing) && !HasLease(), log);
+        _record = parts.Disk.ReadIncarnation();
+        _state = new GuardState(_record?.Current, parts.Disk.ReadOnLeaseLoss());
+        _setLeaseAlarm = parts.System.CreateAlarm("lease", OnLeaseExpired);
+        Silence = new ExecutorSilence(_options.ExecutorTimeout, () => _state.IsServing && !_state.HasLease(_clock.Now), _clock, _log);
+        _executor = new ExecutorAttachment(_options.IsServing, Silence);
+        _runs = new Runs(parts.System);
+        _requests = new GuardRequests(this, parts, _journal, _runs, _gate);
     }
+
+    /// <summary>Changes only under the lock.</summary>
+    public GuardState State => _state;
 
     public ExecutorSilence Silence { get; }
 
-    /// <summary>Called when an incarnation ended by a lease's end: the executor must not live on.</summary>
+    /// <summary>Called when a lease has expired: its executor must not live on.</summary>
     public Action KillExecutor { get; set; } = () => { };
 
-    /// <summary>True once nothing shall follow the incarnation that ends or serves now.</summary>
-    public bool IsLeaving
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _isLeaving;
-            }
-        }
-    }
-
-    /// <summary>Completes once the last incarnation ended and nothing shall follow.</summary>
+    /// <summary>Completes in phase <see cref="GuardPhase.Left"/>.</summary>
     public Task Left => _left.Task;
 
-    /// <summary>The ending under way; completed where none is.</summary>
-    public Task Ending
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _ending;
-            }
-        }
-    }
+    /// <inheritdoc cref="ExecutorAttachment.TakenUp"/>
+    public Task TakenUp => Locked(() => _executor.TakenUp.Task);
 
-    /// <summary>Feeds a watchdog from now on; to be called before <see cref="Start"/>, so that each incarnation's promise holds its time.</summary>
-    /// <param name="watchdog">Armed.</param>
-    /// <param name="trust">Which failures it covers.</param>
+    private Incarnation Incarnation => _state.Incarnation ?? new Incarnation("none");
+
+    /// <summary>Feeds an armed watchdog. Call it before <see cref="Start"/>, so that each incarnation's guarantee includes it.</summary>
     public void Feed(IWatchdogDevice watchdog, WatchdogTrust trust)
     {
         _watchdog = WatchdogPromise.Of(trust, watchdog.Timeout);
@@ -121,71 +94,156 @@ internal sealed partial class Guard
         _feeding.Start();
     }
 
-    /// <summary>
-    /// Begins the first incarnation of this guard: what an earlier guard of this directory left is killed, stopped by its journal
-    /// and proven stopped first (rule S9), by the time that guard had (rule S7).
-    /// </summary>
-    public void Start()
-    {
-        lock (_gate)
-        {
-            _ending = RunEnding(StartAsync);
-        }
-    }
+    /// <summary>Stops what the previous guard left (rule S9) by that guard's deadline (rule S7), and begins an incarnation.</summary>
+    public void Start() => Locked(() => _ending = RunEndingAsync(RecoverAsync));
 
-    /// <summary>Takes the executor's line. The hello goes out at once, or when the incarnation begins.</summary>
+    /// <summary>Takes an executor's connection. The hello goes out at once, or when the incarnation begins.</summary>
     /// <returns>Completes when the incarnation of that hello has ended.</returns>
-    public Task Attach(ExecutorSession session)
+    public Task Attach(IExecutorConnection connection)
     {
         lock (_gate)
         {
-            _session = session;
-            session.Start(request => Take(session, request), (id, problem) => Refuse(session, id, "a line", problem));
-            _awaitsHello = !_isServing;
-            _joinBlock.SendTo(session);
-            if (_isServing)
-            {
-                SayHello(session);
-            }
-
+            _requests.Serve(connection);
+            _executor.Attach(connection, _state.IsServing);
+            SayHello();
             return _over.Task;
         }
     }
 
-    /// <summary>The executor is gone: what it had under way is killed, so that the next one finds a still node.</summary>
-    public async Task DetachAsync(ExecutorSession session)
+    /// <summary>The executor is gone. Its agent runs are killed, so that the next one finds nothing in progress.</summary>
+    public async Task DetachAsync(IExecutorConnection connection)
     {
         lock (_gate)
         {
-            if (_session == session)
-            {
-                _session = null;
-            }
+            _executor.Detach(connection);
         }
 
-        session.Close("gone");
-        session.EndWriting();
+        connection.Close("gone");
+        connection.EndWriting();
         await _runs.CancelAllAsync();
     }
+
+    /// <summary>Completes when an executor has work: to serve an incarnation, or to report why none can begin.</summary>
+    public async Task UntilExecutorIsNeededAsync()
+    {
+        await Locked(() => Task.WhenAny(_ending, _executor.Blocked.Task));
+        if (_state.IsLeaving)
+        {
+            await Left;
+        }
+    }
+
+    /// <summary>Completes when the incarnation that an executor serves now has ended; null if it serves none, nor will.</summary>
+    public Task? Served(IExecutorConnection connection) => Locked(() =>
+        _executor.Current != connection || _left.IsSet ? null : _state.IsServing ? _over.Task : _ended?.Task);
 
     /// <summary>Ends the incarnation, and then this guard.</summary>
     public void Leave(string reason)
     {
         lock (_gate)
         {
-            _isLeaving = true;
-            BeginEnding(reason, killsExecutor: false);
+            Become(_state.End(isLeaving: true), reason);
         }
     }
 
-    /// <summary>For the end: what this guard owes nobody any more is written down.</summary>
+    /// <summary>As <see cref="Leave"/>, but the services may first move to other nodes. A second call leaves at once.</summary>
+    public void HandOver(string reason)
+    {
+        lock (_gate)
+        {
+            Become(_state.Shutdown(_journal.Entries.Any(entry => !entry.IsStopProven), _clock.Now), reason);
+            if (_state.Phase == GuardPhase.HandingOver)
+            {
+                _log.HandingOver(reason);
+                Action<long> setAlarm = _parts.System.CreateAlarm("handing over", () => Leave($"{reason}, and the handover timed out"));
+                setAlarm(_clock.Now + HandOverMaxMilliseconds);
+                _executor.Current?.Send(new GuardReport.HandOver { Incarnation = Incarnation });
+            }
+        }
+    }
+
+    /// <summary>Ends the incarnation at an executor's request. Returns the reason for a refusal.</summary>
+    public string? End(IExecutorConnection connection, Incarnation incarnation, string reason, bool isLeaving)
+    {
+        lock (_gate)
+        {
+            if (incarnation != _state.Incarnation)
+            {
+                return _state.Refuse(incarnation);
+            }
+
+            _executor.Requester = _state.IsServing ? connection : _executor.Requester;
+            Become(_state.End(isLeaving), reason);
+            return null;
+        }
+    }
+
+    public void Renew(GuardRequest.Lease lease)
+    {
+        lock (_gate)
+        {
+            (long now, long deadline) = (_clock.Now, lease.DeadlineMilliseconds);
+            if (lease.Incarnation == _state.Incarnation)
+            {
+                _executor.TakenUp.Set();
+            }
+
+            if (_state.Renew(lease, now) is not { } renewed)
+            {
+                return;
+            }
+
+            if (deadline > now + LeaseMaxMilliseconds)
+            {
+                _log.RequestRefused("a lease", $"it would last until {deadline}, more than {LeaseMaxMilliseconds} ms from {now}");
+                return;
+            }
+
+            _state = renewed;
+            _setLeaseAlarm(deadline);
+            if (renewed.IsLeaving)
+            {
+                _incarnationEnding.Extend(deadline);
+            }
+            else if (renewed.OnLeaseLoss == OnLeaseLoss.Stop)
+            {
+                _incarnationEnding.Arm(deadline);
+            }
+        }
+    }
+
+    /// <summary>Enforces another lease loss policy. Call it under the lock, after <see cref="GuardState.RefusePolicy"/>.</summary>
+    public void Enforce(OnLeaseLoss policy)
+    {
+        _state = _state with { OnLeaseLoss = policy };
+        if (policy != OnLeaseLoss.Stop)
+        {
+            _incarnationEnding.Relax();
+        }
+        else if (_state.LeaseDeadline > 0)
+        {
+            _incarnationEnding.Arm(_state.LeaseDeadline);
+        }
+
+        _log.OnLeaseLossSet(policy);
+    }
+
+    /// <summary>Waits briefly for outstanding writes before the process exits.</summary>
     public void Settle()
     {
-        _stopDeadline.Settle();
+        _parts.StopDeadlineFile.Settle();
         _journal.Close();
     }
 
-    private static Task RunEnding(Func<Task> ending) => Task.Run(async () =>
+    private T Locked<T>(Func<T> action)
+    {
+        lock (_gate)
+        {
+            return action();
+        }
+    }
+
+    private Task RunEndingAsync(Func<Task> ending) => Background.RunAsync(async () =>
     {
         try
         {
@@ -193,15 +251,15 @@ internal sealed partial class Guard
         }
         catch (Exception bug)
         {
-            // A guard that cannot end an incarnation must not look alive: its executor ends with it, the next guard stops all.
-            Environment.FailFast("an incarnation could not be ended", bug);
+            _parts.System.Abort("an incarnation could not be ended", bug);
         }
     });
 
-    private async Task StartAsync()
+    private async Task RecoverAsync()
     {
-        // What ran has ended with the system that it ran on, where no agent is left to say so either.
-        ImmutableArray<JournalEntry> entries = _stopDeadline.IsOfEarlierLife
+        // What ran before a boot has ended with it.
+        (bool hasBooted, StopPromise left) = (_parts.StopDeadlineFile.IsOfEarlierLife, _parts.StopDeadlineFile.Left);
+        ImmutableArray<JournalEntry> entries = hasBooted
             ? [.. _journal.Entries.Select(UnstartedResources.AfterBoot)]
             : [.. _journal.Entries.Select(static entry => entry with { Unstarted = UnstartedResources.Settled(entry) })];
         bool isUnproven = entries.Any(entry => !entry.IsStopProven);
@@ -210,108 +268,97 @@ internal sealed partial class Guard
             _log.IncarnationEnding(old.Current, "the previous guard exited unexpectedly");
         }
 
-        long deadline = _stopDeadline.Left.DeadlineOfNext(BootClock.NowMilliseconds());
-        long leaseDeadline = isUnproven && _stopDeadline.Left.Deadline != 0 ? deadline - _options.StopDeadlineMilliseconds : 0;
-        if (await _incarnationEnding.EndAsync(KillAllAsync, entries, leaseDeadline, ReportUnproven, _stopDeadline.IsOfEarlierLife ? () => IsLeaving : null))
+        long leaseDeadline = isUnproven && left.Deadline != 0 ? left.DeadlineOfNext(_clock.Now) - _options.StopDeadlineMilliseconds : 0;
+        if (await _incarnationEnding.EndAsync(KillAllAsync, entries, leaseDeadline, ReportUnproven, hasBooted ? () => _state.IsLeaving : null))
         {
             BeginNext("an earlier guard's incarnation");
             return;
         }
 
-        GiveWay();
-    }
-
-    /// <summary>The journal stays, for the guard of the next start.</summary>
-    private void GiveWay()
-    {
+        // The journal stays for the next guard.
         lock (_gate)
         {
-            _feeding?.Disarm();
-            _left.TrySetResult();
+            Become(_state.Exit(), "");
         }
     }
 
-    private bool HasLease() => _lease.DeadlineMilliseconds > BootClock.NowMilliseconds();
-
-    private string? RefuseIncarnation(GuardRequest request) =>
-        !_isServing ? "this incarnation is over: everything is being stopped"
-        : request.Incarnation != _record?.Current ? $"incarnation {request.Incarnation} is not the current one"
-        : null;
-
     private Task KillAllAsync() =>
-        _containment.KillAsync(ContainedGroup.Everything, TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
+        _parts.Containment.KillAsync(ContainedGroup.Everything, TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
 
     private void OnLeaseExpired()
     {
         lock (_gate)
         {
-            long late = BootClock.NowMilliseconds() - _lease.DeadlineMilliseconds;
-            if (!_isServing || _lease.DeadlineMilliseconds == 0 || late < 0 || _record is not { } record)
+            long now = _clock.Now;
+            if (!_state.IsServing || !_state.HasExpired(now))
             {
                 return;
             }
 
-            if (_onLeaseLoss != OnLeaseLoss.Stop)
+            if (_state.OnLeaseLoss != OnLeaseLoss.Stop)
             {
-                _log.LeaseHeld(record.Current, late, _onLeaseLoss);
+                _log.LeaseHeld(Incarnation, now - _state.LeaseDeadline, _state.OnLeaseLoss);
                 return;
             }
 
-            _log.LeaseExpired(record.Current, late);
-            BeginEnding("its lease expired", killsExecutor: true);
+            _log.LeaseExpired(Incarnation, now - _state.LeaseDeadline);
+            Become(_state.End(isLeaving: false), "its lease expired", killsExecutor: true);
         }
     }
 
-    /// <summary>Under the gate.</summary>
-    private void BeginEnding(string reason, bool killsExecutor)
+    /// <summary>Under the lock: enters a phase, and begins the ending or the exit that it implies.</summary>
+    private void Become(GuardState next, string reason, bool killsExecutor = false)
     {
-        if (!_isServing || _record is not { } record)
+        bool wasServing = _state.IsServing;
+        _state = next;
+        if (next.Phase == GuardPhase.Left)
         {
-            return;
+            _feeding?.Disarm();
+            _left.Set();
         }
-
-        _isServing = false;
-        _isLeaving |= _handOver is not null;
-        _handOver?.Set(0);
-        _ended = _over;
-        _over = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _log.IncarnationEnding(record.Current, reason);
-        _session?.Send(new GuardReport.Ending { Incarnation = record.Current, Reason = reason });
-        _ending = RunEnding(() => EndAsync(reason, killsExecutor));
-    }
-
-    private async Task EndAsync(string reason, bool killsExecutor)
-    {
-        // A lease that was held beyond its end is no reason to hurry: the time for stopping begins now.
-        long lease = _lease.DeadlineMilliseconds;
-        long leaseDeadline = _onLeaseLoss != OnLeaseLoss.Stop && lease < BootClock.NowMilliseconds() ? 0 : lease;
-        await _incarnationEnding.EndAsync(() => KillRunsAsync(killsExecutor), _journal.Entries, leaseDeadline, ReportUnproven);
-        BeginNext(reason);
-    }
-
-    private async Task KillRunsAsync(bool killsExecutor)
-    {
-        if (killsExecutor)
+        else if (wasServing && !next.IsServing)
         {
-            KillExecutor();
+            (_ended, _over) = (_over, new());
+            _log.IncarnationEnding(Incarnation, reason);
+            _executor.Current?.Send(new GuardReport.Ending { Incarnation = Incarnation, Reason = reason });
+            _ending = RunEndingAsync(async () =>
+            {
+                await _incarnationEnding.EndAsync(KillRunsAsync, _journal.Entries, _state.StopCountsFrom(_clock.Now), ReportUnproven);
+                BeginNext(reason);
+            });
         }
 
-        await _runs.CancelAllAsync();
+        Task KillRunsAsync()
+        {
+            if (killsExecutor)
+            {
+                KillExecutor();
+            }
+
+            return _runs.CancelAllAsync();
+        }
     }
 
     private void ReportUnproven(ImmutableArray<string> reasons)
     {
         lock (_gate)
         {
-            _session?.Send(new GuardReport.Unproven { Incarnation = _record?.Current ?? new Incarnation("none"), Reasons = reasons });
+            _executor.Current?.Send(new GuardReport.Unproven { Incarnation = Incarnation, Reasons = reasons });
+        }
+    }
+
+    private void ReportBlocked(ImmutableArray<string> reasons)
+    {
+        lock (_gate)
+        {
+            _executor.Block(Incarnation, reasons);
         }
     }
 
     private void BeginNext(string reason)
     {
-        // On disk first; nobody changes these while no incarnation serves.
-        IncarnationRecord? before = _record;
-        IncarnationRecord next = StateDirectory.NextIncarnation(before, _machine);
+        // The disk comes first. Nothing else changes the record or the journal while no incarnation serves.
+        IncarnationRecord next = IncarnationRecord.After(_record, _parts.Disk.NewIncarnation(), _parts.Disk.Machine);
         if (_journal.Save(next) is { } failure)
         {
             // Other nodes wait for the report that this one stopped its services. If the record is lost, the node only needs fencing.
@@ -321,72 +368,32 @@ internal sealed partial class Guard
         _journal.Clear();
         lock (_gate)
         {
-            _lease.Set(0);
-            _ended?.TrySetResult();
-            if (before is not null)
+            _setLeaseAlarm(0);
+            _ended?.Set();
+            if (_record is { Current: var before })
             {
-                _log.IncarnationEnded(before.Current);
-                _session?.Send(new GuardReport.Ended { Incarnation = before.Current, Reason = reason, IsLeaving = _isLeaving });
+                _log.IncarnationEnded(before);
+                _executor.Current?.Send(new GuardReport.Ended { Incarnation = before, Reason = reason, IsLeaving = _state.IsLeaving });
             }
 
-            if (_isLeaving)
+            Become(_state.Finish(next.Current), reason);
+            if (_state.IsServing)
             {
-                _feeding?.Disarm();
-                _left.TrySetResult();
-                return;
-            }
-
-            _record = next;
-            _joinBlock.Clear();
-            _isServing = true;
-            _incarnations++;
-            _log.IncarnationBegun(next.Current);
-
-            _session = Successor();
-            if (_session is { } session)
-            {
-                SayHello(session);
+                _record = next;
+                _incarnations++;
+                _log.IncarnationBegun(next.Current);
+                _executor.BeginIncarnation();
+                SayHello();
             }
         }
     }
 
-    /// <summary>Under the gate, while serving.</summary>
-    private void SayHello(ExecutorSession session)
+    /// <summary>Under the lock.</summary>
+    private void SayHello()
     {
-        if (_record is not { } record)
+        if (_state.IsServing && _record is not null && _executor.Current is { } connection)
         {
-            return;
-        }
-
-        ImmutableArray<JournalEntry> entries = _journal.Entries;
-        session.Send(new GuardReport.Hello
-        {
-            Protocol = GuardLine.ProtocolVersion,
-            Node = _options.Node,
-            Incarnation = record.Current,
-            ProvenEnded = record.Ended,
-            StopDeadlineMilliseconds = _options.StopDeadlineMilliseconds + _watchdog.ExtraStopMilliseconds,
-            IsSelfFencing = _options.IsRebooting || _watchdog.IsSelfFencing,
-            WatchdogMilliseconds = _watchdog.WatchdogMilliseconds,
-            OnLeaseLoss = _onLeaseLoss,
-            BootTimeMilliseconds = BootClock.NowMilliseconds(),
-            LeaseDeadlineMilliseconds = _lease.DeadlineMilliseconds,
-            Containment = _containment.Name,
-            StateDirectory = _state.Location,
-            ChecksInstallation = true,
-            AgentDirectories = _options.AgentDirectories,
-            IsFirst = _incarnations == 1,
-            Entries = entries.Length,
-        });
-        foreach (JournalEntry entry in entries)
-        {
-            session.Send(new GuardReport.Entry { Journal = entry });
-        }
-
-        if (_handOver is not null)
-        {
-            // An earlier executor was told, and is gone.
-            session.Send(new GuardReport.HandOver { Incarnation = record.Current });
+            Greeting.Send(connection, _parts, _state, _record, _watchdog, _journal.Entries, isFirst: _incarnations == 1);
         }
     }
 }

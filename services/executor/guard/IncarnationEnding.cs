@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Containment;
-using Quorate.Executor.Guard.Native;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Guard;
 
@@ -35,10 +35,12 @@ internal sealed class IncarnationEnding
     private readonly long _stopDeadlineMilliseconds;
     private readonly Escalate _escalate;
     private readonly Log _log;
-    private readonly LeaseTimer _alarm;
+    private readonly BootClock _clock;
+    private readonly Action<long> _setAlarm;
     private readonly Lock _gate = new();
     private string _reason = NothingToldYet;
     private EndingTimes _times;
+    private long _alarmAt;
     private long _patienceEnds;
     private bool _isArmed;
     private bool _hasEscalated;
@@ -50,13 +52,15 @@ internal sealed class IncarnationEnding
     /// <param name="write">Writes a journal to disk; it may hang.</param>
     /// <param name="stopDeadlineMilliseconds">From the lease's end.</param>
     /// <param name="escalate">Destroys the node, or says why not.</param>
+    /// <param name="system">Has the clock and the alarm.</param>
     /// <param name="log">Where it is told.</param>
     public IncarnationEnding(
-        IServiceStopping stopping, IContainment containment, Action<JournalEntry> write, long stopDeadlineMilliseconds, Escalate escalate, Log log)
+        IServiceStopping stopping, IContainment containment, Action<JournalEntry> write, long stopDeadlineMilliseconds, Escalate escalate,
+        IGuardSystem system, Log log)
     {
         (_stopping, _containment, _write) = (stopping, containment, write);
         (_stopDeadlineMilliseconds, _escalate, _log) = (stopDeadlineMilliseconds, escalate, log);
-        _alarm = new LeaseTimer("stop deadline", OnDeadline);
+        (_clock, _setAlarm) = (system.Clock, system.CreateAlarm("stop deadline", OnDeadline));
     }
 
     /// <summary>What happens at the stop deadline; called from a thread of its own, again and again while nothing is proven.</summary>
@@ -80,7 +84,7 @@ internal sealed class IncarnationEnding
         {
             lock (_gate)
             {
-                return _isArmed && (_hasEscalated || _alarm.DeadlineMilliseconds <= BootClock.NowMilliseconds());
+                return _isArmed && (_hasEscalated || _alarmAt <= _clock.Now);
             }
         }
     }
@@ -91,7 +95,7 @@ internal sealed class IncarnationEnding
         lock (_gate)
         {
             _isArmed = true;
-            _alarm.Set(leaseDeadline + _stopDeadlineMilliseconds);
+            _setAlarm(_alarmAt = leaseDeadline + _stopDeadlineMilliseconds);
             DeadlineChanged(leaseDeadline + _stopDeadlineMilliseconds);
         }
     }
@@ -105,8 +109,8 @@ internal sealed class IncarnationEnding
     {
         lock (_gate)
         {
-            EndingTimes times = EndingTimes.First(BootClock.NowMilliseconds(), leaseDeadline, _stopDeadlineMilliseconds);
-            if (BootClock.NowMilliseconds() < _patienceEnds && !_hasEscalated && times.Deadline > _times.Deadline)
+            EndingTimes times = EndingTimes.First(_clock.Now, leaseDeadline, _stopDeadlineMilliseconds);
+            if (_clock.Now < _patienceEnds && !_hasEscalated && times.Deadline > _times.Deadline)
             {
                 _times = times;
                 Arm(leaseDeadline);
@@ -142,7 +146,7 @@ internal sealed class IncarnationEnding
             }
 
             bool isOver = CloseRound();
-            await Task.Delay(isOver ? RoundPauseAfterDeadline : RoundPause);
+            await _clock.DelayAsync(isOver ? RoundPauseAfterDeadline : RoundPause);
             if (isOver && !IsEnforced())
             {
                 Blocked(reasons);
@@ -169,7 +173,7 @@ internal sealed class IncarnationEnding
     {
         for (TimeSpan pause = RoundPauseAfterDeadline; ; pause = pause * 2 < RoundPauseMax ? pause * 2 : RoundPauseMax)
         {
-            SetTimes(EndingTimes.Unhurried(BootClock.NowMilliseconds(), left, _stopDeadlineMilliseconds));
+            SetTimes(EndingTimes.Unhurried(_clock.Now, left, _stopDeadlineMilliseconds));
             Task<ImmutableArray<string>> round = RoundAsync(left, underWay);
             if (!await WaitAsync(round))
             {
@@ -182,7 +186,7 @@ internal sealed class IncarnationEnding
             }
 
             reportsProgress = false;
-            if (isGivenUp() || !await WaitAsync(Task.Delay(pause)))
+            if (isGivenUp() || !await WaitAsync(_clock.DelayAsync(pause)))
             {
                 return false;
             }
@@ -190,7 +194,7 @@ internal sealed class IncarnationEnding
 
         async Task<bool> WaitAsync(Task work)
         {
-            while (await Task.WhenAny(work, Task.Delay(PollInterval)) != work)
+            while (!await _clock.WaitAsync(work, PollInterval))
             {
                 if (isGivenUp())
                 {
@@ -246,7 +250,7 @@ internal sealed class IncarnationEnding
     {
         lock (_gate)
         {
-            long now = BootClock.NowMilliseconds();
+            long now = _clock.Now;
             _times = EndingTimes.First(now, leaseDeadline, _stopDeadlineMilliseconds);
             long longest = entries.Select(entry => entry.Stop.Sum(stop => stop.TimeoutMilliseconds)).DefaultIfEmpty().Max();
             _patienceEnds = now + Math.Min(longest, PatienceMaxMilliseconds);
@@ -263,7 +267,7 @@ internal sealed class IncarnationEnding
         lock (_gate)
         {
             _patienceEnds = 0;
-            return BootClock.NowMilliseconds() >= _times.Deadline;
+            return _clock.Now >= _times.Deadline;
         }
     }
 
@@ -271,7 +275,7 @@ internal sealed class IncarnationEnding
     {
         lock (_gate)
         {
-            long now = BootClock.NowMilliseconds();
+            long now = _clock.Now;
             _times = isOver ? EndingTimes.First(now, 0, _stopDeadlineMilliseconds) : _times.Again(now);
         }
     }
@@ -289,8 +293,8 @@ internal sealed class IncarnationEnding
 
         // What ran without a journal (a probe, a status check of a stopped service) ends here too.
         TimeSpan limit = Limit();
-        Task<bool> kill = Task.Run(() => _containment.KillAsync(ContainedGroup.Services, limit));
-        bool isEmpty = await Task.WhenAny(kill, Task.Delay(limit + StepTimeMin)) == kill && await kill;
+        Task<bool> kill = Background.RunAsync(() => _containment.KillAsync(ContainedGroup.Services, limit));
+        bool isEmpty = await _clock.WaitAsync(kill, limit + StepTimeMin) && await kill;
         ImmutableArray<string> reasons = [.. problems.OfType<string>()];
         return isEmpty ? reasons : reasons.Add("a service process hangs in the kernel and cannot be killed");
     }
@@ -303,7 +307,7 @@ internal sealed class IncarnationEnding
         {
             if (!underWay.Remove(entry.Service, out Task<string?>? known))
             {
-                known = Task.Run(() => StopOneAsync(entry));
+                known = Background.RunAsync(() => StopOneAsync(entry));
             }
 
             work = known;
@@ -311,12 +315,12 @@ internal sealed class IncarnationEnding
 
         do
         {
-            if (await Task.WhenAny(work, Task.Delay(Limit())) == work)
+            if (await _clock.WaitAsync(work, Limit()))
             {
                 return await work;
             }
         }
-        while (BootClock.Until(Times().Deadline) > TimeSpan.Zero); // a lease was renewed meanwhile
+        while (_clock.Until(Times().Deadline) > TimeSpan.Zero); // a lease was renewed meanwhile
 
         lock (underWay)
         {
@@ -348,7 +352,7 @@ internal sealed class IncarnationEnding
 
     private TimeSpan Limit()
     {
-        TimeSpan limit = BootClock.Until(Times().Deadline);
+        TimeSpan limit = _clock.Until(Times().Deadline);
         return limit > StepTimeMin ? limit : StepTimeMin;
     }
 
@@ -356,7 +360,7 @@ internal sealed class IncarnationEnding
     {
         lock (_gate)
         {
-            _alarm.Set(0);
+            _setAlarm(_alarmAt = 0);
             DeadlineChanged(0);
             _reason = NothingToldYet;
             _patienceEnds = 0;
@@ -370,14 +374,14 @@ internal sealed class IncarnationEnding
         lock (_gate)
         {
             // A lease renewed at this very moment has moved the alarm.
-            if (!_isArmed || _alarm.DeadlineMilliseconds > BootClock.NowMilliseconds())
+            if (!_isArmed || _alarmAt > _clock.Now)
             {
                 return;
             }
 
             _escalate(Volatile.Read(ref _reason), !_hasEscalated);
             _hasEscalated = true;
-            _alarm.Set(BootClock.NowMilliseconds() + EscalateAgainMilliseconds);
+            _setAlarm(_alarmAt = _clock.Now + EscalateAgainMilliseconds);
         }
     }
 }

@@ -1,37 +1,11 @@
-using System.Text;
 using Quorate.Contracts;
-using Quorate.Executor.Guard.Native;
-using Quorate.Hosting.Processes;
 
 namespace Quorate.Executor.Guard;
 
-/// <summary>
-/// The guard's log: one line an event on standard error, in the <see cref="LogLayout"/>. A thread of its own writes, and lines
-/// that do not fit are counted and dropped: a full pipe must never keep a guard from its deadline. The library's logging is left
-/// out to start fast and stay small; events 1400 to 1499, and #69 of the catalogue.
-/// </summary>
-internal sealed class Log : IDisposable
+/// <summary>The guard's messages: events 1400 to 1499, and #69 of the catalogue.</summary>
+/// <param name="add">Takes the level, number and text of a message, and must not wait.</param>
+internal sealed class Log(Action<string, int, string> add)
 {
-    private const string Category = "Quorate.Executor.Guard";
-    private const int LinesMax = 1024;
-    private const int TextMax = 4096;
-    private const int StandardError = 2;
-
-    private static readonly TimeSpan FlushTimeMax = TimeSpan.FromMilliseconds(500);
-
-    private readonly BoundedQueue<string> _lines = new(LinesMax);
-    private readonly string _node;
-    private readonly Thread _writer;
-    private readonly bool _isJournal = Systemd.LogsToJournal();
-    private long _dropped;
-
-    public Log(string node)
-    {
-        _node = node;
-        _writer = new Thread(Write) { IsBackground = true, Name = "log" };
-        _writer.Start();
-    }
-
     public void GuardStarted(string containment, string stateDirectory) =>
         Add("info", 1400, $"guard started, state {stateDirectory}, containment {containment}");
 
@@ -132,40 +106,8 @@ internal sealed class Log : IDisposable
     public void SignalIgnored(string signal) => Add(
         "info", 1427, $"{signal} ignored: use 'quorate config apply' to change the configuration and 'quorate status' to list services");
 
-    /// <summary>A line as it is, for the usage text.</summary>
-    public void Plain(string line) => _lines.TryAdd($"{line}\n");
-
     /// <summary>Catalogue message #69: stopped because the node left or lost its lease; the distributed state is left as it is.</summary>
     public void UncleanStop(ServiceName service) => Add("warn", 69, $"#69: Unclean stop of {service.Name}");
 
-    /// <summary>Waits a bounded time until all lines are out.</summary>
-    public void Dispose()
-    {
-        _lines.End();
-        _writer.Join(FlushTimeMax);
-    }
-
-    private void Add(string level, int number, string text)
-    {
-        if (!_lines.TryAdd(Format(level, number, text)))
-        {
-            Interlocked.Increment(ref _dropped);
-        }
-    }
-
-    private string Format(string level, int number, string text) =>
-        LogLayout.Format(level, Category, number, $"{_node}: {text[..Math.Min(text.Length, TextMax)]}", _isJournal) + "\n";
-
-    private unsafe void Write()
-    {
-        while (_lines.TryTake(out string? line))
-        {
-            long dropped = Interlocked.Exchange(ref _dropped, 0);
-            byte[] bytes = Encoding.UTF8.GetBytes(dropped > 0 ? Format("warn", 1433, $"{dropped} log lines dropped") + line : line);
-            fixed (byte* first = bytes)
-            {
-                _ = Libc.Write(StandardError, first, (nuint)bytes.Length);
-            }
-        }
-    }
+    private void Add(string level, int number, string text) => add(level, number, text);
 }

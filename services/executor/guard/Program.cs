@@ -5,6 +5,7 @@ using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
+using Quorate.Executor.Guard.Verification;
 using Quorate.Executor.Guard.Watchdogs;
 using Quorate.Hosting.Processes;
 
@@ -16,18 +17,20 @@ const PosixSignal UserSignalTwo = (PosixSignal)12;
 
 if (GuardOptions.Parse(args, out string problem) is not { } options)
 {
-    using Log usage = new("-");
+    using LogWriter usage = new("-");
     foreach (string line in GuardOptions.Usage.Split('\n'))
     {
         usage.Plain(line);
     }
 
-    usage.BadOption(problem); // last, where whoever looks at the end of a container's log finds it
+    new Log(usage.Add).BadOption(problem); // last, where whoever looks at the end of a container's log finds it
 
     return BadUsage;
 }
 
-using Log log = new(options.Node.Value);
+using LogWriter output = new(options.Node.Value);
+Log log = new(output.Add);
+LinuxSystem system = new();
 while (true)
 {
     try
@@ -55,14 +58,13 @@ async Task<bool> KeepsPromiseAsync()
         return false;
     }
 
-    if (left.Deadline > BootClock.NowMilliseconds())
+    if (left.Deadline > system.Clock.Now)
     {
         await Task.Delay(retryPause);
         return true;
     }
 
-    new Escalation(() => true, log).Escalate(
-        "cannot verify that the previous guard's services have stopped without its state directory", isFirst: true);
+    Escalation.Reboot("cannot verify that the previous guard's services have stopped without its state directory", system, log);
     return false; // it did not reboot: whoever started this guard starts the next
 }
 
@@ -91,7 +93,8 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     Guard guard;
     try
     {
-        guard = new(options, log, state, containment, runner);
+        VerifyingRunner agents = new(runner, containment, log);
+        guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents));
         FeedWatchdog(guard);
     }
     catch (Exception failure) when (failure is StateDirectoryException or WatchdogException)
@@ -114,7 +117,7 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     }
     else
     {
-        ExecutorProcess executor = new(options, log, guard, containment, children);
+        ExecutorSupervisor executor = new(guard, new ExecutorLauncher(options, containment, children).Start, containment, system.Clock, log);
         guard.KillExecutor = executor.Kill;
         GuardPriority.LockMemory(log);
         Systemd.NotifyReady(log.NotNotified);

@@ -1,7 +1,9 @@
+using Quorate.Hosting.Timing;
+
 namespace Quorate.Executor.Guard;
 
 /// <summary>The agents' runs under way for the executor, by its session and its ids: an executor started anew counts from 1 again.</summary>
-internal sealed class Runs
+internal sealed class Runs(IGuardSystem system)
 {
     /// <summary>How many runs may be under way at once.</summary>
     public const int RunsMax = 1024;
@@ -33,7 +35,7 @@ internal sealed class Runs
                 return $"a run with id {id} is in progress";
             }
 
-            _runs[(session, id)] = new Run(cancellation, Task.Run(() => RunAsync((session, id), run, cancellation), CancellationToken.None));
+            _runs[(session, id)] = new Run(cancellation, Background.RunAsync(() => RunAsync((session, id), run, cancellation)));
             return null;
         }
     }
@@ -64,7 +66,7 @@ internal sealed class Runs
             work = [.. _runs.Values.Select(run => run.Work)];
         }
 
-        await Task.WhenAny(Task.WhenAll(work), Task.Delay(CancelTimeMax));
+        await system.Clock.WaitAsync(Task.WhenAll(work), CancelTimeMax);
     }
 
     private async Task RunAsync((object Session, long Id) key, Func<CancellationToken, Task> run, CancellationTokenSource cancellation)
@@ -76,7 +78,7 @@ internal sealed class Runs
         catch (Exception bug)
         {
             // Nothing expected is thrown here. A guard that lost track of a run must not go on: the next guard stops all and proves it.
-            Environment.FailFast("a run ended by an unexpected exception", bug);
+            system.Abort("a run ended by an unexpected exception", bug);
         }
 
         lock (_gate)

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Journal;
+using Quorate.Hosting.Files;
 
 namespace Quorate.Executor.Guard;
 
@@ -10,13 +11,13 @@ namespace Quorate.Executor.Guard;
 /// The services' journals, in memory and on disk. Memory is changed first: an incarnation that ends while the disk is slow already
 /// knows what might be about to start.
 /// </summary>
-internal sealed class ServiceJournal(StateDirectory state)
+internal sealed class ServiceJournal(IGuardDisk state)
 {
     /// <summary>How long a start waits for its journal entry before it is refused.</summary>
     private static readonly TimeSpan RequiredWait = TimeSpan.FromSeconds(20);
 
     private readonly Lock _gate = new();
-    private readonly DiskWriter _disk = new(state.CommitJournal);
+    private readonly IDiskWriter _disk = state.Writer;
     private readonly Dictionary<ServiceName, JournalEntry?> _lastWritten = [];
     private readonly Dictionary<ServiceName, JournalEntry> _entries = state.ReadJournal().ToDictionary(entry => entry.Service);
 

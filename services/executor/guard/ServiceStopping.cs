@@ -6,8 +6,8 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Containment;
-using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Verification;
+using Quorate.Hosting.Timing;
 using Quorate.Model;
 using Quorate.Model.Resources;
 
@@ -17,8 +17,7 @@ namespace Quorate.Executor.Guard;
 /// Stops one journalled service and proves it: the stop actions in order, then the death of all its processes, then a monitor of
 /// each resource. Only the monitors' word counts (rule S9).
 /// </summary>
-internal sealed class ServiceStopping(VerifyingRunner runner, IContainment containment, ServiceGroups groups, Log log)
-    : IServiceStopping
+internal sealed class ServiceStopping(IResourceAgents runner, IContainment containment, BootClock clock, Log log) : IServiceStopping
 {
     private const int MonitorsAtOnceMax = 4;
 
@@ -52,7 +51,7 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         }
 
         _steps[entry.Service] = "verifying the stop";
-        string? problem = await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline))
+        string? problem = await containment.KillAsync(runner.Groups.Of(entry.Service), Left(times().Deadline))
             ? await ProveAsync(entry, stopped, times)
             : $"{entry.Service}: a process hangs in the kernel and cannot be killed";
         _steps.TryRemove(entry.Service, out _);
@@ -72,15 +71,15 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         // Killing a unit is quick, so the last resource of a service may use all the time. Destroying a guest is not.
         bool isLastUnit = stop.Class == AgentClass.Systemd && ReferenceEquals(stop, entry.Stop[^1]);
         long End() => VerifyingRunner.NeedsForce(stop) && !isLastUnit ? times().GraceEnds : times().StopsEnd;
-        if (BootClock.Until(End()) <= TimeSpan.Zero)
+        if (clock.Until(End()) <= TimeSpan.Zero)
         {
             log.AgentFailed(entry.Service.Value, $"no time is left for {stop.Action} of {stop.Resource}");
             return;
         }
 
-        long timeout = BootClock.NowMilliseconds() + StopRules.WindowMilliseconds(stop);
+        long timeout = clock.Now + StopRules.WindowMilliseconds(stop);
         AgentInvocation urgent = stop with { Environment = stop.Environment.SetItem("OCF_QUORATE_URGENT", "1") };
-        AgentResult result = await RunUntilAsync(entry, BootClock.Until(End()) < UrgentBelow ? urgent : stop, End, times);
+        AgentResult result = await RunUntilAsync(entry, clock.Until(End()) < UrgentBelow ? urgent : stop, End, times);
         if (!AgentMeaning.IsStopped(result))
         {
             log.AgentFailed(entry.Service.Value, AgentMeaning.Describe(stop, result));
@@ -91,9 +90,9 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         {
             // Many init scripts only signal their daemon. Give it time to exit before its cgroup is killed.
             long WaitEnds() => Math.Min(timeout, times().GraceEnds);
-            while (BootClock.Until(WaitEnds()) > TimeSpan.Zero && (await RunUntilAsync(entry, status, WaitEnds, times)).IsSuccess)
+            while (clock.Until(WaitEnds()) > TimeSpan.Zero && (await RunUntilAsync(entry, status, WaitEnds, times)).IsSuccess)
             {
-                await Task.Delay(StepTimeMin);
+                await clock.DelayAsync(StepTimeMin);
             }
         }
     }
@@ -103,15 +102,15 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
         using CancellationTokenSource isOver = new();
         TimeSpan limit = TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds);
         Task<AgentResult> run = runner.RunAsync(entry.Service, AsStopping(entry), action, limit, Left(times().Deadline), isOver.Token);
-        while (BootClock.Until(end()) is var left && left > TimeSpan.Zero)
+        while (clock.Until(end()) is var left && left > TimeSpan.Zero)
         {
-            if (await Task.WhenAny(run, Task.Delay(left)) == run)
+            if (await clock.WaitAsync(run, left))
             {
                 return await run;
             }
         }
 
-        await isOver.CancelAsync();
+        isOver.Cancel();
         AgentResult result = await run;
         return result.End == AgentEnd.Cancelled ? result with { Reason = "cancelled to meet the stop deadline" } : result;
     }
@@ -120,34 +119,41 @@ internal sealed class ServiceStopping(VerifyingRunner runner, IContainment conta
     {
         string?[] problems = new string?[entry.Monitor.Length];
         JournalEntry known = AsStopping(entry) with { Missing = entry.Missing.AddRange(stopped) };
-        ParallelOptions bound = new() { MaxDegreeOfParallelism = MonitorsAtOnceMax };
-        await Parallel.ForEachAsync(Enumerable.Range(0, entry.Monitor.Length), bound, async (index, cancellation) =>
+        int taken = -1;
+        await Task.WhenAll(entry.Monitor.Take(MonitorsAtOnceMax).Select(_ => Background.RunAsync(async () =>
         {
-            AgentInvocation monitor = entry.Monitor[index];
-            AgentResult judged = await runner.RunAsync(entry.Service, known, monitor, Left(times().Deadline), StepTimeMin, cancellation);
-            string advice = stopped.Contains(monitor.Resource) ? StopRules.Advice(monitor, judged) : "";
-            problems[index] = AgentMeaning.Judge(monitor.Class, judged, stopped.Contains(monitor.Resource)) switch
+            for (int index; (index = Interlocked.Increment(ref taken)) < problems.Length;)
             {
-                ResourceRunState.NotRunning => null,
-                ResourceRunState.Running => $"{monitor.Resource} still runs{advice}",
-                _ => SecretText.Mask(AgentMeaning.Describe(monitor, judged), AgentOutput.SecretsOf(monitor)) + advice,
-            };
-        });
+                problems[index] = await CheckAsync(known, entry.Monitor[index], stopped, times);
+            }
+        })));
 
         // A monitor that started something, or was cut, leaves nothing either.
-        bool isEmpty = await containment.KillAsync(groups.Of(entry.Service), Left(times().Deadline));
+        bool isEmpty = await containment.KillAsync(runner.Groups.Of(entry.Service), Left(times().Deadline));
         ImmutableArray<string> found = [.. problems.OfType<string>()];
         return found.Length > 0 ? $"{entry.Service}: {string.Join("; ", found)}"
             : isEmpty ? null
             : $"{entry.Service}: a process hangs in the kernel and cannot be killed";
     }
 
+    private async Task<string?> CheckAsync(JournalEntry entry, AgentInvocation monitor, HashSet<string> stopped, Func<EndingTimes> times)
+    {
+        AgentResult judged = await runner.RunAsync(entry.Service, entry, monitor, Left(times().Deadline), StepTimeMin, default);
+        string advice = stopped.Contains(monitor.Resource) ? StopRules.Advice(monitor, judged) : "";
+        return AgentMeaning.Judge(monitor.Class, judged, stopped.Contains(monitor.Resource)) switch
+        {
+            ResourceRunState.NotRunning => null,
+            ResourceRunState.Running => $"{monitor.Resource} still runs{advice}",
+            _ => SecretText.Mask(AgentMeaning.Describe(monitor, judged), AgentOutput.SecretsOf(monitor)) + advice,
+        };
+    }
+
     /// <summary>The journal as it is during a stop that the executor runs, so that the same checks apply.</summary>
     private static JournalEntry AsStopping(JournalEntry entry) => entry with { Action = NodeAction.Stop, Outcome = null };
 
-    private static TimeSpan Left(long deadline)
+    private TimeSpan Left(long deadline)
     {
-        TimeSpan left = BootClock.Until(deadline);
+        TimeSpan left = clock.Until(deadline);
         return left > StepTimeMin ? left : StepTimeMin;
     }
 }

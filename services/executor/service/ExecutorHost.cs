@@ -11,6 +11,7 @@ using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service;
 
@@ -77,7 +78,7 @@ public static class ExecutorHost
 
     /// <summary>What an executor holds right now, for tests and the demo's display.</summary>
     public static ExecutorView ViewOf(IServiceProvider services) => services.GetRequiredService<ExecutorLoop>().Current is { } session
-        ? new ExecutorView(session.Incarnation, session.Lease.IsValidAt(Clocks.BootClock.Milliseconds), session.MayRun)
+        ? new ExecutorView(session.Incarnation, session.Lease.IsValidAt(BootClock.Kernel.Now), session.MayRun)
         : new ExecutorView(null, HasLease: false, []);
 
     private static SessionParts PartsOf(IServiceProvider provider, ExecutorSettings settings, GuardClient guard)
@@ -88,6 +89,8 @@ public static class ExecutorHost
         return new SessionParts
         {
             Settings = settings,
+            Clock = BootClock.Kernel,
+            Disk = new ExecutorDisk(settings.StateDirectory, logger),
             Guard = guard,
             Instruments = instruments,
             Bus = bus,

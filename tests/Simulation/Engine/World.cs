@@ -37,6 +37,8 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>Called with each life that ended, so that its sessions and deliveries end too.</summary>
     public event Action<Life>? Died;
 
+    public event Action<string>? Noted;
+
     /// <summary>True when this schedule runs with that rule broken.</summary>
     public bool Breaks(Mutation rule) => mutation.Includes(rule);
 
@@ -49,6 +51,13 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
         {
             transcript.Add(string.Create(CultureInfo.InvariantCulture, $"{Now,8} ms  {line.ToText()}"));
         }
+    }
+
+    /// <summary>Something that an operator could observe. Scenarios compare these lines.</summary>
+    public void Note(string line)
+    {
+        Noted?.Invoke(line);
+        Tell($"{line}");
     }
 
     public void Violate(string violation)

@@ -1,253 +1,119 @@
-using System.Collections.Immutable;
-using Quorate.Contracts;
+using System.Diagnostics.Metrics;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
-using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Guard.Native;
+using Quorate.Executor.Service;
+using Quorate.Executor.Service.Configuration;
+using Quorate.Executor.Service.Guard;
+using Quorate.Executor.Service.Health;
+using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Crashing;
+using Quorate.Hosting.Telemetry;
+using Quorate.Model.Configuration;
 using Quorate.Tests.Simulation.Engine;
-using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation.Nodes;
 
-/// <summary>One executor process for one incarnation: heartbeats on both paths, the lease, and what its operations are told.</summary>
-internal sealed class ExecutorProcess
+/// <summary>Runs the shipped executor on a simulated machine.</summary>
+internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfigurationCache, ILogger<ExecutorLoop>
 {
-    private const int PipeMax = 3;
-    private const int AnswerLagMax = 900;
+    private const int StartMin = 30;
+    private const int StartMax = 150;
 
-    private readonly GuardProcess _guard;
+    private static readonly Instruments Instruments = new(new Meters(), "executor");
+
     private readonly Machine _machine;
-    private readonly SimulatedCluster _cluster;
     private readonly World _world;
-    private readonly ServiceWork _work;
-    private readonly bool _hasInheritedLease;
-    private LeaseState _lease;
-    private long _lastSequence;
-    private bool _hasSaidGoodbye;
-    private long _lastInventory = long.MinValue;
+    private Action? _stop;
 
-    public ExecutorProcess(GuardProcess guard)
+    public ExecutorProcess(Machine machine, Life guard)
     {
-        (_guard, _machine, _cluster, _world) = (guard, guard.Machine, guard.Machine.Cluster, guard.Machine.Cluster.World);
-        Incarnation = _machine.Incarnation;
-        Life = new Life($"executor of {Incarnation}", _machine.Host, _machine.Life);
-        _work = new ServiceWork(this, guard);
-        _hasInheritedLease = guard.LeaseDeadline != 0;
-        Failsafe = new NodeFailsafe(_machine, this);
-        _lease = LeaseState.None with { Failsafe = Failsafe.Restore() };
+        (_machine, _world) = (machine, machine.Cluster.World);
+        Life = _world.NewProcess($"executor of {machine.Name}", machine.Host, machine.Life);
+        Pipes = new GuardPipes(_world, guard, Life);
+        _world.After(_world.Chance.Between(StartMin, StartMax), Life, () => _world.Begin(Life, RunAsync));
     }
 
     public Life Life { get; }
 
-    public Incarnation Incarnation { get; }
+    public GuardPipes Pipes { get; }
 
-    public NodeFailsafe Failsafe { get; }
+    CancellationToken IHostApplicationLifetime.ApplicationStarted => default;
 
-    /// <summary>True once the incarnation ends: no work begins any more.</summary>
-    public bool IsClosed { get; private set; }
+    CancellationToken IHostApplicationLifetime.ApplicationStopping => default;
 
-    public LeaseState Lease => _lease = _lease.At(_machine.Clock);
+    CancellationToken IHostApplicationLifetime.ApplicationStopped => default;
 
-    public void Start()
+    public void Kill() => Exit(new ChildExit(null, Signal: 9));
+
+    public void StopApplication() => _world.After(1, Life, () => _stop?.Invoke());
+
+    public ConfigurationResult? Find(string digest) => new(_machine.Cluster.Configurations[digest], []);
+
+    public ClusterConfiguration? FindLast(string first) => _machine.Cluster.Configuration;
+
+    public Task<ConfigurationResult?> GetAsync(string digest, Action ask, CancellationToken cancellation) => Task.FromResult(Find(digest));
+
+    public void Take(ConfigurationPublished published) => throw new NotSupportedException();
+
+    public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel >= (_world.IsTold ? LogLevel.Information : LogLevel.Error);
+
+    /// <summary>Faults justify errors on a node, but no internal ones.</summary>
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        _world.Tell($"{Life}: starts");
-        if (_machine.Operations.Of != Incarnation)
+        _world.Tell($"{Life}: {formatter(state, exception)}");
+        if (exception is not null)
         {
-            _machine.Operations = (Incarnation, []);
-        }
-
-        _cluster.Bus.Consume(_cluster.QueueOf(_machine.Name, Incarnation), Life, TakeAsync);
-        _world.Begin(Life, _work.RestoreAsync);
-        _world.Begin(Life, BeatAsync);
-    }
-
-    public void Close() => IsClosed = true;
-
-    /// <summary>The last heartbeat, once everything is proven stopped: on both paths, and no other one after it.</summary>
-    public void SayGoodbye()
-    {
-        if (Life.IsDead || _hasSaidGoodbye)
-        {
-            return;
-        }
-
-        _hasSaidGoodbye = true;
-        _lastSequence = HeartbeatRhythm.NextSequence(_lastSequence, _machine.Clock);
-        _world.Tell($"{Life}: says goodbye");
-        Send(HeartbeatOf(_lastSequence) with { Leaving = true });
-    }
-
-    public void Publish(object message) => _cluster.Bus.Publish(_machine.Host, new Envelope("scheduler", message));
-
-    /// <summary>The way of one line to the guard or back.</summary>
-    public Task PipeAsync() => _world.Delay(_world.Chance.Between(0, PipeMax), Life);
-
-    private async Task BeatAsync()
-    {
-        for (int beats = 1; !_hasSaidGoodbye; beats++)
-        {
-            long now = _machine.Clock;
-            _lastSequence = HeartbeatRhythm.NextSequence(_lastSequence, now);
-            _lease = Lease.WithSent(_lastSequence, now);
-            Send(HeartbeatOf(_lastSequence));
-            Failsafe.Save(saved => _lease = _lease with { Failsafe = _lease.Failsafe.WithSaved(saved) });
-            await _world.Delay((long)HeartbeatRhythm.Pause(_lease, beats).TotalMilliseconds, Life);
-            Review();
+            _world.Violate($"{Life}: {formatter(state, exception)} {exception}");
         }
     }
 
-    private void Send(NodeHeartbeat heartbeat)
+    private async Task RunAsync()
     {
-        if (heartbeat.Leaving || HeartbeatRhythm.UsesBus(_lease, heartbeat.Sequence))
+        ExecutorLoop? loop = null;
+        LeaseJudge judge = new(_machine, Life, () => loop?.Current);
+        ExecutorNetwork network = new(_machine, Life, judge);
+        ProcessClock clock = new(_machine, Life);
+        SessionParts parts = new()
         {
-            _cluster.Bus.Publish(_machine.Host, new Envelope("quorum", heartbeat));
-        }
+            Settings = new ExecutorSettings { Node = _machine.Name, StateDirectory = "/proc/simulated" },
+            Clock = clock,
+            Disk = new ExecutorDisk(_machine, Life, judge),
+            Guard = new GuardClient(Pipes, Pipes),
+            Instruments = Instruments,
+            Bus = network,
+            Quorum = network,
+            Health = new NodeHealth(this),
+            Configurations = this,
+            Messages = new(_machine.Name, network, Instruments, clock, this),
+            Crash = new NoCrashPoint(),
+            Logger = this,
+        };
+        using CancellationTokenSource stopping = new();
+        _stop = stopping.Cancel;
+        await (loop = new ExecutorLoop(parts, this, this)).RunAsync(stopping.Token);
+        Exit(new ChildExit(loop.ExitCode, null));
+    }
 
-        foreach (Leasing.QuorumReplica replica in _cluster.QuorumReplicas)
+    private void Exit(ChildExit exit)
+    {
+        if (!Life.IsDead)
         {
-            Life life = replica.Life;
-            _cluster.Network.Post(_machine.Host, life, AnswerLagMax, () => replica.Hear(heartbeat, answer =>
-                _cluster.Network.Post(life.Host, Life, AnswerLagMax, () => Take(answer, overBus: false))));
+            _world.Kill(Life);
+            Pipes.Exit(exit);
         }
     }
 
-    private NodeHeartbeat HeartbeatOf(long sequence) => new()
+    private sealed class Meters : IMeterFactory
     {
-        Node = _machine.Name,
-        Incarnation = Incarnation,
-        Sequence = sequence,
-        NewestAnswer = _lease.NewestAnswer,
-        NewestBusAnswer = _lease.NewestBusAnswer,
-        Promise = new NodePromise
-        {
-            StopDeadlineMilliseconds = SimulatedCluster.StopDeadline,
-            WatchdogMilliseconds = 0,
-            IsSelfFencing = _cluster.IsSelfFencing,
-            OnLeaseLoss = OnLeaseLoss.Stop,
-        },
-        ProvenEnded = _guard.ProvenEnded,
-        FailsafeReplicas = _lease.Failsafe.Promise?.Current.Ids,
-        HasHeldLease = _hasInheritedLease || _lease.IsAdmitted,
-        CanSearch = _world.HasSearch,
-    };
+        public Meter Create(MeterOptions options) => new(options);
 
-    private void Review()
-    {
-        if (!IsClosed && Lease.IsRejectedForGood(_machine.Clock))
+        public void Dispose()
         {
-            GiveUp("the arbiter refuses this incarnation");
         }
-
-        if (Lease.IsAdmitted && _machine.Clock - _lastInventory >= (long)Lease.Ttl.TotalMilliseconds)
-        {
-            TellInventory();
-            _work.CheckStatus();
-        }
-    }
-
-    private Task TakeAsync(Envelope envelope)
-    {
-        switch (envelope.Message)
-        {
-            case HeartbeatAnswer answer:
-                Take(answer, overBus: true);
-                break;
-            case OperateService order:
-                _work.Take(_world.Breaks(Mutation.IncarnationUnchecked) ? order with { Incarnation = Incarnation } : order, mayWait: true);
-                break;
-            case InspectNode { Search: { } search }:
-                _work.Search(search);
-                break;
-            case QuorumDissolved dissolved when Lease.IsWithdrawnBy(dissolved):
-                GiveUp("quorum dissolved");
-                break;
-        }
-
-        return Task.CompletedTask;
-    }
-
-    private void Take(HeartbeatAnswer answer, bool overBus)
-    {
-        if (answer.Node != _machine.Name || answer.Incarnation != Incarnation)
-        {
-            return;
-        }
-
-        LeaseState before = Lease;
-        bool isWithdrawal = before.IsWithdrawnBy(answer);
-        _lease = Failsafe.Mutate(answer, before) ?? After(answer, overBus, before);
-        Failsafe.Check(answer, before, _lease);
-        if (before.IsInFailsafeAt(_machine.Clock) && !_lease.IsInFailsafeAt(_machine.Clock))
-        {
-            _world.Tell($"{Life}: leaves failsafe");
-            TellInventory();
-        }
-
-        if (_lease.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_lease.HasEnded)
-        {
-            // A line on the pipe: it arrives whatever becomes of this process.
-            _world.After(_world.Chance.Between(0, PipeMax), _guard.Life, () => _guard.TakeLease(Incarnation, deadline));
-        }
-
-        if (isWithdrawal)
-        {
-            GiveUp("the cluster is not quorate any more");
-        }
-        else if (!before.IsAdmitted && _lease.IsAdmitted)
-        {
-            TellInventory();
-            _world.After(PipeMax + 1, Life, _work.LeaseGranted);
-        }
-    }
-
-    private LeaseState After(HeartbeatAnswer answer, bool overBus, LeaseState before)
-    {
-        bool fromArrival = answer.Verdict == HeartbeatVerdict.Granted && before.Sent.ContainsKey(answer.Sequence)
-            && (_world.Breaks(Mutation.LeaseCountsFromArrival) || (_world.Breaks(Mutation.GrantAfterExpiry) && before.HasEnded));
-        if (!fromArrival)
-        {
-            return before.WithAnswer(answer, overBus, _machine.Clock);
-        }
-
-        // The broken rule: as if the heartbeat had been sent just now.
-        LeaseState renewed = LeaseState.None;
-        foreach ((long sequence, long sent) in before.Sent)
-        {
-            renewed = renewed.WithSent(sequence, sequence == answer.Sequence ? _machine.Clock : sent);
-        }
-
-        renewed = renewed.WithAnswer(answer, overBus, _machine.Clock);
-        IsClosed &= !_world.Breaks(Mutation.GrantAfterExpiry);
-        return renewed.DeadlineMilliseconds >= (before.DeadlineMilliseconds ?? 0) ? renewed : before.WithAnswer(answer, overBus, _machine.Clock);
-    }
-
-    private void GiveUp(string reason) =>
-        _world.After(_world.Chance.Between(0, PipeMax), _guard.Life, () => _guard.EndIncarnation(Incarnation, reason));
-
-    private void TellInventory()
-    {
-        _lastInventory = _machine.Clock;
-        PublishInventory(findings: null);
-    }
-
-    public void PublishInventory(IReadOnlyList<CopyFinding>? findings)
-    {
-        Publish(new NodeInventory
-        {
-            Node = _machine.Name,
-            Incarnation = Incarnation,
-            Sequence = _machine.Clock,
-            Findings = findings,
-            Services =
-            [
-                .. _machine.Operations.Taken.Values.Select(taken => new InventoryEntry
-                {
-                    Service = taken.Order.Service,
-                    Epoch = taken.Order.Epoch,
-                    IsRunning = _machine.Journal.GetValueOrDefault(taken.Order.Service) is { StartEpoch: > 0, IsStopProven: false },
-                    IsBusy = taken.IsBusy,
-                }),
-            ],
-        });
     }
 }

@@ -3,6 +3,8 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Guard.Containment;
+using Quorate.Executor.Guard.Journal;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Nodes;
@@ -19,15 +21,13 @@ internal sealed class Machine
     private static readonly int[] RatesPerMille = [-40, -40, -10, 0, 10, 40];
 
     private readonly Dictionary<ServiceName, long> _hangsUntil = [];
-    private readonly Dictionary<ServiceName, int> _versions = [];
-    private readonly HashSet<object> _agents = [];
+    private readonly Dictionary<ServiceName, string> _resources = [];
     private readonly double _rate;
     private readonly Machine? _first;
     private Life _life;
     private Life? _startsIn;
     private long _bootedAt;
     private int _lives;
-    private bool _knowsLife;
 
     public Machine(SimulatedCluster cluster, int index)
     {
@@ -77,13 +77,30 @@ internal sealed class Machine
     public (Incarnation Of, FailsafePromise? Promise) Failsafe { get; set; }
 
     /// <summary>On disk.</summary>
-    public Incarnation Incarnation { get; private set; }
+    public IncarnationRecord? Record { get; set; }
+
+    /// <summary>On disk.</summary>
+    public (Life? Boot, StopPromise Promise) StopDeadline { get; set; }
+
+    /// <summary>On disk.</summary>
+    public OnLeaseLoss OnLeaseLoss { get; set; }
+
+    public Incarnation Incarnation => Record?.Current ?? default;
 
     /// <summary>The incarnation that may begin services here now; null where none may.</summary>
-    public Incarnation? LeasedIncarnation => IsOn && Guard is { Life.IsDead: false, MayServe: true } ? Incarnation : null;
+    public Incarnation? LeasedIncarnation =>
+        Guard is { Life.IsDead: false, State: { IsServing: true } state } && state.HasLease(Clock) ? state.Incarnation : null;
 
-    /// <summary>On disk: earlier incarnations, all proven ended.</summary>
-    public List<Incarnation> Ended { get; } = [];
+    /// <summary>The agents that run now, whichever guard started them.</summary>
+    public List<(ContainedGroup Group, World.Event Agent)> Agents { get; } = [];
+
+    /// <summary>The newest executor, whichever guard started it.</summary>
+    public ExecutorProcess? Executor { get; set; }
+
+    public bool FailsStarts { get; set; }
+
+    /// <summary>The speed of the clock relative to true time.</summary>
+    public double Rate => _first?.Rate ?? _rate;
 
     /// <summary>Milliseconds of CLOCK_BOOTTIME.</summary>
     public long Clock => _first?.Clock ?? (long)((Cluster.World.Now - _bootedAt) * _rate) + 1;
@@ -100,7 +117,7 @@ internal sealed class Machine
 
         _life = new Life(Name.Value, Host);
         _bootedAt = Cluster.World.Now;
-        Cluster.World.Tell($"{Name}: power on");
+        Cluster.World.Note($"{Name}: power on");
         StartGuard();
     }
 
@@ -112,7 +129,7 @@ internal sealed class Machine
         }
         else if (IsOn)
         {
-            Cluster.World.Tell($"{Name}: power off ({why}); it ran {string.Join(", ", [.. Running.Keys, .. Second is { } second ? second.Running.Keys.ToArray() : []])}");
+            Cluster.World.Note($"{Name}: power off ({why})");
             Running.Clear();
             Second?.Running.Clear();
             Cluster.Judge.Look();
@@ -135,7 +152,6 @@ internal sealed class Machine
         {
             _startsIn = null;
             Guard = new GuardProcess(this);
-            Guard.Start();
         });
     }
 
@@ -144,72 +160,49 @@ internal sealed class Machine
 
     public bool Hangs(ServiceName service) => _first?.Hangs(service) ?? _hangsUntil.GetValueOrDefault(service) > Cluster.World.Now;
 
-    /// <summary>A start agent: somewhen within its time the service runs, whoever is dead by then.</summary>
-    public void BeginAgent(ServiceName service, Incarnation incarnation, int version, int duration)
+    /// <summary>A resource of a service runs from now on.</summary>
+    public void Run(ServiceName service, Incarnation incarnation, string resource)
     {
-        object agent = new();
-        _agents.Add(agent);
-        Cluster.World.After(Cluster.World.Chance.Between(0, duration), Life, () =>
+        if (!Running.ContainsKey(service))
         {
-            if (_agents.Remove(agent))
-            {
-                Run(service, incarnation, version);
-            }
-        });
-    }
-
-    /// <summary>Kills every agent under way, whoever began it.</summary>
-    public void KillAgents()
-    {
-        if (!Cluster.World.Breaks(Mutation.OrphansIgnored))
-        {
-            _agents.Clear();
+            Cluster.World.Note($"{Name}: {service} runs");
         }
-    }
 
-    /// <summary>The resources of one version of the configuration run from now on.</summary>
-    private void Run(ServiceName service, Incarnation incarnation, int version)
-    {
-        Cluster.World.Tell($"{Name}: {service} runs, in {incarnation}, as of version {version}");
-        Running[service] = incarnation;
-        _versions[service] = version;
+        (Running[service], _resources[service]) = (incarnation, resource);
         Cluster.Judge.Look();
     }
 
-    /// <summary>What the monitors of that version's resources say; each version has other ones.</summary>
-    public bool Runs(ServiceName service, int version) =>
-        Running.ContainsKey(service) && (_versions[service] == version || RandomConfiguration.IsGuest(service));
+    public bool Runs(ServiceName service, string resource) => Running.ContainsKey(service) && _resources[service] == resource;
+
+    public bool StartFails() => FailsStarts || Cluster.StartFails();
 
     /// <summary>Moves a running guest. The model assumes that this fails unless the target still expects the guest.</summary>
-    public void Migrate(ServiceName guest, NodeName? node)
+    public bool Migrate(ServiceName guest, NodeName node)
     {
         Machine? target = Cluster.AllMachines.FirstOrDefault(other => other.Name == node && other.LeasedIncarnation is not null
             && other.Journal.GetValueOrDefault(guest) is { Action: NodeAction.Receive, IsStopProven: false });
-        if (target is { Life.IsPaused: false } && Running.ContainsKey(guest) && Cluster.Network.Connects(Host, target.Host))
+        if (target is not { Life.IsPaused: false } || !Running.ContainsKey(guest) || Hangs(guest) || !Cluster.Network.Connects(Host, target.Host))
         {
-            End(guest, $"migrated to {node}");
-            target.Run(guest, target.Incarnation, _versions[guest]);
+            return false;
         }
+
+        End(guest, $"migrated to {node}");
+        target.Run(guest, target.Incarnation, _resources[guest]);
+        return true;
     }
 
     /// <summary>Moves a guest without the cluster. At the target it belongs to no incarnation, so no guard stops it.</summary>
     public void MigrateByHand(ServiceName guest, Machine target)
     {
         End(guest, $"moved by hand to {target.Name}");
-        target.Run(guest, new Incarnation("no incarnation"), _versions[guest]);
+        target.Run(guest, new Incarnation("no incarnation"), _resources[guest]);
     }
 
-    public void Adopt(ServiceName service, Incarnation incarnation) => Run(service, incarnation, _versions[service]);
-
-    /// <summary>Ends what runs of a service.</summary>
-    /// <param name="service">Which.</param>
-    /// <param name="how">For the transcript.</param>
-    /// <param name="version">Only the resources of that version; null ends whatever runs.</param>
-    public void End(ServiceName service, string how, int? version = null)
+    public void End(ServiceName service, string how)
     {
-        if ((version is null || Runs(service, version.Value)) && Running.Remove(service))
+        if (Running.Remove(service))
         {
-            Cluster.World.Tell($"{Name}: {service} runs no more ({how})");
+            Cluster.World.Note($"{Name}: {service} {how}");
         }
     }
 
@@ -221,21 +214,8 @@ internal sealed class Machine
     public void LoseDisk()
     {
         Journal.Clear();
-        Ended.Clear();
-        Operations = default;
-        _knowsLife = false;
+        (Record, Operations, StopDeadline, OnLeaseLoss) = (null, default, default, default);
     }
 
-    /// <summary>A new life of this node, on disk before anybody hears of it.</summary>
-    public void MintIncarnation()
-    {
-        if (_knowsLife)
-        {
-            Ended.Add(Incarnation);
-        }
-
-        Incarnation = new Incarnation($"{Name}{(_first is null ? "" : "b")}-{++_lives}");
-        _knowsLife = true;
-        Journal.Clear();
-    }
+    public Incarnation NewIncarnation() => new($"{Name}{(_first is null ? "" : "b")}-{++_lives}");
 }

@@ -16,4 +16,12 @@ internal sealed record IncarnationRecord
 
     /// <summary>Where it was written (<see cref="MachineIdentity"/>); null where that is not known.</summary>
     public string? Machine { get; init; }
+
+    /// <summary>The next record. A disk copied from another machine says nothing about what has ended there (rule S5).</summary>
+    public static IncarnationRecord After(IncarnationRecord? before, Incarnation next, string? machine)
+    {
+        bool isCopy = before?.Machine is { } origin && machine is not null && origin != machine;
+        ImmutableArray<Incarnation> ended = before is null || isCopy ? [] : [.. before.Ended.Append(before.Current).TakeLast(EndedMax)];
+        return new() { Current = next, Ended = ended, Machine = machine };
+    }
 }

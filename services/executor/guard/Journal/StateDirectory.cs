@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
@@ -7,6 +6,7 @@ using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Native;
+using Quorate.Hosting.Files;
 
 namespace Quorate.Executor.Guard.Journal;
 
@@ -14,7 +14,7 @@ namespace Quorate.Executor.Guard.Journal;
 /// The guard's directory: <c>guard.lock</c> (one guard at a time), <c>guard.id</c> (names its cgroup), <c>incarnation.json</c>, <c>on-lease-loss.json</c>,
 /// <c>stop-deadline</c> (<see cref="StopDeadlineFile"/>), <c>journal/DIGEST.json</c> for each service, and <c>tmp</c> for the agents.
 /// </summary>
-internal sealed class StateDirectory : IDisposable
+internal sealed class StateDirectory : IGuardDisk, IDisposable
 {
     private const int IdBytes = 8;
     private const int IncarnationBytes = 16;
@@ -27,10 +27,15 @@ internal sealed class StateDirectory : IDisposable
     {
         _path = path;
         _lock = held;
+        Writer = new DiskWriter(() => DurableFile.FlushDirectory(Path.Combine(path, "journal")));
     }
 
     /// <summary>The directory's absolute path.</summary>
     public string Location => _path;
+
+    public string? Machine { get; } = MachineIdentity.Read();
+
+    public IDiskWriter Writer { get; }
 
     /// <summary>Where agents keep their own small files.</summary>
     public string AgentTemporaryDirectory => Path.Combine(_path, "tmp");
@@ -132,28 +137,7 @@ internal sealed class StateDirectory : IDisposable
     /// <exception cref="StateDirectoryException">The file is unreadable.</exception>
     public IncarnationRecord? ReadIncarnation() => Read(IncarnationFile, StateJson.Default.IncarnationRecord);
 
-    /// <summary>Makes a new incarnation; the one before is remembered as proven ended.</summary>
-    /// <param name="before">What <see cref="ReadIncarnation"/> said.</param>
-    /// <param name="machine">This one (<see cref="MachineIdentity"/>). What another machine's disk tells may go on there: of that nothing is proven (rule S5).</param>
-    public IncarnationRecord MintIncarnation(IncarnationRecord? before, string? machine)
-    {
-        IncarnationRecord minted = NextIncarnation(before, machine);
-        WriteIncarnation(minted);
-        return minted;
-    }
-
-    /// <summary>As <see cref="MintIncarnation"/>, without writing it.</summary>
-    public static IncarnationRecord NextIncarnation(IncarnationRecord? before, string? machine)
-    {
-        bool isCopy = before?.Machine is { } origin && machine is not null && origin != machine;
-        ImmutableArray<Incarnation> ended = before is null || isCopy ? [] : [.. before.Ended.Append(before.Current).TakeLast(IncarnationRecord.EndedMax)];
-        return new()
-        {
-            Current = new Incarnation(RandomNumberGenerator.GetHexString(IncarnationBytes * 2, lowercase: true)),
-            Ended = ended,
-            Machine = machine,
-        };
-    }
+    public Incarnation NewIncarnation() => new(RandomNumberGenerator.GetHexString(IncarnationBytes * 2, lowercase: true));
 
     /// <summary>Writes the incarnation durably.</summary>
     public void WriteIncarnation(IncarnationRecord record) =>
@@ -183,9 +167,6 @@ internal sealed class StateDirectory : IDisposable
 
     /// <summary>Forgets one service.</summary>
     public void DeleteJournal(ServiceName service) => File.Delete(JournalFile(service));
-
-    /// <summary>Makes the completed writes and deletions of journals durable.</summary>
-    public void CommitJournal() => DurableFile.FlushDirectory(Path.Combine(_path, "journal"));
 
     public void Dispose() => _ = Libc.Close(_lock);
 

@@ -11,67 +11,46 @@ namespace Quorate.Executor.Guard.Journal;
 /// A thread of its own writes the newest value and does not wait for the disk: leases must not wait for one that hangs, and what has to outlive
 /// this process need not outlive the machine.
 /// </remarks>
-internal sealed class StopDeadlineFile
+internal sealed class StopDeadlineFile : IStopDeadlineFile
 {
     private const int TextMax = 128;
 
     private readonly string _path;
     private readonly string? _life = SystemLife();
-    private readonly bool _isRebooting;
     private readonly Log _log;
     private readonly object _gate = new();
     private StopPromise _newest;
     private bool _isNew;
     private bool _isWriting;
     private bool _isFailing;
-    private bool _isInherited;
 
     /// <param name="directory">The guard's own.</param>
-    /// <param name="isRebooting">What this guard promises itself.</param>
     /// <param name="log">Where it is told that nothing can be written.</param>
-    public StopDeadlineFile(string directory, bool isRebooting, Log log)
+    public StopDeadlineFile(string directory, Log log)
     {
         _path = PathIn(directory);
-        _isRebooting = isRebooting;
         _log = log;
         string written = ReadText(_path, log);
         IsOfEarlierLife = StopPromise.IsOfEarlierLife(written, _life);
         Left = StopPromise.Parse(written, _life);
-        _isInherited = Left.Deadline != 0;
         if (_life is not null)
         {
             new Thread(WriteForever) { IsBackground = true, Name = "stop deadline file" }.Start();
         }
     }
 
-    /// <summary>What an earlier guard left; nothing is due where the system has started anew since.</summary>
     public StopPromise Left { get; }
 
-    /// <summary>True where the system has started anew since anything was promised.</summary>
     public bool IsOfEarlierLife { get; }
-
-    /// <summary>True where this node is destroyed if not all is proven stopped in time: as this guard promises, and as the one before did until that is done.</summary>
-    public bool IsRebooting
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _isRebooting || (_isInherited && Left.IsRebooting);
-            }
-        }
-    }
 
     /// <summary>What the guard of a directory left that cannot be used any more.</summary>
     public static StopPromise Read(string directory, Log log) => StopPromise.Parse(ReadText(PathIn(directory), log), SystemLife());
 
-    /// <summary>Takes a new one; 0 when nothing is due any more. Never waits. Until then what was inherited stays: a late guard's own round is no new promise.</summary>
-    public void Keep(long deadlineMilliseconds)
+    public void Write(StopPromise promise)
     {
         lock (_gate)
         {
-            _isInherited &= deadlineMilliseconds != 0;
-            _newest = _isInherited ? Left.Inherit(Native.BootClock.NowMilliseconds()) : new(deadlineMilliseconds, _isRebooting, IsLastRound: false);
+            _newest = promise;
             _isNew = true;
             Monitor.PulseAll(_gate);
         }

@@ -1,3 +1,5 @@
+using Quorate.Hosting.Timing;
+
 namespace Quorate.Executor.Guard.Native;
 
 /// <summary>Calls back once when a deadline on CLOCK_BOOTTIME has passed, from a thread that does nothing else.</summary>
@@ -51,7 +53,7 @@ internal sealed unsafe class LeaseTimer
             ulong times;
             _ = Libc.Read(_descriptor, &times, sizeof(ulong));
             long deadline = DeadlineMilliseconds;
-            if (deadline > 0 && BootClock.NowMilliseconds() >= deadline)
+            if (deadline > 0 && BootClock.Kernel.Now >= deadline)
             {
                 _expired();
             }

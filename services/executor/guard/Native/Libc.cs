@@ -58,9 +58,6 @@ internal static unsafe partial class Libc
         public short Happened;
     }
 
-    [LibraryImport(Library, EntryPoint = "clock_gettime", SetLastError = true)]
-    public static partial int ClockGetTime(int clock, TimeSpec* time);
-
     [LibraryImport(Library, EntryPoint = "timerfd_create", SetLastError = true)]
     public static partial int TimerCreate(int clock, int flags);
 

@@ -8,7 +8,7 @@ namespace Quorate.Executor.Guard.Session;
 /// The line to one executor: a thread that reads and one that writes, over two descriptors. Nothing here waits for the executor:
 /// one that stops reading is given up once its queue is full.
 /// </summary>
-internal sealed class ExecutorSession
+internal sealed class ExecutorSession : IExecutorConnection
 {
     private const int ReportsMax = 8192;
     private const int FirstBytes = 64 * 1024;
@@ -27,19 +27,14 @@ internal sealed class ExecutorSession
         _output = output;
     }
 
-    /// <summary>Completes, with the reason, when the executor is gone or given up.</summary>
     public Task<string> Closed => _closed.Task;
 
-    /// <summary>Begins to read; each request comes on the reading thread, one after another.</summary>
-    /// <param name="take">A request.</param>
-    /// <param name="refuse">A line that is none: its id, or 0, and why.</param>
     public void Start(Action<GuardRequest> take, Action<long, string> refuse)
     {
         new Thread(() => ReadLines(take, refuse)) { IsBackground = true, Name = "requests" }.Start();
         new Thread(WriteLines) { IsBackground = true, Name = "reports" }.Start();
     }
 
-    /// <summary>Queues a report; never waits.</summary>
     public void Send(GuardReport report)
     {
         if (_closed.Task.IsCompleted)
@@ -56,7 +51,6 @@ internal sealed class ExecutorSession
         }
     }
 
-    /// <summary>Gives the session up; the threads end with the streams.</summary>
     public void Close(string reason) => _closed.TrySetResult(reason);
 
     /// <summary>Waits a bounded time until what was queued is written: a line that was taken from the queue is not yet out.</summary>
@@ -170,6 +164,5 @@ internal sealed class ExecutorSession
         _ = Libc.Close(_output);
     }
 
-    /// <summary>Lets the writing thread end once its queue is empty.</summary>
     public void EndWriting() => _reports.End();
 }

@@ -12,10 +12,14 @@ namespace Quorate.Executor.Guard.Verification;
 /// Runs agents and checks their stops and probes against the kernel, libvirt or systemd (rule S9). The check follows from the
 /// invocation alone, so it covers the executor's requests, the guard's own stops and journals of older versions alike.
 /// </summary>
-internal sealed class VerifyingRunner(AgentRunner runner, IContainment containment, Log log)
+internal sealed class VerifyingRunner(AgentRunner runner, IContainment containment, Log log) : IResourceAgents
 {
     private readonly GuestNames _guests = new(runner.TemporaryDirectory);
     private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
+
+    public ServiceGroups Groups => runner.Groups;
+
+    public bool IsInstalled(AgentInvocation run) => runner.Find(run, out _) is not null;
 
     /// <summary>True for guests and units. They run outside the service's cgroup, so killing the cgroup does not end them.</summary>
     public static bool NeedsForce(AgentInvocation run) => run.Class == AgentClass.Systemd || IsVirtualDomain(run);
@@ -114,7 +118,6 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             : Combine(result, await QueryAsync(context, wasStarted));
     }
 
-    /// <summary>Destroys the guest or kills the units of a resource, if any is left.</summary>
     public async Task ForceAsync(ServiceName service, AgentInvocation stop, TimeSpan limit)
     {
         CheckContext context = new(runner, service, stop, limit, CancellationToken.None);

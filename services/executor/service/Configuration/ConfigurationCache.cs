@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Contracts.V1;
-using Quorate.Executor.Guard.Journal;
+using Quorate.Hosting.Files;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -12,7 +12,7 @@ namespace Quorate.Executor.Service.Configuration;
 /// Configurations by digest: in memory, on this node's disk, or asked for over the bus. The digest is checked wherever the text
 /// came from (rule S10). Safe for many callers.
 /// </summary>
-internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
+internal sealed class ConfigurationCache(string stateDirectory, ILogger logger) : IConfigurationCache
 {
     /// <summary>Versions kept in memory and on disk.</summary>
     private const int VersionsMax = 8;
@@ -30,7 +30,6 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
     private readonly Dictionary<string, long> _askedAt = new(StringComparer.Ordinal);
     private volatile InitialFile? _initial;
 
-    /// <summary>What this node holds already; null when it would have to ask.</summary>
     public ConfigurationResult? Find(string digest)
     {
         if (_read.TryGetValue(digest, out ConfigurationResult? known))
@@ -54,8 +53,6 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
         }
     }
 
-    /// <summary>The configuration that this node heard of last; where it never heard of any, that of the file to begin with. Null for none.</summary>
-    /// <param name="first">That file; it may be missing.</param>
     public ClusterConfiguration? FindLast(string first)
     {
         try
@@ -74,10 +71,6 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
         }
     }
 
-    /// <summary>Finds a configuration, asking for it where this node does not hold it.</summary>
-    /// <param name="digest">64 lower-case hexadecimal digits.</param>
-    /// <param name="ask">Sends <see cref="RequestConfiguration"/>; called at once and then every second.</param>
-    /// <returns>Null when nobody answered in time.</returns>
     public async Task<ConfigurationResult?> GetAsync(string digest, Action ask, CancellationToken cancellation)
     {
         if (Find(digest) is { } known)
@@ -119,7 +112,6 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger)
         return Find(digest);
     }
 
-    /// <summary>Takes a text from the bus. One that does not match its digest is reported and dropped.</summary>
     public void Take(ConfigurationPublished published)
     {
         if (DigestOf(published.Text) != published.Digest)

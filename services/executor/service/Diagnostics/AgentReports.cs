@@ -7,7 +7,7 @@ using Quorate.Executor.Core.Agents;
 namespace Quorate.Executor.Service.Diagnostics;
 
 /// <summary>Sends agent output to the schedulers: a failure at once through their durable queue, the rest with an inventory.</summary>
-internal sealed class AgentReports(NodeName node, MessageRaiser messages, Func<ServiceName, long> epochOf)
+internal sealed class AgentReports(NodeName node, MessageRaiser messages, Func<ServiceName, long> epochOf, TimeProvider time)
 {
     private const int PendingMax = 512;
     private const int BatchMax = 64;
@@ -17,7 +17,7 @@ internal sealed class AgentReports(NodeName node, MessageRaiser messages, Func<S
     private readonly Lock _gate = new();
 
     public ResourceTracker Of(ServiceName service) =>
-        _trackers.GetOrAdd(service, name => new ResourceTracker(name, node, () => epochOf(name), Send, TimeProvider.System));
+        _trackers.GetOrAdd(service, name => new ResourceTracker(name, node, () => epochOf(name), Send, time));
 
     /// <summary>Removes the next batch of successful runs, optionally of one service; null if there are none.</summary>
     public IReadOnlyList<AgentRun>? Take(ServiceName? service = null)

@@ -1,6 +1,5 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Fencing;
@@ -47,7 +46,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
                 return failure;
             }
 
-            await Task.Delay(PollInterval, cancellation);
+            await parts.Clock.DelayAsync(PollInterval, cancellation);
         }
 
         return null;
@@ -74,10 +73,10 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
                 else if (IsPermitted() && await UnfenceAsync(pending, cancellation) is { } failure)
                 {
                     Report($"unfencing failed: {failure}");
-                    await Task.Delay(RetryInterval, cancellation);
+                    await parts.Clock.DelayAsync(RetryInterval, cancellation);
                 }
 
-                await Task.Delay(PollInterval, cancellation);
+                await parts.Clock.DelayAsync(PollInterval, cancellation);
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -87,8 +86,8 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
     }
 
     /// <summary>An <c>off</c> still in progress, even one for the previous incarnation, could undo the unfencing.</summary>
-    private bool IsPermitted() => lease.Current.IsValidAt(BootClock.Milliseconds)
-        && !lease.Current.IsInFailsafeAt(BootClock.Milliseconds) // replicas without the database do not know of a fencing
+    private bool IsPermitted() => lease.Current.IsValidAt(parts.Clock.Now)
+        && !lease.Current.IsInFailsafeAt(parts.Clock.Now) // replicas without the database do not know of a fencing
         && lease.NewestAnswer is { Verdict: HeartbeatVerdict.Granted, IsBeingFenced: false };
 
     private ClusterNode? Pending() =>

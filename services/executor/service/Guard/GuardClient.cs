@@ -4,6 +4,7 @@ using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Guard;
 
@@ -72,7 +73,7 @@ public sealed class GuardClient : IAsyncDisposable
     {
         _writing = WriteLinesAsync();
         _reading = ReadLinesAsync();
-        return await _firstHello.Task.WaitAsync(cancellation);
+        return await _firstHello.Task.RelayAsync().WaitAsync(cancellation);
     }
 
     /// <summary>Journals the beginning of an operation; when it returns, it is on disk.</summary>
@@ -165,7 +166,7 @@ public sealed class GuardClient : IAsyncDisposable
         {
             await SendAsync(request, id);
             // A guard that leaves says so and is gone: both are known at once then, and what it said counts.
-            if (await Task.WhenAny(ended.Task, refusal).WaitAsync(cancellation) != refusal || ended.Task.IsCompletedSuccessfully)
+            if (!await IsRefusedAsync() || ended.Task.IsCompletedSuccessfully)
             {
                 return await ended.Task;
             }
@@ -182,6 +183,8 @@ public sealed class GuardClient : IAsyncDisposable
         {
             _pending.TryRemove(id, out _);
         }
+
+        async Task<bool> IsRefusedAsync() => await Task.WhenAny(ended.Task.RelayAsync(), refusal).WaitAsync(cancellation) == refusal;
     }
 
     private async Task AskAsync(Func<long, GuardRequest> request, CancellationToken cancellation)
@@ -204,7 +207,7 @@ public sealed class GuardClient : IAsyncDisposable
             _pending[id] = answer;
         }
 
-        return answer.Task;
+        return answer.Task.RelayAsync();
     }
 
     private void ThrowIfGone()
@@ -242,7 +245,7 @@ public sealed class GuardClient : IAsyncDisposable
     {
         try
         {
-            await foreach (byte[] line in _sending.Reader.ReadAllAsync(_closing.Token))
+            while (await _sending.Reader.WaitToReadAsync(_closing.Token) && _sending.Reader.TryRead(out byte[]? line))
             {
                 await _toGuard.WriteAsync(line, _closing.Token);
                 await _toGuard.FlushAsync(_closing.Token);

@@ -1,6 +1,5 @@
 using Quorate.Contracts.Catalogue;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Model;
 
@@ -36,11 +35,11 @@ internal sealed class JoinBlockReporter : BackgroundService
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             string? reason = _reason;
-            if (reason is not null && (reason != raised || BootClock.Milliseconds >= due))
+            if (reason is not null && (reason != raised || _parts.Clock.Now >= due))
             {
                 _parts.Messages.Raise(CatalogueMessage.NodeCannotJoin, service: null, _parts.Settings.Node, reason);
                 pause = reason != raised ? PauseMinMilliseconds : Math.Min(pause * 2, PauseMaxMilliseconds);
-                due = BootClock.Milliseconds + pause;
+                due = _parts.Clock.Now + pause;
             }
 
             raised = reason;

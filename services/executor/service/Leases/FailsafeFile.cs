@@ -6,13 +6,21 @@ using Quorate.Model.Failsafe;
 
 namespace Quorate.Executor.Service.Leases;
 
+internal interface IFailsafeFile
+{
+    /// <summary>Null when this incarnation has saved nothing, or the file is unreadable.</summary>
+    FailsafePromise? Read();
+
+    /// <summary>False when the write failed.</summary>
+    Task<bool> TryWriteAsync(FailsafePromise promise);
+}
+
 /// <summary>Keeps an incarnation's replica sets on disk, so that an executor can restart during a database outage (rule S15).</summary>
-internal sealed class FailsafeFile(string directory, Incarnation incarnation, ILogger logger)
+internal sealed class FailsafeFile(string directory, Incarnation incarnation, ILogger logger) : IFailsafeFile
 {
     private readonly string _path = Path.Combine(directory, "failsafe.json");
     private bool _isFailing;
 
-    /// <summary>Null when this incarnation has saved nothing, or the file is unreadable.</summary>
     public FailsafePromise? Read()
     {
         try
@@ -30,8 +38,9 @@ internal sealed class FailsafeFile(string directory, Incarnation incarnation, IL
         }
     }
 
-    /// <summary>False when the write failed.</summary>
-    public bool TryWrite(FailsafePromise promise)
+    public Task<bool> TryWriteAsync(FailsafePromise promise) => Task.Run(() => TryWrite(promise));
+
+    private bool TryWrite(FailsafePromise promise)
     {
         try
         {

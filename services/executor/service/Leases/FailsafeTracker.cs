@@ -1,11 +1,11 @@
 using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Service.Clocks;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Failsafe;
 
 namespace Quorate.Executor.Service.Leases;
 
 /// <summary>Saves changes of a node's replica set, and logs when failsafe becomes available, begins and ends (rule S15).</summary>
-internal sealed class FailsafeTracker(LeaseKeeper lease, FailsafeFile file, ILogger logger)
+internal sealed class FailsafeTracker(LeaseKeeper lease, IFailsafeFile file, BootClock clock, ILogger logger)
 {
     private readonly Lock _gate = new();
     private Task _saving = Task.CompletedTask;
@@ -34,7 +34,7 @@ internal sealed class FailsafeTracker(LeaseKeeper lease, FailsafeFile file, ILog
     {
         lock (_gate)
         {
-            (LeaseState state, long now, bool wasActive) = (lease.Current, BootClock.Milliseconds, _isActive);
+            (LeaseState state, long now, bool wasActive) = (lease.Current, clock.Now, _isActive);
             LogReplicas(state);
             _isActive = state.IsValidAt(now) ? state.IsInFailsafeAt(now) : wasActive;
             if (_isActive && !wasActive)
@@ -75,7 +75,7 @@ internal sealed class FailsafeTracker(LeaseKeeper lease, FailsafeFile file, ILog
     {
         try
         {
-            if (await Task.Run(() => file.TryWrite(promise), cancellation).WaitAsync(cancellation))
+            if (await file.TryWriteAsync(promise).WaitAsync(cancellation))
             {
                 lease.ChangeFailsafe(replicas => replicas.WithSaved(promise));
                 if (!promise.IsConfirmed)

@@ -4,11 +4,10 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Logging;
-using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Leases;
 
@@ -39,13 +38,12 @@ internal sealed class HeartbeatLoop(
     private const int InVainMax = 20;
 
     private readonly CancellationTokenSource _farewell = new();
-    private readonly TaskCompletionSource _silent = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly WakeSignal _hurry = new();
-    private readonly OutageLog _httpOutage = new(parts.Logger, "Sending heartbeats over HTTP", TimeProvider.System);
-    private readonly FailsafeTracker _failsafe =
-        new(lease, new FailsafeFile(parts.Settings.StateDirectory, greeting.Incarnation, parts.Logger), parts.Logger);
+    private readonly Signal _silent = new();
+    private readonly ChangeSignal _hurry = new();
+    private readonly OutageLog _httpOutage = new(parts.Logger, "Sending heartbeats over HTTP", parts.Clock);
+    private readonly FailsafeTracker _failsafe = new(lease, parts.Disk.OpenFailsafe(greeting.Incarnation), parts.Clock, parts.Logger);
     private volatile bool _isHandingOver;
-    private volatile TaskCompletionSource? _deaf;
+    private volatile Signal? _deaf;
     private long? _busWorksSince;
     private long _queueSince;
     private long? _heardBefore;
@@ -72,19 +70,20 @@ internal sealed class HeartbeatLoop(
         }
         finally
         {
-            _silent.TrySetResult();
+            _silent.Set();
         }
     }
 
     private async Task BeatAsync(CancellationToken cancellation)
     {
-        _begunAt = BootClock.Milliseconds;
+        _begunAt = parts.Clock.Now;
         _failsafe.Restore();
         List<Task> sending = [];
         try
         {
             for (int beats = 1; ; beats++)
             {
+                Task hurry = _hurry.Next;
                 (long sequence, LeaseState state, LeaseLossState loss) = lease.NextBeat();
                 NodeHeartbeat heartbeat = Heartbeat(sequence, state, loss, isLeaving: false);
                 if (HeartbeatRhythm.UsesBus(state, sequence))
@@ -95,7 +94,7 @@ internal sealed class HeartbeatLoop(
                 sending.RemoveAll(task => task.IsCompleted);
                 sending.Add(SendAsync(heartbeat, state.Ttl / 2, cancellation));
                 sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));
-                await _hurry.WaitAsync(HeartbeatRhythm.Pause(state, beats), cancellation);
+                await parts.Clock.WaitAsync(hurry, HeartbeatRhythm.Pause(state, beats), cancellation);
                 Review();
             }
         }
@@ -113,7 +112,7 @@ internal sealed class HeartbeatLoop(
             return;
         }
 
-        parts.Arbiter.Note(answer.Arbiter);
+        parts.Witness.Note(answer.Arbiter);
         if (lease.Take(answer, overBus))
         {
             parts.Logger.Admitted(greeting.Node.Value, greeting.Incarnation.Value, answer.Generation, answer.TtlMilliseconds);
@@ -143,8 +142,8 @@ internal sealed class HeartbeatLoop(
         long heard = lease.Current.NewestBusAnswer;
         _inVain = heard == _heardBefore ? Math.Min(_inVain + 1, InVainMax) : 0;
         _heardBefore = heard;
-        Volatile.Write(ref _queueSince, BootClock.Milliseconds + (long)(_inVain * PauseInVain).TotalMilliseconds);
-        TaskCompletionSource deaf = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Volatile.Write(ref _queueSince, parts.Clock.Now + (long)(_inVain * PauseInVain).TotalMilliseconds);
+        Signal deaf = new();
         _deaf = deaf;
         return deaf.Task.WaitAsync(cancellation);
     }
@@ -155,7 +154,7 @@ internal sealed class HeartbeatLoop(
     /// </summary>
     public async Task SayGoodbyeAsync(CancellationToken cancellation)
     {
-        await _farewell.CancelAsync();
+        _farewell.Cancel();
         await _silent.Task.WaitAsync(cancellation);
         (long sequence, LeaseState state, LeaseLossState loss) = lease.NextBeat();
         NodeHeartbeat heartbeat = Heartbeat(sequence, state, loss, isLeaving: true);
@@ -171,11 +170,7 @@ internal sealed class HeartbeatLoop(
     }
 
     /// <summary>To be called after <see cref="RunAsync"/> has ended.</summary>
-    public void Dispose()
-    {
-        _farewell.Dispose();
-        _hurry.Dispose();
-    }
+    public void Dispose() => _farewell.Dispose();
 
     private NodeHeartbeat Heartbeat(long sequence, LeaseState state, LeaseLossState loss, bool isLeaving) => new()
     {
@@ -194,7 +189,7 @@ internal sealed class HeartbeatLoop(
         },
         FailsafeReplicas = state.Failsafe.Promise?.Current.Ids.ToArray(),
         ProvenEnded = greeting.ProvenEnded,
-        HighestArbiter = parts.Arbiter.Highest,
+        HighestArbiter = parts.Witness.Highest,
         HasHeldLease = greeting.LeaseDeadlineMilliseconds != 0 || state.IsAdmitted,
         HandingOver = _isHandingOver,
         HeuristicsPending = parts.Health.AreHeuristicsPending,
@@ -240,7 +235,7 @@ internal sealed class HeartbeatLoop(
     private void Review()
     {
         LeaseState state = lease.Current;
-        long now = BootClock.Milliseconds;
+        long now = parts.Clock.Now;
         if (state.IsAdmitted && now - _lastInventory >= (long)state.Ttl.TotalMilliseconds)
         {
             TellInventory();
@@ -249,7 +244,7 @@ internal sealed class HeartbeatLoop(
         _busWorksSince = parts.Bus.IsAlive ? _busWorksSince ?? now : null;
         if (_busWorksSince is { } since && state.IsDeafSince(Math.Max(since, Volatile.Read(ref _queueSince))))
         {
-            _deaf?.TrySetResult();
+            _deaf?.Set();
         }
 
         HeartbeatAnswer? newest = lease.NewestAnswer;
@@ -280,16 +275,16 @@ internal sealed class HeartbeatLoop(
     {
         if (lease.Current.IsAdmitted)
         {
-            PublishInventory(BootClock.Milliseconds, inspection, runs);
+            PublishInventory(parts.Clock.Now, inspection, runs);
         }
     }
 
     /// <summary>Sends the findings of a search in an additional inventory.</summary>
-    public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(BootClock.Milliseconds, null, null, findings);
+    public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(parts.Clock.Now, null, null, findings);
 
     private void TellInventory()
     {
-        long now = BootClock.Milliseconds;
+        long now = parts.Clock.Now;
         Volatile.Write(ref _lastInventory, now);
         PublishInventory(now, null, reports.Take());
     }
@@ -313,7 +308,7 @@ internal sealed class HeartbeatLoop(
 
     private bool MayTell()
     {
-        long now = BootClock.Milliseconds;
+        long now = parts.Clock.Now;
         long last = Volatile.Read(ref _lastTold);
         return (last == long.MinValue || now - last >= (long)TellAgainAfter.TotalMilliseconds)
             && Interlocked.CompareExchange(ref _lastTold, now, last) == last;

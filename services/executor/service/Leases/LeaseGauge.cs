@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Leases;
 
@@ -18,8 +18,8 @@ internal sealed class LeaseGauge(ExecutorSettings settings, ExecutorLoop loop) :
         loop.Current?.Lease is { HasEnded: false, DeadlineMilliseconds: { } deadline } lease
             ? [
                 new GaugeValue(
-                    MetricCatalogue.LeaseMargin, (deadline - BootClock.Milliseconds) / MillisecondsInSecond, settings.Node.Value),
-                new GaugeValue(MetricCatalogue.Failsafe, lease.IsInFailsafeAt(BootClock.Milliseconds) ? 1 : 0),
+                    MetricCatalogue.LeaseMargin, (deadline - BootClock.Kernel.Now) / MillisecondsInSecond, settings.Node.Value),
+                new GaugeValue(MetricCatalogue.Failsafe, lease.IsInFailsafeAt(BootClock.Kernel.Now) ? 1 : 0),
                 new GaugeValue(MetricCatalogue.FailsafeReplicas, ReplicasOf(lease.Failsafe.Promise), settings.Node.Value),
             ]
             : []);

@@ -2,19 +2,21 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Guard;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Leases;
 
 /// <summary>Holds the lease of one incarnation and tells the guard about each new deadline at once. Safe for many callers.</summary>
 /// <param name="guard">Where deadlines go.</param>
+/// <param name="clock">The clock of those deadlines.</param>
 /// <param name="greeting">Which incarnation, and what the guard does by now when its lease runs out.</param>
 /// <param name="withdrawn">Called when permission is taken back before the lease runs out, with the reason; at most once.</param>
 /// <param name="changed">Called when the guard does something else from now on when the lease runs out: what it did, and what it does.</param>
 /// <param name="work">Cancelled once the incarnation ends: nobody waits for the guard's disk then.</param>
 internal sealed class LeaseKeeper(
-    GuardClient guard, GuardReport.Hello greeting, Action<string> withdrawn, Action<OnLeaseLoss, OnLeaseLoss> changed, CancellationToken work)
+    GuardClient guard, BootClock clock, GuardReport.Hello greeting, Action<string> withdrawn, Action<OnLeaseLoss, OnLeaseLoss> changed,
+    CancellationToken work)
 {
     private Task _asking = Task.CompletedTask;
     private readonly Lock _gate = new();
@@ -35,7 +37,7 @@ internal sealed class LeaseKeeper(
         {
             lock (_gate)
             {
-                return _state = _state.At(BootClock.Milliseconds);
+                return _state = _state.At(clock.Now);
             }
         }
     }
@@ -69,7 +71,7 @@ internal sealed class LeaseKeeper(
     {
         lock (_gate)
         {
-            long now = BootClock.Milliseconds;
+            long now = clock.Now;
             _lastSequence = HeartbeatRhythm.NextSequence(_lastSequence, now);
             _state = _state.At(now).WithSent(_lastSequence, now);
             _loss = _loss.WithSent(_lastSequence);
@@ -88,7 +90,7 @@ internal sealed class LeaseKeeper(
         {
             LeaseState before = _state;
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
-            _state = before.WithAnswer(answer, overBus, BootClock.Milliseconds);
+            _state = before.WithAnswer(answer, overBus, clock.Now);
             bool isExtension = answer.Verdict == HeartbeatVerdict.Extended; // must not hide the reason of a refusal
             HeartbeatAnswer? previous = _newest;
             _newest = _newest is null || (answer.Sequence >= _newest.Sequence && !isExtension) ? answer : _newest;

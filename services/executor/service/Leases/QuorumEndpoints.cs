@@ -8,8 +8,19 @@ using Quorate.Hosting.Settings;
 
 namespace Quorate.Executor.Service.Leases;
 
+internal interface IQuorumEndpoints
+{
+    /// <summary>Sends one heartbeat to every replica at once and gives each answer as it comes.</summary>
+    /// <param name="heartbeat">What to send.</param>
+    /// <param name="patience">How long to wait for each.</param>
+    /// <param name="answered">Called for every answer, from any thread.</param>
+    /// <returns>One sentence for each replica that gave none.</returns>
+    Task<IReadOnlyList<string>> SendAsync(
+        NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
+}
+
 /// <summary>The second path of heartbeats: HTTP straight to every quorum replica, so that a broker's restart costs no lease.</summary>
-internal sealed class QuorumEndpoints : IDisposable
+internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
 {
     private const int AnswerBytesMax = 64 * 1024;
 
@@ -36,11 +47,6 @@ internal sealed class QuorumEndpoints : IDisposable
         };
     }
 
-    /// <summary>Sends one heartbeat to every replica at once and gives each answer as it comes.</summary>
-    /// <param name="heartbeat">What to send.</param>
-    /// <param name="patience">How long to wait for each.</param>
-    /// <param name="answered">Called for every answer, from any thread.</param>
-    /// <returns>One sentence for each replica that gave none.</returns>
     public async Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Exports;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Holdings;
 using Quorate.Model.Resources;
 
@@ -11,6 +12,8 @@ namespace Quorate.Executor.Service.Operations;
 internal sealed record ActorContext
 {
     public required NodeName Node { get; init; }
+
+    public required BootClock Clock { get; init; }
 
     public required AgentRuns Agents { get; init; }
 

@@ -1,3 +1,5 @@
+using Quorate.Hosting.Timing;
+
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Limits concurrent work without letting hung agents hold up other services.</summary>
@@ -6,7 +8,8 @@ internal static class OperationSlots
     private static readonly TimeSpan SlowAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs work in a slot of <paramref name="limit"/>. Slow work moves to <paramref name="slow"/> if that has room.</summary>
-    public static async Task RunAsync(SlotPool limit, SlotPool? slow, Func<Task> work, int priority, CancellationToken cancellation)
+    public static async Task RunAsync(
+        SlotPool limit, SlotPool? slow, Func<Task> work, int priority, BootClock clock, CancellationToken cancellation)
     {
         await limit.TakeAsync(priority, cancellation);
         SlotPool held = limit;
@@ -15,8 +18,7 @@ internal static class OperationSlots
             Task running = work();
             while (slow is not null && held != slow && !running.IsCompleted)
             {
-                await running.WaitAsync(SlowAfter, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (!running.IsCompleted && slow.TryTake())
+                if (!await clock.WaitAsync(running, SlowAfter, CancellationToken.None) && slow.TryTake())
                 {
                     held = slow;
                     limit.Release();

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
@@ -29,7 +30,7 @@ internal sealed partial class ServiceActor
                 found.TrySetResult(CopyProbe.Failed("the probe was interrupted"));
             }
         });
-        return isAdded ? found.Task : Task.FromResult(CopyProbe.Failed("too many operations are queued for the service"));
+        return isAdded ? found.Task.RelayAsync() : Task.FromResult(CopyProbe.Failed("too many operations are queued for the service"));
     }
 
     /// <summary>
@@ -51,7 +52,7 @@ internal sealed partial class ServiceActor
                 known.TrySetResult(true);
             }
         });
-        return isAdded ? known.Task : Task.FromResult(true);
+        return isAdded ? known.Task.RelayAsync() : Task.FromResult(true);
     }
 
     /// <summary>The copy is probed again, because it may have moved or stopped since the search. Nothing is ever started here.</summary>

@@ -8,6 +8,7 @@ using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Status;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Operations;
 
@@ -85,7 +86,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
                 try
                 {
                     await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation),
-                        work.Order?.Priority ?? 0, cancellation);
+                        work.Order?.Priority ?? 0, context.Clock, cancellation);
                 }
                 catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
                 {
@@ -152,10 +153,9 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     private async Task<Work?> NextAsync(CancellationToken cancellation)
     {
         // The read outlives a timeout: cancelling it would cost an exception per check.
-        Task next = _nextWork ??= _work.Reader.ReadAsync(cancellation).AsTask();
+        Task next = _nextWork ??= _work.Reader.ReadAsync(cancellation).RelayAsync();
         TimeSpan wait = _checks?.NextDue is null ? Timeout.InfiniteTimeSpan : _pollInterval + StatusPoll.TimerResolution;
-        await next.WaitAsync(wait, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!next.IsCompleted)
+        if (!await context.Clock.WaitAsync(next, wait, CancellationToken.None))
         {
             return null;
         }

@@ -3,7 +3,6 @@ using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Status;
 using Quorate.Executor.Core.Trees;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Guard;
 using Quorate.Model.Resources;
 
@@ -27,7 +26,7 @@ internal sealed class ServiceChecks
         (_service, _context, _startEpoch) = (service, context, startEpoch);
         _steps = ResourceOrder.Start(tree);
         _runs = StatusPlan.Of(tree).DistinctBy(row => row.Check).ToImmutableDictionary(row => row.Check, row => OnNode.Named(row.Run, context.Node));
-        _schedule = StatusSchedule.Begin(_runs.Keys, BootClock.Milliseconds);
+        _schedule = StatusSchedule.Begin(_runs.Keys, _context.Clock.Now);
         _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
     }
 
@@ -46,7 +45,7 @@ internal sealed class ServiceChecks
     /// <summary>Runs what is due; a failure that is not repaired here ends the round and is told each time it is seen again.</summary>
     public async Task RunDueAsync(CancellationToken cancellation)
     {
-        foreach (StatusCheck check in _schedule.Due(BootClock.Milliseconds))
+        foreach (StatusCheck check in _schedule.Due(_context.Clock.Now))
         {
             if (cancellation.IsCancellationRequested || (!_recovery.IsQuiesced(check.Step) && !await CheckAsync(check, cancellation)))
             {
@@ -85,7 +84,7 @@ internal sealed class ServiceChecks
             return false;
         }
 
-        _schedule = _schedule.Ended(check, BootClock.Milliseconds);
+        _schedule = _schedule.Ended(check, _context.Clock.Now);
         if (!AgentMeaning.IsDegraded(run.Class, result))
         {
             _degraded.Remove(check);
@@ -103,7 +102,7 @@ internal sealed class ServiceChecks
 
         string detail = AgentMeaning.Describe(run, result);
         _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
-        (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, BootClock.Milliseconds);
+        (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now);
         if (step is InlineStep.Recover recover)
         {
             if (await RecoversAsync(recover.Resource, cancellation))
@@ -111,7 +110,7 @@ internal sealed class ServiceChecks
                 return true;
             }
 
-            (step, next) = _recovery.FailedAfterRecover(check.Step, BootClock.Milliseconds);
+            (step, next) = _recovery.FailedAfterRecover(check.Step, _context.Clock.Now);
         }
 
         try
@@ -193,7 +192,7 @@ internal sealed class ServiceChecks
     private void BeginAnew(ResourceNode subtree)
     {
         HashSet<ResourceNode> below = new(ResourceOrder.Start(subtree), ReferenceEqualityComparer.Instance);
-        long now = BootClock.Milliseconds;
+        long now = _context.Clock.Now;
         foreach (StatusCheck check in _runs.Keys.Where(check => below.Contains(_steps[check.Step])))
         {
             _schedule = _schedule.Ended(check, now);
@@ -219,7 +218,7 @@ internal sealed class ServiceChecks
             await OperationSlots.RunAsync(
                 _context.Checks, _context.Slow,
                 async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation),
-                priority: 0, cancellation);
+                priority: 0, _context.Clock, cancellation);
             return result;
         }
         catch (OperationCanceledException)

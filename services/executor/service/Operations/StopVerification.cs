@@ -3,13 +3,13 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
-using Quorate.Executor.Service.Clocks;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Verifies one stop operation by polling each resource's monitor until its stop timeout (rule S9).</summary>
 internal sealed class StopVerification(
-    ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, StopProgress? progress, ILogger logger)
+    ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, StopProgress? progress, BootClock clock, ILogger logger)
 {
     /// <summary>Even a failed stop is checked this often.</summary>
     private const int RoundsMin = 3;
@@ -86,7 +86,7 @@ internal sealed class StopVerification(
         // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
         bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && result.SystemState == SystemState.NotChecked;
         bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true } && StopRules.MayBeHook(monitor, result);
-        Check check = new(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop);
+        Check check = new(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop, clock);
         _hasTimedOut |= result.End == AgentEnd.TimedOut || check.IsOverdue;
         return check;
     }
@@ -96,11 +96,11 @@ internal sealed class StopVerification(
         if (round == RoundsMin && check.Stop is { } stop)
         {
             string reason = FailureOf([check]).Detail;
-            logger.StopPending(service.Value, (stop.Deadline - BootClock.Milliseconds) / 1000, reason);
+            logger.StopPending(service.Value, (stop.Deadline - clock.Now) / 1000, reason);
             progress?.ReportWait(reason);
         }
 
-        return Task.Delay(round < RoundsMin ? PauseMilliseconds : PauseMaxMilliseconds, cancellation);
+        return clock.DelayAsync(TimeSpan.FromMilliseconds(round < RoundsMin ? PauseMilliseconds : PauseMaxMilliseconds), cancellation);
     }
 
     private OperationResult FailureOf(List<Check> open)
@@ -127,11 +127,11 @@ internal sealed class StopVerification(
         public bool IsVerified { get; set; }
     }
 
-    private sealed record Check(AgentInvocation Run, AgentResult Result, ResourceRunState State, StopAttempt? Stop)
+    private sealed record Check(AgentInvocation Run, AgentResult Result, ResourceRunState State, StopAttempt? Stop, BootClock Clock)
     {
         public bool MayStillSucceed => Stop is not null && StopRules.MayStillSucceed(Stop.Result, Result);
 
-        public bool IsPending => State != ResourceRunState.NotRunning && MayStillSucceed && BootClock.Milliseconds < Stop?.Deadline;
+        public bool IsPending => State != ResourceRunState.NotRunning && MayStillSucceed && Clock.Now < Stop?.Deadline;
 
         public bool IsOverdue => State != ResourceRunState.NotRunning && MayStillSucceed && !IsPending;
     }

@@ -5,14 +5,15 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Guard;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Runs one service's tree through the guard: start, stop with proof, probe (rules S9 and S10).</summary>
-internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Func<ServiceName, string, bool> isUsedByOthers, ILogger logger)
+internal sealed partial class TreeRunner(
+    GuardClient guard, AgentRuns agents, Func<ServiceName, string, bool> isUsedByOthers, BootClock clock, ILogger logger)
 {
     private const string StopAction = "stop";
     private const string MonitorAction = "monitor";
@@ -161,11 +162,11 @@ internal sealed partial class TreeRunner(GuardClient guard, AgentRuns agents, Fu
         ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors, Action<string>? letGo,
         long? waitMax, CancellationToken cancellation, StopProgress? progress = null)
     {
-        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), progress, logger);
+        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), progress, clock, logger);
         List<string> complaints = [];
         foreach ((int index, AgentInvocation stop) in stops.Index())
         {
-            long deadline = BootClock.Milliseconds + (waitMax ?? StopRules.WindowMilliseconds(stop));
+            long deadline = clock.Now + (waitMax ?? StopRules.WindowMilliseconds(stop));
             if (await ReleaseAsync(service, stop, letGo, cancellation) is not { } result)
             {
                 monitors = monitors.RemoveAll(run => run.Resource == stop.Resource);

@@ -12,7 +12,7 @@ using Quorate.Model.Resources;
 namespace Quorate.Executor.Service.Operations;
 
 /// <summary>Finds the tree an order names, in the configuration it names (rule S10).</summary>
-internal sealed class TreeSource(ConfigurationCache configurations, IExecutorBus bus, MessageRaiser messages, Unfencing unfencing)
+internal sealed class TreeSource(IConfigurationCache configurations, IExecutorBus bus, MessageRaiser messages, Unfencing unfencing)
 {
     /// <summary>The tree of a service in the version the order names.</summary>
     public async Task<TreeLookup> FindAsync(OperateService order, CancellationToken cancellation)

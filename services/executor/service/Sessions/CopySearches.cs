@@ -1,5 +1,6 @@
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -8,10 +9,12 @@ namespace Quorate.Executor.Service.Sessions;
 /// <param name="load">Finds a configuration by its digest; null if this node cannot get or read it.</param>
 /// <param name="probe">Probes one service.</param>
 /// <param name="respond">Sends findings.</param>
+/// <param name="clock">Limits the wait for a batch.</param>
 internal sealed class CopySearches(
     Func<string, CancellationToken, Task<ClusterConfiguration?>> load,
     Func<ServiceDefinition, Task<CopyProbe>> probe,
-    Action<IReadOnlyList<CopyFinding>> respond)
+    Action<IReadOnlyList<CopyFinding>> respond,
+    BootClock clock)
 {
     /// <summary>Findings are sent together, but a slow monitor delays those of other services no longer than this.</summary>
     private static readonly TimeSpan BatchTimeMax = TimeSpan.FromMilliseconds(250);
@@ -25,7 +28,7 @@ internal sealed class CopySearches(
         lock (_gate)
         {
             SearchedService[] fresh = [.. request.Services.Distinct().Where(searched => !_inProgress.ContainsKey(searched))];
-            Task work = Task.Run(() => SearchAsync(request.ConfigurationDigest, fresh, cancellation).SettleAsync(), CancellationToken.None);
+            Task work = Background.RunAsync(() => SearchAsync(request.ConfigurationDigest, fresh, cancellation).SettleAsync());
             Array.ForEach(fresh, searched => _inProgress[searched] = work);
         }
     }
@@ -39,8 +42,7 @@ internal sealed class CopySearches(
             Task all = Task.WhenAll(open);
             while (open.Count > 0)
             {
-                await all.WaitAsync(BatchTimeMax, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                cancellation.ThrowIfCancellationRequested();
+                await clock.WaitAsync(all, BatchTimeMax, cancellation);
                 HashSet<Task<CopyFinding>> done = [.. open.Where(finding => finding.IsCompleted)];
                 open.RemoveAll(done.Contains);
                 if (done.Count > 0)

@@ -1,8 +1,8 @@
 using System.Threading.Channels;
 using Quorate.Contracts.Catalogue;
 using Quorate.Executor.Core.Guarding;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Guard;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -27,8 +27,8 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     private readonly Channel<GuardHello> _hellos =
         Channel.CreateBounded<GuardHello>(new BoundedChannelOptions(HellosMax) { FullMode = BoundedChannelFullMode.DropOldest });
 
-    private readonly TaskCompletionSource<GuardReport.Ended> _guardLeft = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private TaskCompletionSource _unproven = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Signal _guardLeft = new();
+    private Signal _unproven = new();
     private ExecutorSession? _session;
     private GuardReport.HandOver? _toHandOver;
     private bool _isLeaving;
@@ -40,7 +40,10 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     public int ExitCode { get; private set; } = 1;
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    /// <summary>Serves until the guard is gone. When cancelled, leaves the cluster first.</summary>
+    public async Task RunAsync(CancellationToken stoppingToken)
     {
         parts.Guard.HelloReceived += TakeHello;
         parts.Guard.HandingOver += TakeHandOver;
@@ -87,9 +90,9 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
             logger.SessionBegins(hello.Greeting.Node.Value, hello.Greeting.Incarnation.Value, hello.Journal.Length, hello.Greeting.Containment);
             using CancellationTokenSource end = new();
             Task serving = session.RunAsync(end.Token);
-            Task<bool> next = _hellos.Reader.WaitToReadAsync(stopping).AsTask();
+            Task<bool> next = _hellos.Reader.WaitToReadAsync(stopping).RelayAsync();
             Task first = await KeepAliveAsync(session, Task.WhenAny(serving, next, _guardLeft.Task));
-            bool hasGuardLeft = first == _guardLeft.Task;
+            bool hasGuardLeft = first != serving && _guardLeft.IsSet;
             if (hasGuardLeft)
             {
                 await FollowGuardAsync(session, hello.Greeting);
@@ -99,7 +102,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
                 await LeaveAsync(session, hello.Greeting);
             }
 
-            await end.CancelAsync();
+            end.Cancel();
             await serving;
             session.Dispose();
             if (stopping.IsCancellationRequested || hasGuardLeft)
@@ -114,7 +117,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     /// <summary>The guard restarts an executor that is silent without a lease. A deadline of 0 does not change the lease.</summary>
     private async Task<Task> KeepAliveAsync(ExecutorSession session, Task<Task> until)
     {
-        while (await Task.WhenAny(until, Task.Delay(KeepaliveInterval)) != until)
+        while (!await parts.Clock.WaitAsync(until, KeepaliveInterval))
         {
             parts.Guard.SetLease(0, session.Incarnation);
         }
@@ -145,8 +148,8 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
         _isLeaving = true;
         TellIfUnclean(session);
         logger.Leaving(greeting.Node.Value, session.MayRun.Length);
-        using CancellationTokenSource limit = new(LeaveTimeMax);
-        _unproven = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using CancellationTokenSource limit = new(LeaveTimeMax, parts.Clock);
+        _unproven = new();
         try
         {
             Task leaving = parts.Guard.LeaveAsync("executor shutdown requested", limit.Token);
@@ -181,7 +184,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     {
         _isLeaving = true;
         TellIfUnclean(session);
-        using CancellationTokenSource limit = new(LeaveMargin);
+        using CancellationTokenSource limit = new(LeaveMargin, parts.Clock);
         try
         {
             await session.SayGoodbyeAsync(limit.Token);
@@ -201,7 +204,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     {
         if (ended.IsLeaving && !_isLeaving && Current?.Incarnation == ended.Incarnation)
         {
-            _guardLeft.TrySetResult(ended);
+            _guardLeft.Set();
         }
     }
 
@@ -242,7 +245,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     private void TakeUnproven(GuardReport.Unproven unproven)
     {
         logger.StopUnproven(unproven.Incarnation.Value, string.Join("; ", unproven.Reasons));
-        _unproven.TrySetResult();
+        _unproven.Set();
     }
 
     private void TakeDisconnected(Exception? failure)

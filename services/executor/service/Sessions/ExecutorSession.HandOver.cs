@@ -1,7 +1,7 @@
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
-using Quorate.Executor.Service.Clocks;
-using Quorate.Hosting.Outbox;
+using Quorate.Executor.Service.Leases;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -15,13 +15,13 @@ internal sealed partial class ExecutorSession
     private static readonly TimeSpan QuietMin = TimeSpan.FromSeconds(2);
 
     /// <summary>An order came, or one is done.</summary>
-    private readonly WakeSignal _worked = new();
+    private readonly ChangeSignal _worked = new();
 
     /// <summary>Has the services move to other nodes, and the guard leave after that. Returns at once; the guard knows how long it may take.</summary>
     public void HandOver()
     {
         _heartbeats.HandOver();
-        _running.Add(Task.Run(async () =>
+        _running.Add(Background.RunAsync(async () =>
         {
             try
             {
@@ -41,11 +41,11 @@ internal sealed partial class ExecutorSession
     {
         // An executor that was just started anew has not heard yet that its lease goes on.
         await _firstLease.WaitAsync(cancellation);
-        while (!MayRun.IsEmpty && _lease.Current.IsValidAt(BootClock.Milliseconds))
+        for (Task worked = _worked.Next; !MayRun.IsEmpty && _lease.Current.IsValidAt(_parts.Clock.Now); worked = _worked.Next)
         {
             TimeSpan quiet = _lease.Current.Ttl / 4;
             bool isBusy = _store.All.Any(taken => taken.IsBusy || IsArriving(taken) || taken.Order.AnnouncesStop);
-            if (!await _worked.WaitAsync(isBusy ? Timeout.InfiniteTimeSpan : quiet > QuietMin ? quiet : QuietMin, cancellation))
+            if (!await _parts.Clock.WaitAsync(worked, isBusy ? Timeout.InfiniteTimeSpan : quiet > QuietMin ? quiet : QuietMin, cancellation))
             {
                 return;
             }

@@ -7,7 +7,8 @@ namespace Quorate.Executor.Service.Sessions;
 /// <remarks>What the incarnation's queue brings.</remarks>
 internal sealed partial class ExecutorSession
 {
-    private CopySearches Searches => LazyInitializer.EnsureInitialized(ref field, () => new(LoadAsync, FindCopyAsync, _heartbeats.Respond));
+    private CopySearches Searches =>
+        LazyInitializer.EnsureInitialized(ref field, () => new(LoadAsync, FindCopyAsync, _heartbeats.Respond, _parts.Clock));
 
     /// <inheritdoc/>
     public void Connected() => _heartbeats.TellAgain();

@@ -4,6 +4,7 @@ using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Operations;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -32,22 +33,21 @@ internal sealed partial class ExecutorSession
 
     private async Task BeginAsync(CancellationToken cancellation)
     {
-        string[] directories = [_parts.Settings.StateDirectory, _greeting.StateDirectory ?? _parts.Settings.StateDirectory];
-        _running.Add(new StateDiskCheck(_parts.Health, [.. directories.Distinct()]).RunAsync(cancellation).SettleAsync());
+        _running.Add(_parts.Disk.WatchAsync(_parts.Health, _greeting.StateDirectory, cancellation).SettleAsync());
         _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
         _parts.Adoption.Resume();
         if (_parts.Adoption.IsOpen)
         {
-            _running.Add(Task.Run(() => ReportAsync(static _ => true).SettleAsync(), CancellationToken.None));
+            _running.Add(Background.RunAsync(() => ReportAsync(static _ => true).SettleAsync()));
         }
         else if (_greeting is { IsFirst: true, Entries: 0, LeaseDeadlineMilliseconds: 0 })
         {
             Volatile.Write(ref _owesLook, _greeting.OnLeaseLoss == OnLeaseLoss.Maintenance);
             if (!_owesLook)
             {
-                Task looking = Task.Run(LookAsync, CancellationToken.None);
+                Task looking = Background.RunAsync(LookAsync);
                 _running.Add(looking);
-                await Task.WhenAny(looking, Task.Delay(LookTimeMax, cancellation));
+                await _parts.Clock.WaitAsync(looking, LookTimeMax, cancellation).SettleAsync();
             }
         }
 
@@ -72,7 +72,7 @@ internal sealed partial class ExecutorSession
 
         for (int look = 1; look <= LooksMax && !await actor.StopStrayAsync(service.Tree).WaitAsync(_work.Token); look++)
         {
-            await Task.Delay(LookPause, _work.Token);
+            await _parts.Clock.DelayAsync(LookPause, _work.Token);
         }
     }
 
@@ -145,7 +145,7 @@ internal sealed partial class ExecutorSession
         _logger.OnLeaseLossChanged(_greeting.Node.Value, now);
         if (before == OnLeaseLoss.Maintenance && Interlocked.Exchange(ref _owesLook, false))
         {
-            _running.Add(Task.Run(LookAfterMaintenanceAsync));
+            _running.Add(Background.RunAsync(LookAfterMaintenanceAsync));
         }
 
         foreach (ServiceActor actor in before == OnLeaseLoss.Maintenance ? _actors.Values : [])

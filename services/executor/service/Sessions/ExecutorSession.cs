@@ -8,7 +8,6 @@ using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Bus;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Fencing;
@@ -17,6 +16,7 @@ using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -36,11 +36,11 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private readonly HeartbeatLoop _heartbeats;
     private readonly AgentReports _reports;
     private readonly NodeInspector _inspector;
-    private readonly FirstLease _firstLease = new();
+    private readonly FirstLease _firstLease;
     private readonly CancellationTokenSource _work = new();
     private readonly ConcurrentDictionary<ServiceName, ServiceActor> _actors = new();
     private readonly ConcurrentBag<Task> _running = [];
-    private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Signal _broken = new();
     private readonly Lock _gate = new();
     private bool _isEnding;
 
@@ -49,17 +49,20 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _parts = parts;
         _greeting = hello.Greeting;
         _logger = parts.Logger;
-        _lease = new LeaseKeeper(parts.Guard, _greeting, reason => EndIncarnation(reason, isQuorumLost: true), TakeOnLeaseLoss, _work.Token);
-        _store = OperationStore.Open(parts.Settings.StateDirectory, _greeting.Incarnation, _logger.OperationUnreadable);
+        _firstLease = new FirstLease(parts.Clock);
+        _lease = new LeaseKeeper(
+            parts.Guard, parts.Clock, _greeting, reason => EndIncarnation(reason, isQuorumLost: true), TakeOnLeaseLoss, _work.Token);
+        _store = new OperationStore(parts.Disk.OpenOperations(_greeting.Incarnation));
         _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
         ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger);
-        _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0);
+        _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
         AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports);
         _context = new ActorContext
         {
             Node = _greeting.Node,
+            Clock = parts.Clock,
             Agents = agents,
-            Runner = new TreeRunner(parts.Guard, agents, IsMountedForOthers, _logger),
+            Runner = new TreeRunner(parts.Guard, agents, IsMountedForOthers, parts.Clock, _logger),
             Exports = exports,
             Trees = new TreeSource(parts.Configurations, parts.Bus, parts.Messages, _unfencing),
             Starts = new SlotPool(parts.Settings.Concurrency.Starts),
@@ -112,7 +115,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         finally
         {
             Close();
-            await life.CancelAsync();
+            life.Cancel();
             await Task.WhenAll(consuming, unfencing, beating).SettleAsync();
             await _lease.SettleAsync();
             await Task.WhenAll(_running);
@@ -152,7 +155,6 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _work.Dispose();
         _store.Close();
         _heartbeats.Dispose();
-        _worked.Dispose();
     }
 
     private void Take(OperateService order, bool mayWait)
@@ -166,7 +168,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             }
 
             TakenOperation? newest = _store.Find(order.Service);
-            switch (OperationAdmission.Decide(newest, order, _greeting.Node, _greeting.Incarnation, _lease.Current, BootClock.Milliseconds, mayWait))
+            switch (OperationAdmission.Decide(newest, order, _greeting.Node, _greeting.Incarnation, _lease.Current, _parts.Clock.Now, mayWait))
             {
                 case Admission.Run when OperationAdmission.FindBlocking(newest, order, _parts.Health.Problems) is { } problem:
                     Refuse(order, takesEpoch: true, problem.Reason);
@@ -175,7 +177,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
                     Run(order);
                     break;
                 case Admission.Wait:
-                    _running.Add(Task.Run(() => TakeLaterAsync(order)));
+                    _running.Add(Background.RunAsync(() => TakeLaterAsync(order)));
                     break;
                 case Admission.Repeat repeat:
                     _logger.OperationRepeated(order.Service.Value, order.Epoch, order.Attempt);
@@ -210,7 +212,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         }
         catch (Exception failure)
         {
-            _broken.TrySetException(new InvariantViolation(
+            _broken.Fail(new InvariantViolation(
                 $"cannot accept an operation that was waiting for the lease: {failure.Message}", failure));
         }
     }
@@ -256,7 +258,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             return;
         }
 
-        OperationEnded answer = result with { EndedAt = BootClock.Milliseconds };
+        OperationEnded answer = result with { EndedAt = _parts.Clock.Now };
         lock (_gate)
         {
             if (_store.Find(answer.Service) is { } newest && newest.Order.Epoch == answer.Epoch)
@@ -321,7 +323,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         {
             if (_store.Find(entry.Service) is not { } known || known.Order.Epoch < entry.Epoch)
             {
-                _store.Put(Restored.From(entry, _greeting.Node, _greeting.Incarnation));
+                _store.Put(Restored.From(entry, _greeting.Node, _greeting.Incarnation, _parts.Clock.Now));
             }
 
             ActorOf(entry.Service, entry);
@@ -346,7 +348,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
 
         ServiceActor actor = new(service, _context, journal);
         _actors[service] = actor;
-        _running.Add(Task.Run(() => RunAsync(actor)));
+        _running.Add(Background.RunAsync(() => RunAsync(actor)));
         return actor;
     }
 
@@ -363,11 +365,11 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         catch (IOException failure)
         {
             // Without its guard this process ends, and the guard's successor carries on.
-            _broken.TrySetException(failure);
+            _broken.Fail(failure);
         }
         catch (Exception failure)
         {
-            _broken.TrySetException(new InvariantViolation($"a service operation ended unexpectedly: {failure.Message}", failure));
+            _broken.Fail(new InvariantViolation($"a service operation ended unexpectedly: {failure.Message}", failure));
         }
     }
 
@@ -379,7 +381,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         }
 
         _logger.IncarnationGivenUp(_greeting.Incarnation.Value, reason);
-        _running.Add(Task.Run(async () =>
+        _running.Add(Background.RunAsync(async () =>
         {
             try
             {
@@ -387,7 +389,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             }
             catch (Exception failure) when (failure is IOException or GuardRefusedException)
             {
-                _broken.TrySetException(failure);
+                _broken.Fail(failure);
             }
         }));
     }

@@ -3,7 +3,6 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
-using Quorate.Executor.Service.Clocks;
 using Quorate.Executor.Service.Operations;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -12,7 +11,7 @@ namespace Quorate.Executor.Service.Sessions;
 internal static class Restored
 {
     /// <summary>The newest operation as the journal knows it; without an answer while the journal has none.</summary>
-    public static TakenOperation From(JournalEntry entry, NodeName node, Incarnation incarnation)
+    public static TakenOperation From(JournalEntry entry, NodeName node, Incarnation incarnation, long now)
     {
         OperateService order = new()
         {
@@ -25,7 +24,7 @@ internal static class Restored
             ConfigurationDigest = entry.ConfigurationDigest,
             ConfigurationVersion = entry.ConfigurationVersion,
         };
-        return new TakenOperation(order, entry.Outcome is { } outcome ? Answers.To(order, ResultOf(entry, outcome)) with { EndedAt = BootClock.Milliseconds } : null);
+        return new TakenOperation(order, entry.Outcome is { } outcome ? Answers.To(order, ResultOf(entry, outcome)) with { EndedAt = now } : null);
     }
 
     /// <summary>True for a service whose start is journalled as done, whatever came after it that began nothing: a probe, a refused order.</summary>

@@ -5,6 +5,7 @@ using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Telemetry;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -13,23 +14,27 @@ internal sealed record SessionParts
 {
     public required ExecutorSettings Settings { get; init; }
 
+    public required BootClock Clock { get; init; }
+
+    public required IExecutorDisk Disk { get; init; }
+
     public required GuardClient Guard { get; init; }
 
     public required Instruments Instruments { get; init; }
 
     public required IExecutorBus Bus { get; init; }
 
-    public required QuorumEndpoints Quorum { get; init; }
+    public required IQuorumEndpoints Quorum { get; init; }
 
     /// <summary>Outlives every incarnation: a new one is a witness of what the last was told.</summary>
-    public ArbiterMemory Arbiter { get; } = new();
+    public DatabaseWitness Witness { get; } = new();
 
     /// <summary>Outlives every incarnation, like the unmanaged services that it lists.</summary>
     public JoinAdoption Adoption => LazyInitializer.EnsureInitialized(ref field, () => new(Settings.StateDirectory, Logger));
 
     public required NodeHealth Health { get; init; }
 
-    public required ConfigurationCache Configurations { get; init; }
+    public required IConfigurationCache Configurations { get; init; }
 
     public required MessageRaiser Messages { get; init; }
 

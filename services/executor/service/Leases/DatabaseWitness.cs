@@ -3,8 +3,8 @@ using Quorate.Executor.Core.Leases;
 
 namespace Quorate.Executor.Service.Leases;
 
-/// <summary>The furthest point of the arbiter that this process was told of. Safe for many callers.</summary>
-internal sealed class ArbiterMemory
+/// <summary>The furthest position of the cluster database that this process has seen (rule S14). Thread-safe.</summary>
+internal sealed class DatabaseWitness
 {
     private readonly Lock _gate = new();
     private ArbiterPoint? _highest;

@@ -3,15 +3,18 @@ using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Agents;
-using Quorate.Executor.Guard.Containment;
-using Quorate.Executor.Guard.Journal;
-using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
+using Quorate.Hosting.Files;
 
 namespace Quorate.Executor.Guard;
 
-/// <summary>What the executor asks of the guard, and what is refused.</summary>
-internal sealed partial class Guard
+/// <summary>Handles an executor's requests. Whatever may wait for a disk or an agent runs off the reading thread.</summary>
+/// <param name="guard">Has the phase and the lease.</param>
+/// <param name="parts">Its machine.</param>
+/// <param name="journal">Its journal.</param>
+/// <param name="runs">The work in progress, which an ending cancels.</param>
+/// <param name="gate">The guard's lock, under which an incarnation ends.</param>
+internal sealed class GuardRequests(Guard guard, GuardParts parts, ServiceJournal journal, Runs runs, Lock gate)
 {
     /// <summary>The newest begin of each service, completed once it is on disk or refused; under the gate.</summary>
     private readonly Dictionary<ServiceName, Task> _begins = [];
@@ -19,16 +22,19 @@ internal sealed partial class Guard
     /// <summary>One write at a time; held while the disk works.</summary>
     private readonly Lock _onLeaseLossDisk = new();
 
-    private void Take(ExecutorSession session, GuardRequest request)
+    public void Serve(IExecutorConnection session) =>
+        session.Start(request => Take(session, request), (id, problem) => Refuse(session, id, "a line", problem));
+
+    private void Take(IExecutorConnection session, GuardRequest request)
     {
-        Silence.Heard();
+        guard.Silence.Heard();
         switch (request)
         {
             case GuardRequest.Lease lease:
-                TakeLease(lease);
+                guard.Renew(lease);
                 break;
             case GuardRequest.Cancel cancel:
-                _runs.Cancel(session, cancel.Id);
+                runs.Cancel(session, cancel.Id);
                 break;
             case GuardRequest.Run run:
                 TakeRun(session, run);
@@ -54,87 +60,41 @@ internal sealed partial class Guard
         }
     }
 
-    private void TakeLease(GuardRequest.Lease lease)
-    {
-        lock (_gate)
-        {
-            long now = BootClock.NowMilliseconds();
-            long current = _lease.DeadlineMilliseconds;
-            if (lease.Incarnation == _record?.Current)
-            {
-                _takenUp.TrySetResult();
-            }
+    private bool HasLease() => guard.State.HasLease(parts.Clock.Now);
 
-            bool isLeaving = !_isServing && _isLeaving && lease.Incarnation == _record?.Current;
-            if ((!isLeaving && RefuseIncarnation(lease) is not null) || lease.DeadlineMilliseconds <= current || (current > 0 && current <= now && _onLeaseLoss == OnLeaseLoss.Stop))
-            {
-                return;
-            }
-
-            if (lease.DeadlineMilliseconds > now + LeaseMaxMilliseconds)
-            {
-                _log.RequestRefused("a lease", $"it would last until {lease.DeadlineMilliseconds}, more than {LeaseMaxMilliseconds} ms from {now}");
-                return;
-            }
-
-            _lease.Set(lease.DeadlineMilliseconds);
-            if (isLeaving)
-            {
-                _incarnationEnding.Extend(lease.DeadlineMilliseconds);
-            }
-            else if (_onLeaseLoss == OnLeaseLoss.Stop)
-            {
-                _incarnationEnding.Arm(lease.DeadlineMilliseconds);
-            }
-        }
-    }
+    private string? RefuseIncarnation(GuardRequest request) => guard.State.Refuse(request.Incarnation);
 
     /// <summary>Off the reading thread: it writes, and a disk may hang.</summary>
-    private void TakeSetOnLeaseLoss(ExecutorSession session, GuardRequest.SetOnLeaseLoss set)
+    private void TakeSetOnLeaseLoss(IExecutorConnection session, GuardRequest.SetOnLeaseLoss set)
     {
-        if (_runs.TryBegin(session, set.Id, cancellation => Task.Run(() => SetOnLeaseLoss(session, set, cancellation), CancellationToken.None)) is { } refusal)
+        if (runs.TryBegin(session, set.Id, cancellation => SetOnLeaseLossAsync(session, set, cancellation)) is { } refusal)
         {
             Refuse(session, set.Id, NameOf(set), refusal);
         }
     }
 
     /// <summary>Stop counts from now on and is written then; what is weaker is written first, so that nobody who comes later enforces too little.</summary>
-    private void SetOnLeaseLoss(ExecutorSession session, GuardRequest.SetOnLeaseLoss set, CancellationToken cancellation)
+    private Task SetOnLeaseLossAsync(IExecutorConnection session, GuardRequest.SetOnLeaseLoss set, CancellationToken cancellation)
     {
         bool isStop = set.OnLeaseLoss == OnLeaseLoss.Stop;
         string? refusal = ActByOnLeaseLoss(set, acts: isStop, cancellation) ?? TryWrite(set.OnLeaseLoss);
         Answer(session, set.Id, NameOf(set), refusal ?? (isStop ? null : ActByOnLeaseLoss(set, acts: true, cancellation)));
+        return Task.CompletedTask;
     }
 
     private string? ActByOnLeaseLoss(GuardRequest.SetOnLeaseLoss set, bool acts, CancellationToken cancellation)
     {
-        lock (_gate)
+        lock (gate)
         {
-            bool isStop = set.OnLeaseLoss == OnLeaseLoss.Stop;
-            long lease = _lease.DeadlineMilliseconds;
-            bool isOver = lease > 0 && lease <= BootClock.NowMilliseconds();
-
             // Cancelled with its executor: the next one was told what was done until then.
             string? refusal = cancellation.IsCancellationRequested ? "it was cancelled"
-                : RefuseIncarnation(set)
-                ?? (isOver && (isStop || _onLeaseLoss == OnLeaseLoss.Stop) ? "the lease has run out" : null);
-            if (refusal is not null || !acts)
+                : guard.State.RefusePolicy(set.Incarnation, set.OnLeaseLoss, parts.Clock.Now);
+            if (refusal is null && acts)
             {
-                return refusal;
+                guard.Enforce(set.OnLeaseLoss);
             }
 
-            _onLeaseLoss = set.OnLeaseLoss;
-            if (!isStop)
-            {
-                _incarnationEnding.Relax();
-            }
-            else if (lease > 0)
-            {
-                _incarnationEnding.Arm(lease);
-            }
-
-            _log.OnLeaseLossSet(set.OnLeaseLoss);
-            return null;
+            return refusal;
         }
     }
 
@@ -144,34 +104,34 @@ internal sealed partial class Guard
         {
             lock (_onLeaseLossDisk)
             {
-                _state.WriteOnLeaseLoss(onLeaseLoss);
+                parts.Disk.WriteOnLeaseLoss(onLeaseLoss);
             }
 
             return null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            _log.JournalUnwritable("the lease loss policy", failure.Message);
+            parts.Log.JournalUnwritable("the lease loss policy", failure.Message);
             return $"the policy cannot be written: {failure.Message}";
         }
     }
 
     /// <summary>Off the reading thread, checks included: a disk that hangs must not keep the leases behind this line waiting.</summary>
-    private void TakeRun(ExecutorSession session, GuardRequest.Run run)
+    private void TakeRun(IExecutorConnection session, GuardRequest.Run run)
     {
         Task begun = JournalRules.HarmlessActions.Contains(run.Invocation.Action) ? Task.CompletedTask : BegunOf(run.Service);
-        if ((AgentRunner.Refusal(run.Invocation) ?? _runs.TryBegin(session, run.Id, cancellation => RunAsync(session, run, begun, cancellation))) is { } refusal)
+        if ((AgentRunner.Refusal(run.Invocation) ?? runs.TryBegin(session, run.Id, cancellation => RunAsync(session, run, begun, cancellation))) is { } refusal)
         {
             Refuse(session, run.Id, NameOf(run), refusal);
         }
     }
 
     /// <summary>The end of the incarnation cancels it, whether its agent runs already or not.</summary>
-    private async Task RunAsync(ExecutorSession session, GuardRequest.Run run, Task begun, CancellationToken cancellation)
+    private async Task RunAsync(IExecutorConnection session, GuardRequest.Run run, Task begun, CancellationToken cancellation)
     {
         // An executor that does not wait for the answer to its begin gets no agent run before the disk has it either (rule S9).
         await begun;
-        bool wasAtRest = UnstartedResources.IsAtRest(_journal.Find(run.Service), run.Invocation.Resource);
+        bool wasAtRest = UnstartedResources.IsAtRest(journal.Find(run.Service), run.Invocation.Resource);
         if (await CheckRunAsync(run) is { } refusal)
         {
             Refuse(session, run.Id, NameOf(run), refusal);
@@ -179,14 +139,14 @@ internal sealed partial class Guard
         }
 
         TimeSpan limit = TimeSpan.FromMilliseconds(AgentTimeouts.CeilingMilliseconds);
-        AgentResult result = await _verifying.RunAsync(run.Service, _journal.Find(run.Service), run.Invocation, limit, null, cancellation);
+        AgentResult result = await parts.Agents.RunAsync(run.Service, journal.Find(run.Service), run.Invocation, limit, null, cancellation);
         if (run.Invocation.Action == "stop" && result.IsSuccess)
         {
-            _journal.NoteStopped(run.Service, run.Invocation.Resource);
+            journal.NoteStopped(run.Service, run.Invocation.Resource);
         }
         else if (run.Invocation.Action == "start" && wasAtRest && AgentMeaning.IsRefusal(result))
         {
-            _journal.NoteUnstarted(run.Service, run.Invocation.Resource);
+            journal.NoteUnstarted(run.Service, run.Invocation.Resource);
         }
 
         session.Send(new GuardReport.Ran { Id = run.Id, Result = result });
@@ -198,15 +158,15 @@ internal sealed partial class Guard
         string? refusal;
 
         // Before the gate: a disk that hangs must not keep the lease's end waiting.
-        bool isInstalled = !JournalRules.HarmlessActions.Contains(run.Invocation.Action) && _runner.Find(run.Invocation, out _) is not null;
-        lock (_gate)
+        bool isInstalled = !JournalRules.HarmlessActions.Contains(run.Invocation.Action) && parts.Agents.IsInstalled(run.Invocation);
+        lock (gate)
         {
-            JournalEntry? known = _journal.Find(run.Service);
+            JournalEntry? known = journal.Find(run.Service);
             refusal = RefuseIncarnation(run) ?? JournalRules.RefuseRun(known, run, HasLease());
             if (refusal is null && isInstalled && known is not null)
             {
                 isFirstSight = known.Missing.Concat(UnstartedResources.Settled(known)).Contains(run.Invocation.Resource);
-                _journal.Remember(UnstartedResources.Without(known, run.Invocation.Resource));
+                journal.Remember(UnstartedResources.Without(known, run.Invocation.Resource));
             }
         }
 
@@ -215,7 +175,7 @@ internal sealed partial class Guard
     }
 
     /// <summary>Off the reading thread, as a run: it writes, and a disk may hang.</summary>
-    private void TakeBegin(ExecutorSession session, GuardRequest.Begin begin)
+    private void TakeBegin(IExecutorConnection session, GuardRequest.Begin begin)
     {
         string? refusal = null;
         foreach (AgentInvocation invocation in begin.Stop.Concat(begin.Monitor))
@@ -225,7 +185,7 @@ internal sealed partial class Guard
 
         Task before = BegunOf(begin.Service);
         TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        refusal ??= _runs.TryBegin(session, begin.Id, async cancellation =>
+        refusal ??= runs.TryBegin(session, begin.Id, async cancellation =>
         {
             await before;
             await (begin.RenamedFrom is { } old
@@ -239,15 +199,15 @@ internal sealed partial class Guard
             return;
         }
 
-        lock (_gate)
+        lock (gate)
         {
             _begins[begin.Service] = begun.Task;
         }
     }
 
-    private async Task RenameAsync(ExecutorSession session, GuardRequest.Begin begin, ServiceName old, CancellationToken cancellation)
+    private async Task RenameAsync(IExecutorConnection session, GuardRequest.Begin begin, ServiceName old, CancellationToken cancellation)
     {
-        string? refusal = await new JournalRename(_journal, _runner.Groups, _gate).RunAsync(
+        string? refusal = await new JournalRename(journal, parts.Agents.Groups, gate).RunAsync(
             begin, old, () => cancellation.IsCancellationRequested ? "it was cancelled" : RefuseIncarnation(begin), HasLease);
         Answer(session, begin.Id, NameOf(begin), refusal);
     }
@@ -255,22 +215,22 @@ internal sealed partial class Guard
     /// <summary>What of a service comes later has to wait for this.</summary>
     private Task BegunOf(ServiceName service)
     {
-        lock (_gate)
+        lock (gate)
         {
             return _begins.GetValueOrDefault(service, Task.CompletedTask);
         }
     }
 
-    private async Task BeginAsync(ExecutorSession session, GuardRequest.Begin begin, CancellationToken cancellation)
+    private async Task BeginAsync(IExecutorConnection session, GuardRequest.Begin begin, CancellationToken cancellation)
     {
         ImmutableArray<string> missing =
-            [.. begin.Stop.Concat(begin.Monitor).Where(invocation => _runner.Find(invocation, out _) is null).Select(invocation => invocation.Resource).Distinct()];
+            [.. begin.Stop.Concat(begin.Monitor).Where(invocation => !parts.Agents.IsInstalled(invocation)).Select(invocation => invocation.Resource).Distinct()];
         string? refusal;
         JournalEntry? known;
         JournalEntry? begun = null;
-        lock (_gate)
+        lock (gate)
         {
-            known = _journal.Find(begin.Service);
+            known = journal.Find(begin.Service);
 
             // Cancelled with its executor: the next one was told the journal without it.
             refusal = cancellation.IsCancellationRequested ? "it was cancelled"
@@ -278,18 +238,18 @@ internal sealed partial class Guard
             if (refusal is null)
             {
                 begun = JournalRules.AfterBegin(known, begin, missing);
-                _journal.Remember(begun);
+                journal.Remember(begun);
             }
         }
 
         refusal ??= await TryWriteAsync(begin.Service, JournalRules.MustBeDurable(known, begin));
-        lock (_gate)
+        lock (gate)
         {
             refusal ??= RefuseIncarnation(begin);
-            if (refusal is not null && begun is not null && _isServing)
+            if (refusal is not null && begun is not null && guard.State.IsServing)
             {
                 // Refused, so nothing of it will run: what was begun before is in force again.
-                _journal.TakeBack(begun, known);
+                journal.TakeBack(begun, known);
             }
         }
 
@@ -297,16 +257,16 @@ internal sealed partial class Guard
     }
 
     /// <summary>Off the reading thread: a kill may take its time.</summary>
-    private void TakeFinish(ExecutorSession session, GuardRequest.Finish finish)
+    private void TakeFinish(IExecutorConnection session, GuardRequest.Finish finish)
     {
         Task begun = BegunOf(finish.Service);
-        if (_runs.TryBegin(session, finish.Id, _ => FinishAsync(session, finish, begun)) is { } refusal)
+        if (runs.TryBegin(session, finish.Id, _ => FinishAsync(session, finish, begun)) is { } refusal)
         {
             Refuse(session, finish.Id, NameOf(finish), refusal);
         }
     }
 
-    private async Task FinishAsync(ExecutorSession session, GuardRequest.Finish finish, Task begun)
+    private async Task FinishAsync(IExecutorConnection session, GuardRequest.Finish finish, Task begun)
     {
         await begun;
         if (CheckFinish(finish) is { } early)
@@ -316,15 +276,15 @@ internal sealed partial class Guard
         }
 
         bool isEmpty = !finish.IsStopProven
-            || await _containment.KillAsync(
-                _runner.Groups.Of(finish.Service), TimeSpan.FromMilliseconds(_options.StopDeadlineMilliseconds));
+            || await parts.Containment.KillAsync(
+                parts.Agents.Groups.Of(finish.Service), TimeSpan.FromMilliseconds(parts.Options.StopDeadlineMilliseconds));
         string? refusal = isEmpty ? null : "the service is not stopped: one of its processes cannot be killed";
-        lock (_gate)
+        lock (gate)
         {
             refusal ??= CheckFinish(finish);
-            if (refusal is null && _journal.Find(finish.Service) is { } known)
+            if (refusal is null && journal.Find(finish.Service) is { } known)
             {
-                _journal.Remember(JournalRules.AfterFinish(known, finish));
+                journal.Remember(JournalRules.AfterFinish(known, finish));
             }
         }
 
@@ -341,42 +301,33 @@ internal sealed partial class Guard
 
     private string? CheckFinish(GuardRequest.Finish finish)
     {
-        lock (_gate)
+        lock (gate)
         {
-            return RefuseIncarnation(finish) ?? JournalRules.RefuseFinish(_journal.Find(finish.Service), finish);
+            return RefuseIncarnation(finish) ?? JournalRules.RefuseFinish(journal.Find(finish.Service), finish);
         }
     }
 
-    private void TakeEnd(ExecutorSession session, GuardRequest request, long id, string reason, bool isLeaving)
+    private void TakeEnd(IExecutorConnection session, GuardRequest request, long id, string reason, bool isLeaving)
     {
-        lock (_gate)
+        if (guard.End(session, request.Incarnation, reason, isLeaving) is { } refusal)
         {
-            bool isEndingAlready = !_isServing && request.Incarnation == _record?.Current;
-            if (!isEndingAlready && RefuseIncarnation(request) is { } refusal)
-            {
-                Refuse(session, id, isLeaving ? "to leave" : "to end", refusal);
-                return;
-            }
-
-            _isLeaving |= isLeaving;
-            _asked = isEndingAlready ? _asked : session;
-            BeginEnding(reason, killsExecutor: false);
+            Refuse(session, id, isLeaving ? "to leave" : "to end", refusal);
         }
     }
 
     /// <summary>Writes the service's journal as it is in memory; the reason where the disk refuses. The gate is not held: a disk may hang.</summary>
     private async Task<string?> TryWriteAsync(ServiceName service, bool isRequired = true)
     {
-        if (await _journal.SaveAsync(service, isRequired) is not { } failure)
+        if (await journal.SaveAsync(service, isRequired) is not { } failure)
         {
             return null;
         }
 
-        _log.JournalUnwritable(service.Value, failure.Message);
+        parts.Log.JournalUnwritable(service.Value, failure.Message);
         return isRequired || !DiskWriter.IsOutage(failure) ? $"the journal cannot be written: {failure.Message}" : null;
     }
 
-    private void Answer(ExecutorSession session, long id, string request, string? refusal)
+    private void Answer(IExecutorConnection session, long id, string request, string? refusal)
     {
         if (refusal is null)
         {
@@ -388,9 +339,9 @@ internal sealed partial class Guard
         }
     }
 
-    private void Refuse(ExecutorSession session, long id, string request, string reason)
+    private void Refuse(IExecutorConnection session, long id, string request, string reason)
     {
-        _log.RequestRefused(request, reason);
+        parts.Log.RequestRefused(request, reason);
         session.Send(new GuardReport.Refused { Id = id, Reason = reason });
     }
 }

@@ -1,16 +1,16 @@
 using System.Diagnostics;
 
-namespace Quorate.Executor.Guard.Journal;
+namespace Quorate.Hosting.Files;
 
 /// <summary>
 /// Runs the writes to a state directory one at a time on a separate thread, so that callers can bound their wait for the disk.
 /// </summary>
 /// <remarks>
 /// The queue holds at most one write per key; a newer write replaces the queued one. A failed write is retried every second until it
-/// succeeds, is replaced, or the writer is closed. The executor compiles this file too: it does not reference the guard.
+/// succeeds, is replaced, or the writer is closed.
 /// </remarks>
 /// <param name="commit">Makes a batch of completed two-step writes durable; see <see cref="WriteAsync"/>.</param>
-internal sealed class DiskWriter(Action? commit = null)
+internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
 {
     /// <summary>How long to wait for a write that the caller can do without.</summary>
     public static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(2);
@@ -35,10 +35,6 @@ internal sealed class DiskWriter(Action? commit = null)
     public static bool IsOutage(Exception failure) => failure is TimeoutException or UnauthorizedAccessException
         or IOException { HResult: InputOutputError or NoSpace or ReadOnlyFileSystem or QuotaExceeded };
 
-    /// <summary>Queues a write and waits for its first attempt. Returns the failure, or null once it is written.</summary>
-    /// <param name="key">Identifies the file.</param>
-    /// <param name="write">May block, and may run more than once.</param>
-    /// <param name="timeout">Reduced by the time the disk has already been hanging. The write stays queued after a timeout.</param>
     public Exception? Write(string key, Action write, TimeSpan timeout)
     {
         Request request = Enqueue(key, () =>
@@ -49,10 +45,6 @@ internal sealed class DiskWriter(Action? commit = null)
         return request.Attempt.Task.Wait(Remaining(timeout)) ? request.Failure : TimedOut();
     }
 
-    /// <summary>
-    /// Group commit. All queued writes are begun, then all are completed by the action that <paramref name="begin"/> returned, and then
-    /// one commit covers them. Otherwise as <see cref="Write"/>.
-    /// </summary>
     public async Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout)
     {
         Request request = Enqueue(key, begin);
@@ -60,10 +52,8 @@ internal sealed class DiskWriter(Action? commit = null)
         return request.Attempt.Task.IsCompleted ? request.Failure : TimedOut();
     }
 
-    /// <summary>As <see cref="WriteAsync"/>, without waiting.</summary>
     public void Queue(string key, Func<Action> begin) => Enqueue(key, begin);
 
-    /// <summary>Waits briefly until every queued write was attempted.</summary>
     public void Drain()
     {
         lock (_gate)
@@ -72,7 +62,6 @@ internal sealed class DiskWriter(Action? commit = null)
         }
     }
 
-    /// <summary>True if no write of this key is outstanding.</summary>
     public bool IsWritten(string key)
     {
         lock (_gate)
@@ -81,7 +70,6 @@ internal sealed class DiskWriter(Action? commit = null)
         }
     }
 
-    /// <summary>Stops retrying, and waits briefly for the queued writes.</summary>
     public void Close()
     {
         lock (_gate)

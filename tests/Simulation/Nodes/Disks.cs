@@ -1,0 +1,138 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Leases;
+using Quorate.Executor.Core.Operations;
+using Quorate.Executor.Guard.Journal;
+using Quorate.Executor.Service.Health;
+using Quorate.Executor.Service.Leases;
+using Quorate.Executor.Service.Operations;
+using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Files;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Nodes;
+
+/// <summary>One guard's access to its machine's disk. Queued writes are lost with the process.</summary>
+internal sealed class GuardDisk(Machine machine, Life life) : IGuardDisk, IDiskWriter, IStopDeadlineFile
+{
+    private const int WriteMax = 20;
+
+    private readonly World _world = machine.Cluster.World;
+    private readonly Dictionary<string, Func<Action>> _queued = [];
+
+    public string Location => "/simulated";
+
+    public string? Machine => null;
+
+    public IDiskWriter Writer => this;
+
+    public StopPromise Left { get; } = machine.StopDeadline.Boot == machine.Life ? machine.StopDeadline.Promise : default;
+
+    public bool IsOfEarlierLife { get; } = machine.StopDeadline.Boot is { } boot && boot != machine.Life;
+
+    public Incarnation NewIncarnation() => machine.NewIncarnation();
+
+    public IncarnationRecord? ReadIncarnation() => machine.Record;
+
+    public void WriteIncarnation(IncarnationRecord record) => machine.Record = record;
+
+    public OnLeaseLoss ReadOnLeaseLoss() => _world.Breaks(Mutation.GrantAfterExpiry) ? OnLeaseLoss.Maintenance : machine.OnLeaseLoss;
+
+    public void WriteOnLeaseLoss(OnLeaseLoss onLeaseLoss) => machine.OnLeaseLoss = onLeaseLoss;
+
+    public IReadOnlyList<JournalEntry> ReadJournal() => [.. machine.Journal.Values];
+
+    public Action BeginJournal(JournalEntry entry) => () => machine.Journal[entry.Service] = entry;
+
+    public void DeleteJournal(ServiceName service) => machine.Journal.Remove(service);
+
+    public void Write(StopPromise promise) => machine.StopDeadline = (machine.Life, promise);
+
+    public Exception? Write(string key, Action write, TimeSpan timeout)
+    {
+        write();
+        return null;
+    }
+
+    public async Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout)
+    {
+        _queued[key] = begin;
+        await _world.Delay(_world.Chance.Between(1, WriteMax), life);
+        Drain();
+        return null;
+    }
+
+    public void Queue(string key, Func<Action> begin) => _ = WriteAsync(key, begin, Timeout.InfiniteTimeSpan);
+
+    public void Drain()
+    {
+        _queued.Values.ToList().ForEach(begin => begin()());
+        _queued.Clear();
+    }
+
+    public bool IsWritten(string key) => !_queued.ContainsKey(key);
+
+    public void Close() => Drain();
+
+    public void Settle()
+    {
+    }
+
+    public void ForgetAgentFiles()
+    {
+    }
+}
+
+/// <summary>One executor's access to its machine's disk.</summary>
+internal sealed class ExecutorDisk(Machine machine, Life life, LeaseJudge judge) : IExecutorDisk, IOperationFiles, IFailsafeFile
+{
+    private const int WriteMax = 30;
+
+    private readonly World _world = machine.Cluster.World;
+    private Incarnation _incarnation;
+
+    public IOperationFiles OpenOperations(Incarnation incarnation)
+    {
+        _incarnation = incarnation;
+        machine.Operations = machine.Operations.Of == incarnation ? machine.Operations : (incarnation, []);
+        return this;
+    }
+
+    public IFailsafeFile OpenFailsafe(Incarnation incarnation) => this;
+
+    public Task WatchAsync(NodeHealth health, string? guardDirectory, CancellationToken cancellation) => Task.CompletedTask;
+
+    public IEnumerable<TakenOperation> Read() => machine.Operations.Taken.Values;
+
+    public Exception? Write(TakenOperation taken)
+    {
+        if (taken is { IsBusy: true, Order.Action: NodeAction.Start })
+        {
+            judge.CheckStart();
+        }
+
+        machine.Operations.Taken[taken.Order.Service] = taken;
+        return null;
+    }
+
+    public bool IsWritten(ServiceName service) => true;
+
+    public void Close()
+    {
+    }
+
+    FailsafePromise? IFailsafeFile.Read() =>
+        machine.Failsafe.Of == _incarnation && !_world.Breaks(Mutation.SetNotSaved) ? machine.Failsafe.Promise : null;
+
+    public async Task<bool> TryWriteAsync(FailsafePromise promise)
+    {
+        Incarnation incarnation = _incarnation;
+        await _world.Delay(_world.Chance.Between(1, WriteMax), life);
+        int growth = promise.Current.Ids.Length - promise.Previous.Ids.Length;
+        string change = promise.IsConfirmed ? "confirmed" : promise.Current.IsEmpty ? "cleared" : growth < 0 ? "shrinks" : "grows";
+        _world.Tell($"{life}: replica set {change}: {promise.Current}");
+        machine.Failsafe = (incarnation, promise);
+        return true;
+    }
+}

@@ -1,0 +1,88 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Service.Bus;
+using Quorate.Executor.Service.Leases;
+using Quorate.Hosting.Bus;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Nodes;
+
+/// <summary>An executor's two paths: the bus, and HTTP to each quorum replica.</summary>
+internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge judge) : IExecutorBus, IQuorumEndpoints
+{
+    private const int LagMax = 900;
+
+    private static readonly Task<IReadOnlyList<string>> NoProblems = Task.FromResult<IReadOnlyList<string>>([]);
+
+    private readonly SimulatedCluster _cluster = machine.Cluster;
+    private readonly World _world = machine.Cluster.World;
+    private readonly MessageMutations _mutations = new(machine, judge);
+
+    public bool IsAlive => _cluster.Network.Connects(machine.Host, Host.Broker);
+
+    public void Publish<T>(T message) where T : class
+    {
+        if (message is not MessageRaised)
+        {
+            string queue = message is NodeHeartbeat ? "quorum" : "scheduler";
+            _cluster.Bus.Publish(machine.Host, new Envelope(queue, message is NodeHeartbeat beat ? AsSent(beat) : _mutations.Send(message)));
+        }
+    }
+
+    public Task<SendOutcome> AskRmtabAsync(SyncRmtab request, CancellationToken cancellation) => throw new NotSupportedException();
+
+    public Task<IAsyncDisposable> ConnectAsync(
+        NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation)
+    {
+        Subscription subscription = new(_cluster.Bus, _cluster.QueueOf(node, incarnation));
+        _cluster.Bus.Consume(subscription.Queue, life, envelope => subscription.IsClosed ? Task.CompletedTask : envelope.Message switch
+        {
+            HeartbeatAnswer answer => Take(answer, each => inbox.TakeAsync(each, default)),
+            OperateService order => inbox.TakeAsync(_mutations.Receive(order, incarnation), default),
+            QuorumDissolved dissolved => inbox.TakeAsync(dissolved, default),
+            InspectNode query => inbox.TakeAsync(query, default),
+            _ => Task.CompletedTask,
+        });
+        inbox.Connected();
+        return Task.FromResult<IAsyncDisposable>(subscription);
+    }
+
+    /// <summary>Responses may come after the timeout that a real client has, which only makes a schedule harder.</summary>
+    public Task<IReadOnlyList<string>> SendAsync(
+        NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
+    {
+        foreach (var replica in _cluster.QuorumReplicas)
+        {
+            _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.Hear(AsSent(heartbeat), answer =>
+                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Take(answer, cancellation.IsCancellationRequested ? null : answered))));
+        }
+
+        return NoProblems;
+    }
+
+    private NodeHeartbeat AsSent(NodeHeartbeat heartbeat) => _world.HasSearch ? heartbeat : heartbeat with { CanSearch = false };
+
+    private Task Take(HeartbeatAnswer answer, Action<HeartbeatAnswer>? deliver)
+    {
+        if (deliver is not null)
+        {
+            judge.Check(answer, () => _mutations.Receive(answer, deliver));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private sealed class Subscription(Bus bus, string queue) : IAsyncDisposable
+    {
+        public string Queue => queue;
+
+        public bool IsClosed { get; private set; }
+
+        public ValueTask DisposeAsync()
+        {
+            IsClosed = true;
+            bus.Remove(queue);
+            return ValueTask.CompletedTask;
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Leases;
+using Quorate.Executor.Service.Sessions;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Nodes;
+
+/// <summary>Checks an executor's lease against the responses that were really sent to it (rule S15).</summary>
+internal sealed class LeaseJudge(Machine machine, Life life, Func<ExecutorSession?> session)
+{
+    private Incarnation _incarnation;
+    private long _grantedUntil;
+    private long _newestGrant;
+    private long _newestDenial;
+
+    public LeaseState Lease => session()?.Lease ?? LeaseState.None;
+
+    public void Check(HeartbeatAnswer answer, Action deliver)
+    {
+        LeaseState before = Lease;
+        deliver();
+        if (answer.Incarnation != session()?.Incarnation || !before.Sent.TryGetValue(answer.Sequence, out long sentAt))
+        {
+            return;
+        }
+
+        if (answer.Incarnation != _incarnation)
+        {
+            (_incarnation, _grantedUntil, _newestGrant, _newestDenial) = (answer.Incarnation, 0, 0, 0);
+        }
+
+        if (answer.Verdict == HeartbeatVerdict.Granted)
+        {
+            _grantedUntil = Math.Max(_grantedUntil, sentAt + answer.TtlMilliseconds);
+            _newestGrant = Math.Max(_newestGrant, answer.Sequence);
+        }
+        else if (answer.Verdict != HeartbeatVerdict.Extended)
+        {
+            _newestDenial = Math.Max(_newestDenial, answer.Sequence);
+        }
+        else if (Lease.DeadlineMilliseconds != before.DeadlineMilliseconds)
+        {
+            machine.Cluster.FailsafeJudge.CheckMajority(answer);
+            Require(_newestDenial <= _newestGrant, "uses an extension after a refusal");
+            Require(Lease.DeadlineMilliseconds <= sentAt + answer.TtlMilliseconds, "uses an extension for longer than a ttl after sending");
+        }
+    }
+
+    public void CheckStart() => Require(!machine.Cluster.World.HasFailsafe || _grantedUntil > machine.Clock, "starts without a grant");
+
+    private void Require(bool isTrue, string violation)
+    {
+        if (!isTrue)
+        {
+            machine.Cluster.World.Violate($"{life} {violation}");
+        }
+    }
+}

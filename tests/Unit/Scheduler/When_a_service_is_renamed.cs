@@ -33,6 +33,26 @@ public sealed class When_a_service_is_renamed
             (ServiceState.Started, "n2", isFrozen), (cluster["shop"].State, cluster["shop"].Owner?.Value, cluster["shop"].IsFrozen));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_second_rename_stops_nothing_although_the_first_has_not_finished(bool isConfirmed)
+    {
+        Cluster cluster = Running().InForce(2, Service("zoo"));
+        cluster.Place("zoo", Sweep);
+        if (!isConfirmed)
+        {
+            Assert.Null(cluster.InForce(3, Service("shop")).Place("shop", Sweep).Ordered());
+        }
+
+        cluster.Ends("zoo", OperationOutcome.Succeeded, isRunning: true);
+        OperateService? order = cluster.InForce(3, Service("shop")).Place("shop", Sweep).Order();
+        cluster.Ends("shop", OperationOutcome.Succeeded, isRunning: true);
+
+        Assert.True(order is { Action: NodeAction.Condstart, RenamedFrom.Value: "service:zoo" });
+        Assert.All(["web", "zoo"], old => Assert.True(cluster.Place(old, Sweep).Next is { Owner: null, IsRemoved: true }));
+    }
+
     [Fact]
     public void A_refusal_leads_to_a_verified_stop_and_then_a_start_on_the_same_node()
     {
@@ -191,6 +211,24 @@ public sealed class When_a_service_is_renamed
 
         Assert.Null(cluster.Place("vm:b", Sweep).Next.Owner);
         Assert.Equal("n2", cluster["vm:b"].UnverifiedTarget?.Value);
+    }
+
+    [Fact]
+    public void Nor_does_it_boot_if_the_rename_comes_with_another_change_until_an_operator_confirms_the_stop()
+    {
+        Cluster cluster = Nodes().InForce(1, "<vm name='a' xmlfile='/vms/g.xml'/>").Running("vm:a", "n1").Node("n2", NodeState.Left)
+            .With("vm:a", record => record with
+            {
+                State = ServiceState.Stopped, Owner = null, OwnerIncarnation = null, UnverifiedTarget = Cluster.N("n2"),
+            })
+            .InForce(2, "<vm name='b' xmlfile='/vms/g.xml' migrate='pause'/>");
+
+        cluster.Place("vm:a", Sweep);
+        ServicePlan waiting = cluster.PlanOf("vm:b", Sweep);
+        cluster.Command("vm:a", CommandKind.ConfirmStopped, "n2");
+
+        Assert.Contains("quorate disable vm:a --confirm-stopped n2", waiting.Reason, StringComparison.Ordinal);
+        Assert.Equal((PlacementAction.LeaveAlone, PlacementAction.Start), (waiting.Action, cluster.PlanOf("vm:b", Sweep).Action));
     }
 
     private static Cluster Nodes() => new("n1", "n2") { Searching = { "n1", "n2" } };

@@ -79,7 +79,7 @@ internal sealed class HeldResources(Board board)
     private IEnumerable<(ServiceRecord Holder, ServiceChange Change, Holding Held)> GivenUp() =>
         from pair in Situation.Changes.OrderBy(pair => pair.Key)
         let holder = board.Find(pair.Key)
-        where holder is not null && board.MayRun(holder)
+        where holder is not null && (board.MayRun(holder) || holder.UnverifiedTarget is not null)
         where !(pair.Value.Kind == ServiceChangeKind.Adjust && holder.PrunedFor == Situation.Configuration.Digest)
         from held in pair.Value.GivenUp
         select (holder, pair.Value, held);
@@ -92,6 +92,8 @@ internal sealed class HeldResources(Board board)
 
     private string Aside(ServiceRecord holder) => ChangeOf(holder) switch
     {
+        _ when holder is { Owner: null, UnverifiedTarget: { } target } =>
+            $"; it may have migrated to {target}. Check that node, and run: quorate disable {holder.Name} --confirm-stopped {target}",
         { Kind: ServiceChangeKind.Release } =>
             $"; {holder.Name} keeps running unmanaged: shut it down on {board.NodeOf(holder)}",
         { Kind: ServiceChangeKind.Defer } => $"; restart {holder.Name} to apply its new definition",

@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Placement;
@@ -21,14 +22,19 @@ internal sealed class RenamePlanner(Board board)
     /// <summary>True for a new name whose resources run under the old name. Its dependents need not stop.</summary>
     public bool RunsUnderOldName(ServiceRecord record) => OldRecordOf(record) is { State: ServiceState.Started };
 
-    private ServicePlan? PlanOldName(ServiceRecord old)
+    /// <summary>The service that has taken over the resources of an old name, or is doing so.</summary>
+    private ServiceRecord? SuccessorOf(ServiceRecord old)
     {
         _successors ??= Situation.Services.Select(record => (Record: record, From: record.Pending?.RenamedFrom ?? record.RenamedFrom))
             .Where(pair => pair.From is not null).ToLookup(pair => pair.From!, pair => pair.Record); // not null: the line before
-        Predecessor self = new(old.Name, old.NextEpoch);
-        if (_successors[self].FirstOrDefault() is { } successor)
+        return _successors[new(old.Name, old.NextEpoch)].FirstOrDefault();
+    }
+
+    private ServicePlan? PlanOldName(ServiceRecord old)
+    {
+        if (SuccessorOf(old) is { } successor)
         {
-            return successor.RenamedFrom == self
+            return successor.RenamedFrom == new Predecessor(old.Name, old.NextEpoch)
                 ? With(old, PlacementAction.MarkRemoved, null, $"renamed to {successor.Name}") with { Rename = new RenameStep.Retire() }
                 : With(old, PlacementAction.LeaveAlone, old.Owner, $"it is being renamed to {successor.Name}");
         }
@@ -45,6 +51,11 @@ internal sealed class RenamePlanner(Board board)
         if (Situation.Membership is not { IsQuorate: true, IsMaintenance: false, IsLocked: false })
         {
             return With(record, PlacementAction.LeaveAlone, null, $"{renamed}; the cluster is locked, in maintenance or not quorate");
+        }
+
+        if (old.Pending is { Action: NodeAction.Condstart } change && Situation.Membership.OnlineIncarnation(change.Node) == change.Incarnation)
+        {
+            return With(record, PlacementAction.LeaveAlone, null, $"{renamed}, whose previous change is still in progress");
         }
 
         Hold? place = old is { Owner: { } owner, OwnerIncarnation: { } incarnation } ? new(owner, incarnation) : old.Hold;
@@ -83,7 +94,7 @@ internal sealed class RenamePlanner(Board board)
             return null;
         }
 
-        _oldByNew ??= Situation.Changes.Keys.Order().Select(board.Find).OfType<ServiceRecord>()
+        _oldByNew ??= Situation.Changes.Keys.Order().Select(board.Find).OfType<ServiceRecord>().Where(old => SuccessorOf(old) is null)
             .Select(old => (Old: old, Name: NewNameOf(old))).Where(pair => pair.Name is not null)
             .DistinctBy(pair => pair.Name).ToDictionary(pair => pair.Name.GetValueOrDefault(), pair => pair.Old);
         return _oldByNew.GetValueOrDefault(record.Name);

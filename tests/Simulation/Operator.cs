@@ -147,7 +147,7 @@ internal sealed class Operator(SimulatedCluster cluster)
     private void Undrain(NodeName node) =>
         cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new UndrainNode { RequestId = $"undrain{++_requests}", Node = node }));
 
-    private void Send(ServiceName service, string kind, NodeName? node)
+    public void Send(ServiceName service, string kind, NodeName? node)
     {
         List<SchedulerReplica> ready = [.. cluster.Schedulers.Where(replica => !replica.Life.IsDead && !replica.Life.IsPaused)];
         if (ready.Count == 0)

@@ -36,6 +36,16 @@ internal static class RandomConfiguration
             .Select(number => ServiceOf(chance.PerThousand(300) ? $"vm:g{number}" : $"s{number}", chance))],
     };
 
+    /// <summary>For scenarios: web, or the guest, prefers n1 and then n2. files runs only on n2 or n3.</summary>
+    public static ClusterConfiguration Fixed(bool hasDevices, bool hasGuest)
+    {
+        Chance none = new(seed: null);
+        return Of(none, hasDevices) with
+        {
+            Services = [ServiceOf(hasGuest ? "vm:guest" : "web", none) with { Domain = "d1" }, ServiceOf("files", none) with { Domain = "d2" }],
+        };
+    }
+
     /// <summary>Another version, in which every service but a guest has a different resource.</summary>
     public static ClusterConfiguration AsVersion(ClusterConfiguration configuration, int version) => configuration with
     {

@@ -23,9 +23,6 @@ internal sealed class SimulatedCluster
 
     public static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>In one cluster of four it is shorter than the second for which a node that knows no ttl may pause.</summary>
-    private static readonly ImmutableArray<int> Ttls = [2_000, 2_000, 2_000, 600];
-
     private const int OutboxPause = 20;
     private const int OutboxBatch = 10;
 
@@ -35,15 +32,12 @@ internal sealed class SimulatedCluster
     private readonly QuorumReplica?[] _quorum;
     private readonly SchedulerReplica?[] _schedulers = new SchedulerReplica?[2];
 
-    public SimulatedCluster(World world)
+    public SimulatedCluster(World world, ClusterSetup? setup = null)
     {
         World = world;
-        // Some have both, some either, and some neither: those wait for the operator, or for the node to come back.
-        IsSelfFencing = world.Chance.PerThousand(550);
-        _ttl = world.Chance.OneOf(Ttls);
-        Configuration = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(IsSelfFencing ? 300 : 650));
+        (Configuration, IsSelfFencing, _ttl, int replicas) = setup ?? ClusterSetup.Draw(world);
         Configurations[Configuration.Digest] = Configuration;
-        QuorumHosts = world.HasFailsafe && world.Chance.PerThousand(700) ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
+        QuorumHosts = replicas == 3 ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
         _quorum = new QuorumReplica?[QuorumHosts.Length];
         Installations = QuorumHosts.ToDictionary(host => host, host => new ReplicaInstallation($"{host}"));
         Network = new Network(world);

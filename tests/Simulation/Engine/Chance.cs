@@ -1,12 +1,13 @@
 namespace Quorate.Tests.Simulation.Engine;
 
 /// <summary>The dice of one schedule (xorshift): the same seed gives the same numbers on every machine and runtime.</summary>
-internal sealed class Chance(ulong seed)
+/// <param name="seed">Null for no randomness: the middle of each range, the first of each choice, and nothing unlikely.</param>
+internal sealed class Chance(ulong? seed)
 {
     private const ulong Spread = 0x9E3779B97F4A7C15;
     private const int PerMille = 1000;
 
-    private ulong _state = ((seed + 1) * Spread) | 1;
+    private ulong _state = seed is { } known ? ((known + 1) * Spread) | 1 : 0;
 
     /// <summary>A number from 0 to <paramref name="bound"/> - 1.</summary>
     public int Below(int bound)
@@ -18,9 +19,9 @@ internal sealed class Chance(ulong seed)
     }
 
     /// <summary>A number within both ends.</summary>
-    public int Between(int least, int most) => least + Below(most - least + 1);
+    public int Between(int least, int most) => seed is null ? (least + most) / 2 : least + Below(most - least + 1);
 
-    public bool PerThousand(int chance) => Below(PerMille) < chance;
+    public bool PerThousand(int chance) => seed is not null && Below(PerMille) < chance;
 
     public T OneOf<T>(IReadOnlyList<T> choices) => choices[Below(choices.Count)];
 }

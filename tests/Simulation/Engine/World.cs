@@ -15,7 +15,7 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     private int _thread = Environment.CurrentManagedThreadId;
     private long _order;
 
-    public Chance Chance { get; } = new(seed);
+    public Chance Chance { get; init; } = new(seed);
 
     /// <summary>True milliseconds since the schedule began. No process sees them.</summary>
     public long Now { get; private set; }
@@ -27,10 +27,10 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public List<string> Violations { get; } = [];
 
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
-    public bool HasFailsafe { get; } = seed >= Schedule.FirstFailsafeSeed;
+    public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed;
 
     /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
-    public bool HasSearch { get; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed;
+    public bool HasSearch { get; init; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed;
 
     public bool IsTold => transcript is not null;
 
@@ -113,6 +113,16 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
         _held.RemoveAll(CanRun);
 
         static bool CanRun(Event held) => held.Life is not { IsPaused: true };
+    }
+
+    public void RunUntil(long instant)
+    {
+        bool isOver = false;
+        After(instant - Now, null, () => isOver = true);
+        while (!isOver)
+        {
+            Step();
+        }
     }
 
     /// <summary>The next event; false when nothing is left to happen.</summary>

@@ -6,7 +6,7 @@ using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Nodes;
 
-/// <summary>Checks an executor's lease against the responses that were really sent to it (rule S15).</summary>
+/// <summary>Checks an executor's lease against the responses that were really sent to it (rules S2 and S15).</summary>
 internal sealed class LeaseJudge(Machine machine, Life life, Func<ExecutorSession?> session)
 {
     private Incarnation _incarnation;
@@ -43,8 +43,11 @@ internal sealed class LeaseJudge(Machine machine, Life life, Func<ExecutorSessio
         {
             machine.Cluster.FailsafeJudge.CheckMajority(answer);
             Require(_newestDenial <= _newestGrant, "uses an extension after a refusal");
-            Require(Lease.DeadlineMilliseconds <= sentAt + answer.TtlMilliseconds, "uses an extension for longer than a ttl after sending");
         }
+
+        Require(
+            Lease.DeadlineMilliseconds == before.DeadlineMilliseconds || Lease.DeadlineMilliseconds <= sentAt + answer.TtlMilliseconds,
+            "holds a lease for longer than a ttl after its heartbeat");
     }
 
     public void CheckStart() => Require(!machine.Cluster.World.HasFailsafe || _grantedUntil > machine.Clock, "starts without a grant");

@@ -18,7 +18,7 @@ internal sealed class Machine
 {
     private const int GuardStartsAfterMax = 200;
 
-    private static readonly int[] RatesPerMille = [-40, -40, -10, 0, 10, 40];
+    private static readonly int[] RatesPerMille = [0, -40, -40, -10, 10, 40];
 
     private readonly Dictionary<ServiceName, long> _hangsUntil = [];
     private readonly Dictionary<ServiceName, string> _resources = [];

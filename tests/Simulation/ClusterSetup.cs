@@ -1,0 +1,17 @@
+using Quorate.Model.Configuration;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation;
+
+/// <summary>What a cluster is installed with. The lease time is in milliseconds.</summary>
+internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsSelfFencing, int Ttl, int QuorumReplicas)
+{
+    /// <summary>Nodes may self-fence, have fence devices, both, or neither. One lease time is shorter than a joining node's pauses.</summary>
+    public static ClusterSetup Draw(World world)
+    {
+        bool isSelfFencing = world.Chance.PerThousand(550);
+        return new(
+            RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(isSelfFencing ? 300 : 650)), isSelfFencing,
+            world.Chance.OneOf([2_000, 2_000, 2_000, 600]), world.HasFailsafe && world.Chance.PerThousand(700) ? 3 : 2);
+    }
+}

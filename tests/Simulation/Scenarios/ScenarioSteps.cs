@@ -1,0 +1,98 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Quorum.Service;
+using Quorate.Scheduler.Service.Api;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
+using Quorate.Tests.Simulation.Nodes;
+using Quorate.Tests.Simulation.Placing;
+
+namespace Quorate.Tests.Simulation.Scenarios;
+
+/// <summary>The faults and commands of a scenario. Hosts are n1 to n3, q1 to q3 (quorum), s1, s2 (scheduler), database and broker.</summary>
+internal sealed class ScenarioSteps(SimulatedCluster cluster)
+{
+    private readonly World _world = cluster.World;
+    private readonly Operator _operator = new(cluster);
+    private Action? _restore;
+    private int _requests;
+
+    public void Run(string[] step)
+    {
+        switch (step)
+        {
+            case ["power-off", var node]: MachineOf(node).SwitchOff("power loss"); break;
+            case ["power-on", var node]: MachineOf(node).SwitchOn(); break;
+            case ["lose-disk", var node]: MachineOf(node).LoseDisk(); break;
+            case ["shutdown", var node]: MachineOf(node).Guard?.Terminate(); break;
+            case ["start-guard", var node]: MachineOf(node).StartGuard(); break;
+            case ["kill-guard", var node]: MachineOf(node).Guard?.Die(); break;
+            case ["kill-executor", var node]: MachineOf(node).Executor?.Kill(); break;
+            case ["pause-executor", var node]: _world.Pause(MachineOf(node).Executor!.Life); break; // A settled node has one.
+            case ["pause", var host]: _world.Pause(LifeOf(host)); break;
+            case ["resume", var host]: _world.Resume(LifeOf(host)); break;
+            case ["kill", .. var hosts]: Array.ForEach(hosts, host => _world.Kill(LifeOf(host))); break;
+            case ["start-replicas"]: cluster.StartReplicas(); break;
+            case ["cut", var host]: Cut(cluster.Hosts, [HostOf(host)]); Cut([HostOf(host)], cluster.Hosts); break;
+            case ["cut", var host, "from", .. var others]: Cut(others.Select(HostOf), [HostOf(host)]); Cut([HostOf(host)], others.Select(HostOf)); break;
+            case ["deafen", var host]: Cut(cluster.Hosts, [HostOf(host)]); break;
+            case ["mute", var host]: Cut([HostOf(host)], cluster.Hosts); break;
+            case ["heal"]: cluster.Network.HealAll(); break;
+            case ["crash", var service, var node]: MachineOf(node).End(ServiceName.Parse(service), "crashed"); break;
+            case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
+            case ["stops", "fail" or "work", var node]:
+                cluster.Services.ToList().ForEach(service => MachineOf(node).Hang(service, step[1] == "fail" ? int.MaxValue : 0));
+                break;
+            case ["fence-devices", "fail", var node]: cluster.Break(new(node), 0); cluster.Break(new(node), 1); break;
+            case ["fence-devices", "work"]: cluster.RepairDevices(); break;
+            case ["back-up"]: var backup = cluster.Store.Keep(); _restore = () => cluster.Store.Restore(backup); break;
+            case ["restore"]: _restore?.Invoke(); break;
+            case ["accept"]: _operator.AcceptArbiter(); break;
+            case ["maintenance", "on" or "off"]: SwitchMaintenance(step[1] == "on"); break;
+            case ["fence", var node]: Send(new FenceNode { RequestId = NextId(), Node = new(node), Reason = "an operator asked" }); break;
+            case ["ack", var node]: Send(new AcknowledgeFence { RequestId = NextId(), Node = new(node), Incarnation = Stored(node) }); break;
+            case ["drain", var node]: Send(new DrainNode { RequestId = NextId(), Node = new(node) }); break;
+            case ["undrain", var node]: Send(new UndrainNode { RequestId = NextId(), Node = new(node) }); break;
+            case ["status"]: _world.Note(string.Join(", ", cluster.Services.Select(StatusOf))); break;
+            case [var command, var service, .. var node] when ServiceCommands.IsKnown(command):
+                _operator.Send(ServiceName.Parse(service), command, node is [var name] ? new NodeName(name) : null);
+                break;
+            default: throw new ArgumentException($"unknown step: {string.Join(' ', step)}", nameof(step));
+        }
+    }
+
+    private static Host HostOf(string name) => Enum.Parse<Host>(name, ignoreCase: true);
+
+    private Machine MachineOf(string node) => cluster.MachineOf(new NodeName(node));
+
+    private Life LifeOf(string host) => cluster.Machines.Select(machine => machine.Life)
+        .Concat(cluster.QuorumReplicas.Select(replica => replica.Life)).Concat(cluster.Schedulers.Select(replica => replica.Life))
+        .Single(life => life.Host == HostOf(host));
+
+    private Incarnation Stored(string node) => cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(new(node)))?.Current?.Incarnation ?? default;
+
+    private string NextId() => $"step{++_requests}";
+
+    private void Send(object command) => cluster.Bus.Publish(Host.Operator, new Envelope("quorum", command));
+
+    private void Cut(IEnumerable<Host> senders, IEnumerable<Host> receivers) =>
+        senders.ToList().ForEach(from => receivers.ToList().ForEach(to => cluster.Network.Cut(from, to, isCut: true)));
+
+    /// <summary>Writes what the consumer of this command would.</summary>
+    private void SwitchMaintenance(bool isOn)
+    {
+        Life life = new("operator", Host.Operator);
+        _world.Begin(life, async () =>
+        {
+            using Transaction work = cluster.Store.Begin(life);
+            StateRow row = await work.LockAsync<StateRow>(LeaseTable.StateKey) ?? StateRow.New;
+            long change = row.State.MaintenanceChange + 1;
+            work.Write(LeaseTable.StateKey, row with { State = row.State with { IsMaintenance = isOn, MaintenanceChange = change } });
+            await work.CommitAsync();
+        });
+    }
+
+    private string StatusOf(ServiceName service) => cluster.Store.Peek<ServiceRow>(ServiceRow.KeyOf(service))?.Record is { } record
+        ? $"{service} {record.State} {record.Owner}".TrimEnd()
+        : $"{service} is unknown";
+}

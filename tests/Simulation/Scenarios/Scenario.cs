@@ -59,7 +59,7 @@ internal sealed class Scenario
             case (NodeLeases old, NodeLeases next):
                 foreach (LeaseRow row in next.Rows.Where(row => old.Find(row.Incarnation)?.State != row.State))
                 {
-                    Add(row.State == LeaseState.Live ? $"{row.Incarnation} joins" : $"{row.Incarnation} is {row.State.ToText()}: {row.Reason}");
+                    Add(row.State == LeaseState.Live ? $"{row.Incarnation} joins" : $"{row.Incarnation} is {row.State}: {row.Reason}");
                 }
 
                 break;

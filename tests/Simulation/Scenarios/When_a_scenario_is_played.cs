@@ -5,7 +5,7 @@ namespace Quorate.Tests.Simulation.Scenarios;
 /// <summary>Plays each transcript of this directory. <c>QUORATE_REWRITE=1</c> records the output again; review its diff.</summary>
 public sealed class When_a_scenario_is_played
 {
-    public static TheoryData<string> Names => [.. Directory.GetFiles(Here(), "*.txt").Select(Path.GetFileNameWithoutExtension).Order()!];
+    public static TheoryData<string> Names => [.. Directory.GetFiles(Here(), "*.txt").Select(file => Path.GetFileNameWithoutExtension(file))];
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -38,6 +38,9 @@ public sealed record HeartbeatAnswer
     /// <summary>Which incarnation stands in the way of a refused newcomer, so that its guard can prove that one ended.</summary>
     public Incarnation? Blocking { get; init; }
 
+    /// <summary>True if this incarnation is lost, fenced or has left. The node then begins a new one without a long wait.</summary>
+    public bool IsIncarnationOver { get; init; }
+
     /// <summary>What the lease row says that the node does when its lease runs out, this heartbeat counted; null where nothing is stored.</summary>
     public OnLeaseLoss? StoredOnLeaseLoss { get; init; }
 

@@ -276,7 +276,8 @@ internal sealed class HeartbeatIntake : BackgroundService
             TellRefused(heartbeat, decision.Reason);
         }
 
-        return AnswerOf(heartbeat, decision, own?.Ttl ?? _timing.Ttl, arbiter, StoredBy(decision, own));
+        return AnswerOf(heartbeat, decision, own?.Ttl ?? _timing.Ttl, arbiter, StoredBy(decision, own))
+            with { IsIncarnationOver = own is { State: not LeaseState.Live } };
     }
 
     private void TellRefused(NodeHeartbeat heartbeat, string reason)

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Service;
 using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Settings;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -43,7 +44,7 @@ public sealed class When_many_agents_hang
         using SemaphoreSlim begun = new(0);
         TaskCompletionSource end = new();
 
-        Task[] all = [.. Enumerable.Range(0, 5).Select(_ => OperationSlots.RunAsync(limit, slow, Hang, 0, CancellationToken.None))];
+        Task[] all = [.. Enumerable.Range(0, 5).Select(_ => OperationSlots.RunAsync(limit, slow, Hang, 0, BootClock.Kernel, default))];
         await Task.WhenAll(begun.WaitAsync(), begun.WaitAsync(), begun.WaitAsync()).WaitAsync(ExecutingNode.Patience);
         (int, int, int) whileHung = (limit.Free, slow.Free, begun.CurrentCount);
         end.SetResult();

@@ -1,4 +1,5 @@
 using Quorate.Executor.Service.Operations;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -16,7 +17,7 @@ public sealed class When_operations_wait_for_a_slot
         List<string> order = [];
         (string Name, int Priority)[] waiters = [("a", 50), ("b", 1), ("c", 50), ("d", 0), ("e", 1)];
         Task[] all = [.. waiters.Select(waiter =>
-            OperationSlots.RunAsync(slots, null, () => Note(waiter.Name), waiter.Priority, CancellationToken.None))];
+            OperationSlots.RunAsync(slots, null, () => Note(waiter.Name), waiter.Priority, BootClock.Kernel, CancellationToken.None))];
 
         slots.Release();
         await Task.WhenAll(all).WaitAsync(ExecutingNode.Patience);

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Operations;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -45,6 +46,7 @@ public sealed class When_our_own_code_fails
     private ActorContext Broken(Action<OperationEnded> ended) => new()
     {
         Node = new NodeName("n1"),
+        Clock = BootClock.Kernel,
         Agents = null!,
         Runner = null!,
         Trees = null!,

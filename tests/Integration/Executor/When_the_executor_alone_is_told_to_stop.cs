@@ -1,5 +1,5 @@
 using Quorate.Contracts.V1;
-using Quorate.Executor.Service.Clocks;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -26,8 +26,8 @@ public sealed class When_the_executor_alone_is_told_to_stop : IAsyncLifetime, IA
         Assert.Equal(OperationOutcome.Succeeded, (await _node.OrderAsync(NodeAction.Start, 1, _node.Configure("<ocf agent=\"test:slow\" name=\"web\"/>"))).Outcome);
 
         Task<int> leaving = _node.LeaveAsync();
-        long late = BootClock.Milliseconds + SlowStop;
-        await _node.UntilAsync(() => BootClock.Milliseconds > late, "the stop is slow");
+        long late = BootClock.Kernel.Now + SlowStop;
+        await _node.UntilAsync(() => BootClock.Kernel.Now > late, "the stop is slow");
         long sequence = _node.Heartbeat!.Sequence;
         await _node.UntilAsync(() => _node.Heartbeat.Sequence > sequence, "heartbeats go on");
         await File.WriteAllTextAsync(isDone, "");

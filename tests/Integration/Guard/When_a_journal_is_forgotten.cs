@@ -2,6 +2,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Journal;
+using Quorate.Executor.Guard.Native;
 
 namespace Quorate.Tests.Integration.Guard;
 
@@ -34,7 +35,7 @@ public sealed class When_a_journal_is_forgotten : IDisposable
     [Fact]
     public async Task The_same_id_of_another_executor_is_another_run()
     {
-        Runs runs = new();
+        Runs runs = new(new LinuxSystem());
         TaskCompletionSource release = new();
         object first = new();
         object second = new();

@@ -12,11 +12,11 @@ public sealed class When_a_state_directory_is_copied : IDisposable
     public void Nothing_is_proven_ended_on_another_machine()
     {
         using StateDirectory state = StateDirectory.Take(_place.FullName);
-        IncarnationRecord first = state.MintIncarnation(null, "one");
-        IncarnationRecord second = state.MintIncarnation(first, "one");
+        IncarnationRecord first = Mint(state, null, "one");
+        IncarnationRecord second = Mint(state, first, "one");
 
-        IncarnationRecord copied = state.MintIncarnation(state.ReadIncarnation(), "another");
-        IncarnationRecord next = state.MintIncarnation(state.ReadIncarnation(), "another");
+        IncarnationRecord copied = Mint(state, state.ReadIncarnation(), "another");
+        IncarnationRecord next = Mint(state, state.ReadIncarnation(), "another");
 
         Assert.Equal(first.Current, Assert.Single(second.Ended));
         Assert.Empty(copied.Ended);
@@ -28,10 +28,17 @@ public sealed class When_a_state_directory_is_copied : IDisposable
     public void A_machine_without_a_number_believes_its_disk()
     {
         using StateDirectory state = StateDirectory.Take(_place.FullName);
-        IncarnationRecord first = state.MintIncarnation(null, null);
+        IncarnationRecord first = Mint(state, null, null);
 
-        Assert.Equal(first.Current, Assert.Single(state.MintIncarnation(state.ReadIncarnation(), null).Ended));
-        Assert.Equal(2, state.MintIncarnation(state.ReadIncarnation(), "one").Ended.Length);
+        Assert.Equal(first.Current, Assert.Single(Mint(state, state.ReadIncarnation(), null).Ended));
+        Assert.Equal(2, Mint(state, state.ReadIncarnation(), "one").Ended.Length);
+    }
+
+    private static IncarnationRecord Mint(StateDirectory state, IncarnationRecord? before, string? machine)
+    {
+        IncarnationRecord next = IncarnationRecord.After(before, state.NewIncarnation(), machine);
+        state.WriteIncarnation(next);
+        return next;
     }
 
     public void Dispose() => _place.Delete(recursive: true);

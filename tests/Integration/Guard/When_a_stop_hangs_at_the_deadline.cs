@@ -4,6 +4,7 @@ using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Guard;
 
@@ -17,15 +18,11 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
 {
     private const long StopDeadline = 700;
 
-    private readonly Log _log = new("n1");
+    private readonly Log _log = new(static (_, _, _) => { });
     private readonly TaskCompletionSource<(string Reason, long At)> _escalated = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public void Dispose()
-    {
-        _released.TrySetResult();
-        _log.Dispose();
-    }
+    public void Dispose() => _released.TrySetResult();
 
     [Theory]
     [InlineData("prepare")]
@@ -35,7 +32,7 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
     public async Task The_node_is_destroyed_in_time_all_the_same(string whatHangs)
     {
         IncarnationEnding ending = Ending(whatHangs);
-        long begun = BootClock.NowMilliseconds();
+        long begun = BootClock.Kernel.Now;
 
         Task end = ending.EndAsync(() => whatHangs == "prepare" ? _released.Task : Task.CompletedTask, [Entry], leaseDeadline: begun, _ => { });
         (_, long at) = await _escalated.Task.WaitAsync(GuardedNode.Patience);
@@ -47,7 +44,7 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
     [Fact]
     public async Task The_node_is_destroyed_although_the_guard_never_came_to_end_the_incarnation()
     {
-        long leaseEnd = BootClock.NowMilliseconds() + 100;
+        long leaseEnd = BootClock.Kernel.Now + 100;
 
         Ending("nothing").Arm(leaseEnd);
         (_, long at) = await _escalated.Task.WaitAsync(GuardedNode.Patience);
@@ -59,11 +56,11 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
     public async Task One_that_is_proven_stopped_in_time_escalates_nothing()
     {
         IncarnationEnding ending = Ending("nothing");
-        long begun = BootClock.NowMilliseconds();
+        long begun = BootClock.Kernel.Now;
 
         await ending.EndAsync(() => Task.CompletedTask, [Entry], leaseDeadline: begun, _ => { }).WaitAsync(GuardedNode.Patience);
         ending.Arm(begun + 60_000);
-        await GuardedNode.UntilAsync(() => BootClock.NowMilliseconds() > begun + StopDeadline + 200, "the deadline has passed");
+        await GuardedNode.UntilAsync(() => BootClock.Kernel.Now > begun + StopDeadline + 200, "the deadline has passed");
 
         Assert.False(_escalated.Task.IsCompleted);
     }
@@ -72,10 +69,10 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
     public async Task A_service_that_hangs_keeps_no_other_from_another_round()
     {
         ScriptedStopping stopping = new(entry => entry.Service == Entry.Service ? _released.Task : Task.CompletedTask) { FailuresFirst = 2 };
-        IncarnationEnding ending = new(stopping, new ScriptedContainment(Task.CompletedTask), _ => { }, StopDeadline, Escalate, _log);
+        IncarnationEnding ending = new(stopping, new ScriptedContainment(Task.CompletedTask), _ => { }, StopDeadline, Escalate, new LinuxSystem(), _log);
 
         Task end = ending.EndAsync(
-            () => Task.CompletedTask, [Entry, Entry with { Service = new ServiceName("service:other") }], BootClock.NowMilliseconds(), _ => { });
+            () => Task.CompletedTask, [Entry, Entry with { Service = new ServiceName("service:other") }], BootClock.Kernel.Now, _ => { });
         await GuardedNode.UntilAsync(() => stopping.Proven > 0, "the other one is proven");
         bool wasOver = end.IsCompleted;
         _released.TrySetResult();
@@ -95,9 +92,10 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
         _ => (whatHangs == "write" ? _released.Task : Task.CompletedTask).Wait(),
         StopDeadline,
         Escalate,
+        new LinuxSystem(),
         _log);
 
-    private void Escalate(string reason, bool isFirst) => _escalated.TrySetResult((reason, BootClock.NowMilliseconds()));
+    private void Escalate(string reason, bool isFirst) => _escalated.TrySetResult((reason, BootClock.Kernel.Now));
 
     private sealed class ScriptedStopping(Func<JournalEntry, Task> hang) : IServiceStopping
     {

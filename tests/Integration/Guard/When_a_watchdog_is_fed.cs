@@ -4,6 +4,7 @@ using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Watchdogs;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Tests.Integration.Guard;
 
@@ -12,13 +13,11 @@ namespace Quorate.Tests.Integration.Guard;
 /// </summary>
 [Trait("Rule", "S7")]
 [Trait("Level", "2")]
-public sealed class When_a_watchdog_is_fed : IDisposable
+public sealed class When_a_watchdog_is_fed
 {
-    private readonly Log _log = new("n1");
+    private readonly Log _log = new(static (_, _, _) => { });
     private readonly CountingDevice _device = new();
     private bool _isOverdue;
-
-    public void Dispose() => _log.Dispose();
 
     [Fact]
     public void It_starves_from_the_stop_deadline_until_all_is_proven()
@@ -60,12 +59,13 @@ public sealed class When_a_watchdog_is_fed : IDisposable
         TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
         TaskCompletionSource hanging = new(TaskCreationOptions.RunContinuationsAsynchronously);
         IncarnationEnding ending = new(
-            new NothingToStop(), new EmptyContainment(), _ => { }, stopDeadlineMilliseconds: 500, (_, _) => hanging.Task.Wait(), _log);
-        long begun = BootClock.NowMilliseconds();
+            new NothingToStop(), new EmptyContainment(), _ => { }, stopDeadlineMilliseconds: 500, (_, _) => hanging.Task.Wait(),
+            new LinuxSystem(), _log);
+        long begun = BootClock.Kernel.Now;
 
         Task end = ending.EndAsync(() => released.Task, [], leaseDeadline: begun, _ => { });
         bool wasOverdue = ending.IsOverdue;
-        await GuardedNode.UntilAsync(() => BootClock.NowMilliseconds() > begun + 550, "the deadline has passed");
+        await GuardedNode.UntilAsync(() => BootClock.Kernel.Now > begun + 550, "the deadline has passed");
         hanging.TrySetResult();
         bool isOverdue = ending.IsOverdue;
         released.TrySetResult();

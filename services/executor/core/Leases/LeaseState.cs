@@ -152,7 +152,7 @@ public sealed record LeaseState
                 ? TimeSpan.FromMilliseconds(answer.TtlMilliseconds)
                 : state.Ttl,
             NewestAnswer = Math.Max(state.NewestAnswer, answer.Sequence),
-            WasCounted = state.WasCounted || answer.Verdict != HeartbeatVerdict.Refused,
+            WasCounted = state.WasCounted || answer.Verdict != HeartbeatVerdict.Refused || answer.IsIncarnationOver,
             RefusedSince = answer is { Verdict: HeartbeatVerdict.Refused, Blocking: null } ? state.RefusedSince ?? now : null,
             NewestBusAnswer = overBus ? Math.Max(state.NewestBusAnswer, answer.Sequence) : state.NewestBusAnswer,
         };

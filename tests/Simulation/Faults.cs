@@ -199,11 +199,15 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
             return;
         }
 
-        int step = Chance.Between(50, 400);
-        _world.Tell($"{host}: its wall clock is set forward by {step} ms again and again");
-        for (int times = 1; times <= Chance.Between(5, 25); times++)
+        HurryClock(cluster, host, Chance.Between(50, 400), Chance.Between(5, 25));
+    }
+
+    public static void HurryClock(SimulatedCluster cluster, Host host, int step, int times)
+    {
+        cluster.World.Tell($"{host}: its wall clock is set forward by {step} ms, {times} times");
+        for (; times > 0; times--)
         {
-            _world.After(times * 150, null, () => cluster.StepClock(host, cluster.SkewOf(host) + step));
+            cluster.World.After(times * 150, null, () => cluster.StepClock(host, cluster.SkewOf(host) + step));
         }
     }
 

@@ -14,9 +14,6 @@ namespace Quorate.Tests.Simulation;
 /// <summary>Sees the truth: what runs on each machine and every row that is committed. What must never happen it tells the world.</summary>
 internal sealed class Judge
 {
-    /// <summary>The longest that a statement takes from where it looks to where it is committed, in milliseconds.</summary>
-    private const int StatementMax = 4_000;
-
     private readonly SimulatedCluster _cluster;
     private readonly World _world;
     private readonly HashSet<(Incarnation, FenceTarget)> _cutOff = [];
@@ -106,7 +103,7 @@ internal sealed class Judge
                 CheckLeases(transaction, before as NodeLeases ?? NodeLeases.None, next);
                 break;
             case (FenceRow old, FenceRow next):
-                CheckStep(old, next);
+                CheckStep(transaction, old, next);
                 break;
         }
     }
@@ -142,12 +139,12 @@ internal sealed class Judge
     }
 
     /// <summary>No device is told to switch off while the cluster is not quorate (rule S6); a statement may be a while under way.</summary>
-    private void CheckStep(FenceRow old, FenceRow next)
+    private void CheckStep(Transaction transaction, FenceRow old, FenceRow next)
     {
         bool isQuorate = _cluster.Store.Peek<StateRow>(LeaseTable.StateKey) is { State: { IsQuorate: true, IsTrusted: true } };
         // Who switches it on again says once more what is off, also to a database that went back and has forgotten it: that is no new cut.
         bool isCutOff = next.SwitchedOff.Except(old.SwitchedOff).Any(target => _cutOff.Add((next.Incarnation, target)));
-        Require(!isCutOff || isQuorate || _world.Now - _quorateAt <= StatementMax,
+        Require(!isCutOff || isQuorate || transaction.BeganAt <= _quorateAt,
             $"{next.Incarnation} is cut off although the cluster has not been quorate since {_quorateAt} ms");
     }
 

@@ -1,50 +1,41 @@
-using System.Globalization;
+using Quorate.Tests.Simulation.Scenarios;
 
 namespace Quorate.Tests.Simulation;
 
-/// <summary>Breaks one rule after the other and says how many schedules it took to notice.</summary>
+/// <summary>Breaks one rule after another, and shows what detects it.</summary>
 internal static class MutationTable
 {
-    /// <summary>The first schedule that notices each broken rule; null where none does.</summary>
-    /// <param name="budget">How many are played for each rule.</param>
-    /// <param name="from">The first seed.</param>
-    /// <param name="only">The one mutation to measure; none measures all.</param>
-    public static IEnumerable<(Mutation Mutation, Outcome? Noticed)> Measure(int budget, ulong from, Mutation only)
+    /// <summary>Plays the mutation's scenario, or else schedules until one violates a rule that it keeps without the mutation.</summary>
+    /// <returns>The scenario or the number of schedules, and the violation or the reason why there is none.</returns>
+    public static (string? DetectedBy, string Detail) Detect(Mutation mutation, int budget, ulong from = 1)
     {
-        foreach (Mutation mutation in only == Mutation.None ? Enum.GetValues<Mutation>().Except([Mutation.None]) : [only])
+        if (Scenario.Detecting(mutation) is { } name)
         {
-            Campaign campaign = new(mutation);
-            campaign.Run(Math.Max(from, mutation.FirstSeed()), budget, stopsAtFirst: true);
-            yield return (mutation, campaign.Failed is [{ } first, ..] ? first : null);
+            return Scenario.Play(name, mutation).Violations is [var violation, ..] ? (name, violation) : (null, $"{name} violates no rule");
         }
+
+        ulong first = Math.Max(from, mutation.FirstSeed());
+        Campaign campaign = new(mutation);
+        campaign.Run(first, budget, stopsAtFirst: true);
+        return campaign.Failed is not [var failed, ..] ? (null, $"no violation in {budget} schedules")
+            : Campaign.Control(failed.Seed, mutation) is not null ? (null, $"seed {failed.Seed} violates a rule without the mutation too")
+            : ($"{failed.Seed - first + 1}", failed.Violations[0]);
     }
 
-    /// <summary>Prints the table.</summary>
-    /// <returns>0 when each was noticed that nothing else covers, by a schedule that is clean without it.</returns>
+    /// <returns>0 if every mutation was detected that no second protection covers.</returns>
     public static int Print(TextWriter output, int budget, ulong from, Mutation only)
     {
         int missed = 0;
-        int unclean = 0;
-        foreach ((Mutation mutation, Outcome? noticed) in Measure(budget, from, only))
+        foreach (Mutation mutation in only == Mutation.None ? Enum.GetValues<Mutation>().Except([Mutation.None]) : [only])
         {
-            string? second = Coverage.SecondOf(mutation);
-            missed += noticed is null && second is null ? 1 : 0;
-            ulong first = Math.Max(from, mutation.FirstSeed());
-            string found = noticed is null ? "not found" : (noticed.Seed - first + 1).ToString(CultureInfo.InvariantCulture);
-            string violation = noticed?.Violations[0].Split('\n')[0] ?? "";
-            output.WriteLine($"{mutation,-28} {found,9}  {violation}{(second is null ? "" : $"covered twice, by {second}")}");
-            if (noticed is not null && Campaign.Control(noticed.Seed, mutation) is { } control)
-            {
-                unclean++;
-                output.WriteLine("This schedule breaks a rule without any mutation:");
-                Replay.Print(output, control, Mutation.None, mutation.HasSlowEvaluators(), isWhole: false);
-            }
-
-            output.Flush();
+            (string? detectedBy, string detail) = Coverage.SecondOf(mutation) is { } second && only == Mutation.None
+                ? ("covered twice", $"by {second}")
+                : Detect(mutation, budget, from);
+            missed += detectedBy is null ? 1 : 0;
+            output.WriteLine($"{mutation,-28} {detectedBy ?? "NOT DETECTED",-36} {detail.Split('\n')[0]}");
         }
 
-        output.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{missed} broken rules unnoticed within {budget} schedules, {unclean} noticed by one that breaks a rule without any mutation"));
-        return missed + unclean == 0 ? 0 : 1;
+        output.WriteLine($"{missed} mutations not detected");
+        return missed == 0 ? 0 : 1;
     }
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using Quorate.Tests.Simulation.Scenarios;
 
 namespace Quorate.Tests.Simulation;
 
@@ -10,6 +11,7 @@ internal static class Program
 
     public static int Main(string[] arguments)
     {
+        string? scenario = null;
         ulong? from = null;
         int seeds = SeedsDefault;
         bool isTold = false;
@@ -24,13 +26,22 @@ internal static class Program
                 case "--seeds" when int.TryParse(value, CultureInfo.InvariantCulture, out seeds) && seeds > 0: index++; break;
                 case "--from" when ulong.TryParse(value, CultureInfo.InvariantCulture, out ulong first): from = first; index++; break;
                 case "--mutation" when Enum.TryParse(value, out mutation): index++; break;
+                case "--scenario" when Scenario.Names.Contains(value): scenario = value; index++; break;
                 case "--transcript": isTold = true; break;
                 case "--slow-evaluators": isSlow = true; break;
                 case "--mutations": isMutated = true; break;
                 default:
-                    Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED --transcript --mutations --mutation NAME --slow-evaluators");
+                    Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED --transcript --mutations --mutation NAME --scenario NAME --slow-evaluators");
                     return 2;
             }
+        }
+
+        if (scenario is not null)
+        {
+            List<string> log = [];
+            int violations = Scenario.Play(scenario, mutation, log).Violations.Count;
+            log.ForEach(Console.WriteLine);
+            return Math.Sign(violations);
         }
 
         return isMutated

@@ -101,6 +101,9 @@ internal sealed class SimulatedCluster
     /// <summary>True when that is all there is, so that time fences (rule S7); else only devices and the operator do.</summary>
     public bool TimeFences => IsSelfFencing && !Configuration.Nodes.Any(node => node.HasFenceDevice);
 
+    /// <summary>Milliseconds between a fence device's action and its response.</summary>
+    public int FenceResponseDelay { get; set; }
+
     /// <summary>Per thousand starts that fail.</summary>
     public int StartFailures { get; set; }
 
@@ -121,11 +124,11 @@ internal sealed class SimulatedCluster
     }
 
     /// <summary>Starts every replica that is not running.</summary>
-    public void StartReplicas()
+    public void StartReplicas(int? ttl = null)
     {
         for (int index = 0; index < _quorum.Length; index++)
         {
-            StartQuorum(index);
+            StartQuorum(index, ttl);
             StartScheduler(index % _schedulers.Length);
         }
     }

@@ -25,6 +25,9 @@ internal sealed class Bus
         world.Died += _ => TakeBack();
     }
 
+    /// <summary>If above 0, every message is delivered again after so many milliseconds.</summary>
+    public int RepeatAfter { get; set; }
+
     /// <summary>Every queue of an incarnation that is there now.</summary>
     public IEnumerable<string> NodeQueues => _consumers.Keys.Where(queue => queue.StartsWith("executor/", StringComparison.Ordinal)).ToList();
 
@@ -65,9 +68,9 @@ internal sealed class Bus
         }
 
         Deliver(envelope, _network.Lag(LongestLag));
-        if (_world.Chance.PerThousand(_network.Trouble))
+        if (RepeatAfter > 0 || _world.Chance.PerThousand(_network.Trouble))
         {
-            Deliver(envelope, _network.Lag(LongestLag) + _world.Chance.Between(0, LongestLag));
+            Deliver(envelope, RepeatAfter > 0 ? RepeatAfter : _network.Lag(LongestLag) + _world.Chance.Between(0, LongestLag));
         }
 
         return true;

@@ -26,16 +26,4 @@ public sealed class When_failsafe_is_simulated
         Assert.True(campaign.Failed.Count == 0, transcripts.ToString());
         Assert.Empty(campaign.Missing);
     }
-
-    /// <summary>The only replica of a lease is replaced, its node loses its disk, and the database is restored.</summary>
-    [Fact]
-    public void The_documented_steps_end_a_wait_for_a_replica_that_no_longer_exists()
-    {
-        Campaign campaign = new(Mutation.None, hasSlowEvaluators: false, "power off (by the operator)");
-
-        campaign.Run(1_008_193, 1, stopsAtFirst: false);
-
-        Assert.Empty(campaign.Failed);
-        Assert.Empty(campaign.Missing);
-    }
 }

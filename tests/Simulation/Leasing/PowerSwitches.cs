@@ -31,7 +31,9 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
         await _world.Delay(_world.Chance.Between(RunMin, RunMax), life);
         int method = cluster.Configuration.Nodes.Single(known => known.Name == node).FenceMethods
             .TakeWhile(known => !known.Devices.Contains(device)).Count();
-        return (cluster.IsBroken(node, method) ? FenceOutcome.Failed : Act(cluster.MachineOf(node), action), "");
+        FenceOutcome outcome = cluster.IsBroken(node, method) ? FenceOutcome.Failed : Act(cluster.MachineOf(node), action);
+        await _world.Delay(cluster.FenceResponseDelay, life);
+        return (outcome, "");
     }
 
     private FenceOutcome Act(Machine machine, FenceAction action)

@@ -22,7 +22,6 @@ internal sealed class Machine
 
     private readonly Dictionary<ServiceName, long> _hangsUntil = [];
     private readonly Dictionary<ServiceName, string> _resources = [];
-    private readonly double _rate;
     private readonly Machine? _first;
     private Life _life;
     private Life? _startsIn;
@@ -35,7 +34,7 @@ internal sealed class Machine
         Host = (Host)index;
         Name = cluster.Configuration.Nodes[index].Name;
         // Clocks differ by up to 4 percent. The margin is there for this (rule S2), and covers ttl and stop deadline together.
-        _rate = 1 + (cluster.World.Chance.OneOf(RatesPerMille) / 1000.0);
+        Rate = 1 + (cluster.World.Chance.OneOf(RatesPerMille) / 1000.0);
         _life = new Life(Name.Value, Host);
     }
 
@@ -43,7 +42,7 @@ internal sealed class Machine
     public Machine(Machine first)
     {
         (Cluster, Host, Name, _first, _life) = (first.Cluster, first.Host, first.Name, first, first.Life);
-        first.Second = this;
+        (first.Second, Rate) = (this, first.Rate);
     }
 
     public SimulatedCluster Cluster { get; }
@@ -99,14 +98,17 @@ internal sealed class Machine
 
     public bool FailsStarts { get; set; }
 
+    /// <summary>Milliseconds that each start takes in addition.</summary>
+    public int StartDelay { get; set; }
+
     /// <summary>The speed of the clock relative to true time.</summary>
-    public double Rate => _first?.Rate ?? _rate;
+    public double Rate { get; set; }
 
     /// <summary>Milliseconds of CLOCK_BOOTTIME.</summary>
-    public long Clock => _first?.Clock ?? (long)((Cluster.World.Now - _bootedAt) * _rate) + 1;
+    public long Clock => _first?.Clock ?? (long)((Cluster.World.Now - _bootedAt) * Rate) + 1;
 
     /// <summary>True milliseconds until this machine's clock shows that instant.</summary>
-    public long Until(long instant) => _first?.Until(instant) ?? Math.Max(0, (long)Math.Ceiling((instant - Clock) / _rate));
+    public long Until(long instant) => _first?.Until(instant) ?? Math.Max(0, (long)Math.Ceiling((instant - Clock) / Rate));
 
     public void SwitchOn()
     {

@@ -32,7 +32,7 @@ internal sealed class SimulatedAgents(Machine machine, Life guard, BootClock clo
         int duration = run.Action == "monitor" ? _world.Chance.Between(2, 40) : _world.Chance.Between(10, 250);
         int effectAt = _world.Chance.Between(0, duration);
         Incarnation incarnation = machine.Incarnation;
-        World.Event agent = _world.After(effectAt, machine.Life, () =>
+        World.Event agent = _world.After(effectAt + (run.Action == "start" ? machine.StartDelay : 0), machine.Life, () =>
         {
             if (Act(service, journal, run, incarnation) is { } code)
             {

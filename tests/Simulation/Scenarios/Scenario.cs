@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
@@ -9,10 +10,7 @@ using Quorate.Tests.Simulation.Placing;
 
 namespace Quorate.Tests.Simulation.Scenarios;
 
-/// <summary>
-/// Replays the steps of a transcript on a settled cluster, without random delays. Lines that begin with <c>#</c> are comments, a line
-/// <c>with OPTION...</c> alters the cluster, and <c>SECONDS $ STEP</c> is a step of <see cref="ScenarioSteps"/>. All else is output.
-/// </summary>
+/// <summary>Replays the steps of a transcript on a settled cluster, without random delays. CONTRIBUTING.md has the format.</summary>
 internal sealed class Scenario
 {
     private const int Ttl = 3_000;
@@ -21,16 +19,17 @@ internal sealed class Scenario
     private readonly World _world;
     private readonly List<string> _lines;
 
-    private Scenario(string[] recorded, Mutation mutation)
+    private Scenario(string[] recorded, Mutation mutation, List<string>? log)
     {
-        _lines = [.. recorded.TakeWhile(line => line is ['#', ..] or ['w', ..])];
-        string[] options = _lines.Find(line => line[0] == 'w')?.Split(' ') ?? [];
-        _world = new World(seed: 0, mutation, hasSlowEvaluators: false, transcript: null)
+        _lines = [.. recorded.TakeWhile(line => line is ['#' or >= 'a', ..])];
+        string[] options = WordsOf(recorded, "with");
+        _world = new World(seed: 0, mutation, hasSlowEvaluators: false, log)
         {
             Chance = new Chance(seed: null), HasSearch = true, HasFailsafe = !options.Contains("no-failsafe"),
         };
         SimulatedCluster cluster = new(_world, new ClusterSetup(
             RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest")), !options.Contains("no-reboot"), Ttl, 3));
+        cluster.Machines[0].Rate = options.Contains("slow-clock") ? 0.96 : 1;
         cluster.Start();
         _world.RunUntil(SettledAt);
         _world.Noted += Add;
@@ -44,11 +43,27 @@ internal sealed class Scenario
         }
     }
 
-    public static (IReadOnlyList<string> Transcript, IReadOnlyList<string> Violations) Play(string[] recorded, Mutation mutation)
-    {
-        Scenario played = new(recorded, mutation);
-        return (played._lines, played._world.Violations);
-    }
+    public static IEnumerable<string> Names => Directory.GetFiles(Here(), "*.txt").Select(file => Path.GetFileName(file)[..^4]).Order();
+
+    public IReadOnlyList<string> Transcript => _lines;
+
+    public IReadOnlyList<string> Violations => _world.Violations;
+
+    public static string FileOf(string name) => Path.Combine(Here(), $"{name}.txt");
+
+    /// <summary>The name of the scenario that must violate a rule under this mutation, if there is one.</summary>
+    public static string? Detecting(Mutation mutation) =>
+        Names.FirstOrDefault(name => WordsOf(File.ReadAllLines(FileOf(name)), "detects").Contains($"{mutation}"));
+
+    /// <summary>Plays on a thread without the test runner's synchronization context.</summary>
+    public static Scenario Play(string name, Mutation mutation, List<string>? log = null) => Task.Factory.StartNew(
+        () => new Scenario(File.ReadAllLines(FileOf(name)), mutation, log),
+        default, TaskCreationOptions.LongRunning, TaskScheduler.Default).Result;
+
+    private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source) ?? "";
+
+    private static string[] WordsOf(string[] lines, string keyword) =>
+        lines.Select(line => line.Split(' ')).FirstOrDefault(words => words[0] == keyword) ?? [];
 
     private void Add(string line) => _lines.Add(string.Create(CultureInfo.InvariantCulture, $"{(_world.Now - SettledAt) / 1000m,5:F1} {line}"));
 
@@ -59,7 +74,7 @@ internal sealed class Scenario
             case (NodeLeases old, NodeLeases next):
                 foreach (LeaseRow row in next.Rows.Where(row => old.Find(row.Incarnation)?.State != row.State))
                 {
-                    Add(row.State == LeaseState.Live ? $"{row.Incarnation} joins" : $"{row.Incarnation} is {row.State}: {row.Reason}");
+                    Add($"{row.Incarnation} becomes {row.State}{(row.State == LeaseState.Live ? "" : $": {row.Reason}")}");
                 }
 
                 break;

@@ -1,8 +1,10 @@
+using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Service;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
@@ -33,26 +35,33 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["resume", var host]: _world.Resume(LifeOf(host)); break;
             case ["kill", .. var hosts]: Array.ForEach(hosts, host => _world.Kill(LifeOf(host))); break;
             case ["start-replicas"]: cluster.StartReplicas(); break;
-            case ["cut", var host]: Cut(cluster.Hosts, [HostOf(host)]); Cut([HostOf(host)], cluster.Hosts); break;
-            case ["cut", var host, "from", .. var others]: Cut(others.Select(HostOf), [HostOf(host)]); Cut([HostOf(host)], others.Select(HostOf)); break;
-            case ["deafen", var host]: Cut(cluster.Hosts, [HostOf(host)]); break;
-            case ["mute", var host]: Cut([HostOf(host)], cluster.Hosts); break;
+            case ["start-replicas", var ttl]: cluster.StartReplicas(int.Parse(ttl, CultureInfo.InvariantCulture)); break;
+            case ["replace", var host]: Reinstall(HostOf(host), new($"{host}b")); break;
+            case ["downgrade", var host]: cluster.Installations[HostOf(host)].IsOldVersion = true; Restart(HostOf(host)); break;
+            case ["forget-leases", var host]: cluster.Installations[HostOf(host)].Leases = []; Restart(HostOf(host)); break;
+            case ["hurry-wall-clock", var host]: Faults.HurryClock(cluster, HostOf(host), step: 400, times: 25); break;
+            case ["cut", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); Cut([HostOf(host)], Peers(others)); break;
+            case ["deafen", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); break;
+            case ["mute", var host, .. var others]: Cut([HostOf(host)], Peers(others)); break;
+            case ["repeat-messages-after", var seconds]: cluster.Bus.RepeatAfter = 1000 * int.Parse(seconds, CultureInfo.InvariantCulture); break;
             case ["heal"]: cluster.Network.HealAll(); break;
             case ["crash", var service, var node]: MachineOf(node).End(ServiceName.Parse(service), "crashed"); break;
             case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
+            case ["starts", "slow", var node]: MachineOf(node).StartDelay = 2_000; break;
             case ["stops", "fail" or "work", var node]:
                 cluster.Services.ToList().ForEach(service => MachineOf(node).Hang(service, step[1] == "fail" ? int.MaxValue : 0));
                 break;
             case ["fence-devices", "fail", var node]: cluster.Break(new(node), 0); cluster.Break(new(node), 1); break;
+            case ["fence-devices", "slow"]: cluster.FenceResponseDelay = 1_500; break;
             case ["fence-devices", "work"]: cluster.RepairDevices(); break;
             case ["back-up"]: var backup = cluster.Store.Keep(); _restore = () => cluster.Store.Restore(backup); break;
             case ["restore"]: _restore?.Invoke(); break;
             case ["accept"]: _operator.AcceptArbiter(); break;
             case ["maintenance", "on" or "off"]: SwitchMaintenance(step[1] == "on"); break;
-            case ["fence", var node]: Send(new FenceNode { RequestId = NextId(), Node = new(node), Reason = "an operator asked" }); break;
             case ["ack", var node]: Send(new AcknowledgeFence { RequestId = NextId(), Node = new(node), Incarnation = Stored(node) }); break;
             case ["drain", var node]: Send(new DrainNode { RequestId = NextId(), Node = new(node) }); break;
             case ["undrain", var node]: Send(new UndrainNode { RequestId = NextId(), Node = new(node) }); break;
+            case ["no-lease-was-lost"]: CheckLeases(); break;
             case ["status"]: _world.Note(string.Join(", ", cluster.Services.Select(StatusOf))); break;
             case [var command, var service, .. var node] when ServiceCommands.IsKnown(command):
                 _operator.Send(ServiceName.Parse(service), command, node is [var name] ? new NodeName(name) : null);
@@ -62,6 +71,29 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
     }
 
     private static Host HostOf(string name) => Enum.Parse<Host>(name, ignoreCase: true);
+
+    /// <summary>The hosts after a word such as "from"; all hosts if there are none.</summary>
+    private IEnumerable<Host> Peers(string[] words) => words is [_, .. var hosts] ? hosts.Select(HostOf) : cluster.Hosts;
+
+    private void Reinstall(Host host, ReplicaInstallation installation)
+    {
+        cluster.Installations[host] = installation;
+        Restart(host);
+    }
+
+    private void Restart(Host host)
+    {
+        _world.Kill(LifeOf($"{host}"));
+        cluster.StartReplicas();
+    }
+
+    private void CheckLeases()
+    {
+        foreach (Machine machine in cluster.Machines.Where(machine => machine.LeasedIncarnation?.Value != $"{machine.Name}-1"))
+        {
+            _world.Violate($"{machine.Name} has lost its lease");
+        }
+    }
 
     private Machine MachineOf(string node) => cluster.MachineOf(new NodeName(node));
 

@@ -1,28 +1,21 @@
-using System.Runtime.CompilerServices;
-
 namespace Quorate.Tests.Simulation.Scenarios;
 
 /// <summary>Plays each transcript of this directory. <c>QUORATE_REWRITE=1</c> records the output again; review its diff.</summary>
 public sealed class When_a_scenario_is_played
 {
-    public static TheoryData<string> Names => [.. Directory.GetFiles(Here(), "*.txt").Select(file => Path.GetFileNameWithoutExtension(file))];
+    public static TheoryData<string> Names => [.. Scenario.Names];
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task It_breaks_no_rule_and_has_the_recorded_transcript(string name)
+    public void It_breaks_no_rule_and_has_the_recorded_transcript(string name)
     {
-        string file = Path.Combine(Here(), $"{name}.txt");
-        string[] recorded = await File.ReadAllLinesAsync(file);
-
-        var (transcript, violations) = await Task.Run(() => Scenario.Play(recorded, Mutation.None));
+        Scenario played = Scenario.Play(name, Mutation.None);
         if (Environment.GetEnvironmentVariable("QUORATE_REWRITE") == "1")
         {
-            await File.WriteAllLinesAsync(file, recorded = [.. transcript]);
+            File.WriteAllLines(Scenario.FileOf(name), played.Transcript);
         }
 
-        Assert.Empty(violations);
-        Assert.Equal(string.Join('\n', recorded), string.Join('\n', transcript));
+        Assert.True(played.Violations.Count == 0, string.Join('\n', played.Violations.Take(1).Concat(played.Transcript)));
+        Assert.Equal(File.ReadAllLines(Scenario.FileOf(name)), played.Transcript);
     }
-
-    private static string Here([CallerFilePath] string source = "") => Path.GetDirectoryName(source)!;
 }

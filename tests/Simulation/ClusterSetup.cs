@@ -6,7 +6,7 @@ namespace Quorate.Tests.Simulation;
 /// <summary>What a cluster is installed with. The lease time is in milliseconds.</summary>
 internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsSelfFencing, int Ttl, int QuorumReplicas)
 {
-    /// <summary>Nodes may self-fence, have fence devices, both, or neither. One lease time is shorter than a joining node's pauses.</summary>
+    /// <summary>Nodes self-fence, have fence devices, both, or neither. One lease time is shorter than a joining node's pauses.</summary>
     public static ClusterSetup Draw(World world)
     {
         bool isSelfFencing = world.Chance.PerThousand(550);

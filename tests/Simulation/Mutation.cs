@@ -1,7 +1,6 @@
 namespace Quorate.Tests.Simulation;
 
-/// <summary>One broken rule. Only the shells of this simulation know them; nothing in production does.</summary>
-/// <remarks>Source: DESIGN 3: breaking any rule has to turn a test red.</remarks>
+/// <summary>One broken rule of docs/safety.md. A simulated store, clock, disk, transport or agent misleads the shipped code.</summary>
 internal enum Mutation
 {
     /// <summary>All rules hold.</summary>
@@ -61,7 +60,7 @@ internal enum Mutation
     /// <summary>S9: a stop that ran is believed.</summary>
     StopUnproven,
 
-    /// <summary>S9: a grant that comes after the lease ended brings it back.</summary>
+    /// <summary>S9: the guard keeps an expired lease, so that a late grant revives it.</summary>
     GrantAfterExpiry,
 
     /// <summary>S10: what was started is stopped and probed by the tree that the configuration has today.</summary>

@@ -31,7 +31,8 @@ internal static class Program
                 case "--slow-evaluators": isSlow = true; break;
                 case "--mutations": isMutated = true; break;
                 default:
-                    Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED --transcript --mutations --mutation NAME --scenario NAME --slow-evaluators");
+                    Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED "
+                        + "--transcript --mutations --mutation NAME --scenario NAME --slow-evaluators");
                     return 2;
             }
         }

@@ -40,10 +40,8 @@ internal static class RandomConfiguration
     public static ClusterConfiguration Fixed(bool hasDevices, bool hasGuest)
     {
         Chance none = new(seed: null);
-        return Of(none, hasDevices) with
-        {
-            Services = [ServiceOf(hasGuest ? "vm:guest" : "web", none) with { Domain = "d1" }, ServiceOf("files", none) with { Domain = "d2" }],
-        };
+        ServiceDefinition first = ServiceOf(hasGuest ? "vm:guest" : "web", none) with { Domain = "d1" };
+        return Of(none, hasDevices) with { Services = [first, ServiceOf("files", none) with { Domain = "d2" }] };
     }
 
     /// <summary>Another version, in which every service but a guest has a different resource.</summary>

@@ -269,7 +269,8 @@ internal sealed class Guard
         }
 
         long leaseDeadline = isUnproven && left.Deadline != 0 ? left.DeadlineOfNext(_clock.Now) - _options.StopDeadlineMilliseconds : 0;
-        if (await _incarnationEnding.EndAsync(KillAllAsync, entries, leaseDeadline, ReportUnproven, hasBooted ? () => _state.IsLeaving : null))
+        Func<bool>? isGivenUp = hasBooted ? () => _state.IsLeaving : null;
+        if (await _incarnationEnding.EndAsync(KillAllAsync, entries, leaseDeadline, ReportUnproven, isGivenUp))
         {
             BeginNext("an earlier guard's incarnation");
             return;

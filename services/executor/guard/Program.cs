@@ -117,7 +117,8 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     }
     else
     {
-        ExecutorSupervisor executor = new(guard, new ExecutorLauncher(options, containment, children).Start, containment, system.Clock, log);
+        ExecutorSupervisor executor =
+            new(guard, new ExecutorLauncher(options, containment, children).Start, containment, system.Clock, log);
         guard.KillExecutor = executor.Kill;
         GuardPriority.LockMemory(log);
         Systemd.NotifyReady(log.NotNotified);

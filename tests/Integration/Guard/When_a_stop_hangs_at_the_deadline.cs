@@ -69,7 +69,8 @@ public sealed class When_a_stop_hangs_at_the_deadline : IDisposable
     public async Task A_service_that_hangs_keeps_no_other_from_another_round()
     {
         ScriptedStopping stopping = new(entry => entry.Service == Entry.Service ? _released.Task : Task.CompletedTask) { FailuresFirst = 2 };
-        IncarnationEnding ending = new(stopping, new ScriptedContainment(Task.CompletedTask), _ => { }, StopDeadline, Escalate, new LinuxSystem(), _log);
+        IncarnationEnding ending =
+            new(stopping, new ScriptedContainment(Task.CompletedTask), _ => { }, StopDeadline, Escalate, new LinuxSystem(), _log);
 
         Task end = ending.EndAsync(
             () => Task.CompletedTask, [Entry, Entry with { Service = new ServiceName("service:other") }], BootClock.Kernel.Now, _ => { });

@@ -22,10 +22,13 @@ internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge jud
 
     public void Publish<T>(T message) where T : class
     {
-        if (message is not MessageRaised)
+        if (message is NodeHeartbeat heartbeat)
         {
-            string queue = message is NodeHeartbeat ? "quorum" : "scheduler";
-            _cluster.Bus.Publish(machine.Host, new Envelope(queue, message is NodeHeartbeat beat ? AsSent(beat) : _mutations.Send(message)));
+            _cluster.Bus.Publish(machine.Host, new Envelope("quorum", AsSent(heartbeat)));
+        }
+        else if (message is not MessageRaised)
+        {
+            _cluster.Bus.Publish(machine.Host, new Envelope("scheduler", _mutations.Send(message)));
         }
     }
 
@@ -51,10 +54,11 @@ internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge jud
     public Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {
+        Action<HeartbeatAnswer>? Receiver() => cancellation.IsCancellationRequested ? null : answered;
         foreach (var replica in _cluster.QuorumReplicas)
         {
             _cluster.Network.Post(machine.Host, replica.Life, LagMax, () => replica.Hear(AsSent(heartbeat), answer =>
-                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Take(answer, cancellation.IsCancellationRequested ? null : answered))));
+                _cluster.Network.Post(replica.Life.Host, life, LagMax, () => Take(answer, Receiver()))));
         }
 
         return NoProblems;

@@ -183,7 +183,8 @@ internal sealed class Machine
     {
         Machine? target = Cluster.AllMachines.FirstOrDefault(other => other.Name == node && other.LeasedIncarnation is not null
             && other.Journal.GetValueOrDefault(guest) is { Action: NodeAction.Receive, IsStopProven: false });
-        if (target is not { Life.IsPaused: false } || !Running.ContainsKey(guest) || Hangs(guest) || !Cluster.Network.Connects(Host, target.Host))
+        if (target is not { Life.IsPaused: false } || !Running.ContainsKey(guest) || Hangs(guest)
+            || !Cluster.Network.Connects(Host, target.Host))
         {
             return false;
         }

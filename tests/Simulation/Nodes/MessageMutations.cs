@@ -41,7 +41,8 @@ internal sealed class MessageMutations(Machine machine, LeaseJudge judge)
         LeaseState lease = judge.Lease;
         bool isExtension = answer.Verdict == HeartbeatVerdict.Extended;
         if (_world.Breaks(isExtension ? Mutation.ExtensionCountsFromArrival : Mutation.LeaseCountsFromArrival)
-            && answer.Verdict is HeartbeatVerdict.Granted or HeartbeatVerdict.Extended && lease.Sent.TryGetValue(answer.Sequence, out long sent))
+            && answer.Verdict is HeartbeatVerdict.Granted or HeartbeatVerdict.Extended
+            && lease.Sent.TryGetValue(answer.Sequence, out long sent))
         {
             answer = answer with { TtlMilliseconds = answer.TtlMilliseconds + machine.Clock - sent };
         }

@@ -27,8 +27,8 @@ internal sealed class Scenario
         {
             Chance = new Chance(seed: null), HasSearch = true, HasFailsafe = !options.Contains("no-failsafe"),
         };
-        SimulatedCluster cluster = new(_world, new ClusterSetup(
-            RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest")), !options.Contains("no-reboot"), Ttl, 3));
+        var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));
+        SimulatedCluster cluster = new(_world, new ClusterSetup(configuration, !options.Contains("no-reboot"), Ttl, QuorumReplicas: 3));
         cluster.Machines[0].Rate = options.Contains("slow-clock") ? 0.96 : 1;
         cluster.Start();
         _world.RunUntil(SettledAt);
@@ -65,7 +65,8 @@ internal sealed class Scenario
     private static string[] WordsOf(string[] lines, string keyword) =>
         lines.Select(line => line.Split(' ')).FirstOrDefault(words => words[0] == keyword) ?? [];
 
-    private void Add(string line) => _lines.Add(string.Create(CultureInfo.InvariantCulture, $"{(_world.Now - SettledAt) / 1000m,5:F1} {line}"));
+    private void Add(string line) =>
+        _lines.Add(string.Create(CultureInfo.InvariantCulture, $"{(_world.Now - SettledAt) / 1000m,5:F1} {line}"));
 
     private void Describe(object? before, object after)
     {

@@ -11,7 +11,7 @@ using Quorate.Tests.Simulation.Placing;
 
 namespace Quorate.Tests.Simulation.Scenarios;
 
-/// <summary>The faults and commands of a scenario. Hosts are n1 to n3, q1 to q3 (quorum), s1, s2 (scheduler), database and broker.</summary>
+/// <summary>Faults and commands. The hosts are n1 to n3, q1 to q3 (quorum), s1 and s2 (scheduler), database and broker.</summary>
 internal sealed class ScenarioSteps(SimulatedCluster cluster)
 {
     private readonly World _world = cluster.World;
@@ -35,15 +35,15 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["resume", var host]: _world.Resume(LifeOf(host)); break;
             case ["kill", .. var hosts]: Array.ForEach(hosts, host => _world.Kill(LifeOf(host))); break;
             case ["start-replicas"]: cluster.StartReplicas(); break;
-            case ["start-replicas", var ttl]: cluster.StartReplicas(int.Parse(ttl, CultureInfo.InvariantCulture)); break;
-            case ["replace", var host]: Reinstall(HostOf(host), new($"{host}b")); break;
+            case ["start-replicas", var ttl]: cluster.StartReplicas(NumberOf(ttl)); break;
+            case ["replace", var host]: cluster.Installations[HostOf(host)] = new($"{host}b"); Restart(HostOf(host)); break;
             case ["downgrade", var host]: cluster.Installations[HostOf(host)].IsOldVersion = true; Restart(HostOf(host)); break;
             case ["forget-leases", var host]: cluster.Installations[HostOf(host)].Leases = []; Restart(HostOf(host)); break;
             case ["hurry-wall-clock", var host]: Faults.HurryClock(cluster, HostOf(host), step: 400, times: 25); break;
             case ["cut", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); Cut([HostOf(host)], Peers(others)); break;
             case ["deafen", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); break;
             case ["mute", var host, .. var others]: Cut([HostOf(host)], Peers(others)); break;
-            case ["repeat-messages-after", var seconds]: cluster.Bus.RepeatAfter = 1000 * int.Parse(seconds, CultureInfo.InvariantCulture); break;
+            case ["repeat-messages-after", var seconds]: cluster.Bus.RepeatAfter = 1000 * NumberOf(seconds); break;
             case ["heal"]: cluster.Network.HealAll(); break;
             case ["crash", var service, var node]: MachineOf(node).End(ServiceName.Parse(service), "crashed"); break;
             case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
@@ -58,7 +58,9 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["restore"]: _restore?.Invoke(); break;
             case ["accept"]: _operator.AcceptArbiter(); break;
             case ["maintenance", "on" or "off"]: SwitchMaintenance(step[1] == "on"); break;
-            case ["ack", var node]: Send(new AcknowledgeFence { RequestId = NextId(), Node = new(node), Incarnation = Stored(node) }); break;
+            case ["ack", var node]:
+                Send(new AcknowledgeFence { RequestId = NextId(), Node = new(node), Incarnation = Stored(node) });
+                break;
             case ["drain", var node]: Send(new DrainNode { RequestId = NextId(), Node = new(node) }); break;
             case ["undrain", var node]: Send(new UndrainNode { RequestId = NextId(), Node = new(node) }); break;
             case ["no-lease-was-lost"]: CheckLeases(); break;
@@ -70,16 +72,12 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
         }
     }
 
+    private static int NumberOf(string word) => int.Parse(word, CultureInfo.InvariantCulture);
+
     private static Host HostOf(string name) => Enum.Parse<Host>(name, ignoreCase: true);
 
     /// <summary>The hosts after a word such as "from"; all hosts if there are none.</summary>
     private IEnumerable<Host> Peers(string[] words) => words is [_, .. var hosts] ? hosts.Select(HostOf) : cluster.Hosts;
-
-    private void Reinstall(Host host, ReplicaInstallation installation)
-    {
-        cluster.Installations[host] = installation;
-        Restart(host);
-    }
 
     private void Restart(Host host)
     {

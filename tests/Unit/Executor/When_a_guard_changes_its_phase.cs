@@ -26,8 +26,9 @@ public sealed class When_a_guard_changes_its_phase
         GuardState handingOver = Serving.Shutdown(runsServices: true, now: 0);
         GuardState[] leaving =
         [
-            handingOver.End(isLeaving: false), handingOver.Shutdown(runsServices: true, now: 0), Serving.Shutdown(runsServices: false, now: 0),
-            Serving.Shutdown(runsServices: true, now: 1_000), Serving.End(isLeaving: false).Shutdown(runsServices: true, now: 0),
+            handingOver.End(isLeaving: false), handingOver.Shutdown(runsServices: true, now: 0),
+            Serving.Shutdown(runsServices: false, now: 0), Serving.Shutdown(runsServices: true, now: 1_000),
+            Serving.End(isLeaving: false).Shutdown(runsServices: true, now: 0),
         ];
 
         Assert.Null(handingOver.Refuse(First));

@@ -53,7 +53,8 @@ internal sealed class RenamePlanner(Board board)
             return With(record, PlacementAction.LeaveAlone, null, $"{renamed}; the cluster is locked, in maintenance or not quorate");
         }
 
-        if (old.Pending is { Action: NodeAction.Condstart } change && Situation.Membership.OnlineIncarnation(change.Node) == change.Incarnation)
+        if (old.Pending is { Action: NodeAction.Condstart } change
+            && Situation.Membership.OnlineIncarnation(change.Node) == change.Incarnation)
         {
             return With(record, PlacementAction.LeaveAlone, null, $"{renamed}, whose previous change is still in progress");
         }

@@ -199,16 +199,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
             return;
         }
 
-        HurryClock(cluster, host, Chance.Between(50, 400), Chance.Between(5, 25));
-    }
-
-    public static void HurryClock(SimulatedCluster cluster, Host host, int step, int times)
-    {
-        cluster.World.Tell($"{host}: its wall clock is set forward by {step} ms, {times} times");
-        for (; times > 0; times--)
-        {
-            cluster.World.After(times * 150, null, () => cluster.StepClock(host, cluster.SkewOf(host) + step));
-        }
+        cluster.HurryClock(host, Chance.Between(50, 400), Chance.Between(5, 25));
     }
 
     private void KillReplica()

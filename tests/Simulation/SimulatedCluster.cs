@@ -188,6 +188,15 @@ internal sealed class SimulatedCluster
 
     public void StepClock(Host host, long skew) => _skews[host] = skew;
 
+    public void HurryClock(Host host, int step, int times)
+    {
+        World.Tell($"{host}: its wall clock is set forward by {step} ms, {times} times");
+        for (; times > 0; times--)
+        {
+            World.After(times * 150, null, () => StepClock(host, SkewOf(host) + step));
+        }
+    }
+
     public bool StartFails() => World.Chance.PerThousand(StartFailures);
 
     public bool IsBroken(NodeName node, int method) => _brokenDevices.Contains((node, method));

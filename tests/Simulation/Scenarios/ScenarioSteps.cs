@@ -39,7 +39,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["replace", var host]: cluster.Installations[HostOf(host)] = new($"{host}b"); Restart(HostOf(host)); break;
             case ["downgrade", var host]: cluster.Installations[HostOf(host)].IsOldVersion = true; Restart(HostOf(host)); break;
             case ["forget-leases", var host]: cluster.Installations[HostOf(host)].Leases = []; Restart(HostOf(host)); break;
-            case ["hurry-wall-clock", var host]: Faults.HurryClock(cluster, HostOf(host), step: 400, times: 25); break;
+            case ["hurry-wall-clock", var host]: cluster.HurryClock(HostOf(host), step: 400, times: 25); break;
             case ["cut", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); Cut([HostOf(host)], Peers(others)); break;
             case ["deafen", var host, .. var others]: Cut(Peers(others), [HostOf(host)]); break;
             case ["mute", var host, .. var others]: Cut([HostOf(host)], Peers(others)); break;

@@ -25,13 +25,18 @@ public sealed class When_the_programs_are_published : IDisposable
 
     private readonly DirectoryInfo _programs = Directory.CreateTempSubdirectory("quorate-published-");
 
-    private string Native => Path.Combine(_programs.FullName, "quorate");
+    private string Programs => Lab.Published ?? _programs.FullName;
+
+    private string Native => Path.Combine(Programs, "quorate");
 
     [Fact]
     public async Task They_run_a_cluster_and_the_native_client_prints_the_same()
     {
-        Dictionary<string, string?> environment = new() { [Lab.ProgramsVariable] = _programs.FullName };
-        (await ProcessRun.RunAsync($"{Lab.Root}/scripts/publish", [_programs.FullName], environment, PublishTimeout)).MustSucceed();
+        Dictionary<string, string?> environment = new() { [Lab.ProgramsVariable] = Programs };
+        if (Lab.Published is null)
+        {
+            (await ProcessRun.RunAsync($"{Lab.Root}/scripts/publish", [Programs], environment, PublishTimeout)).MustSucceed();
+        }
         await using Lab lab = await Lab.UpAsync(environment);
         string link = File.CreateSymbolicLink(lab.FileCalled("clusvcadm"), Native).FullName;
 

@@ -76,11 +76,6 @@ prepare_containers() { # DIRECTORY
   fi
 }
 
-# Builds the images of the container tests and of the installed cluster ahead of those tests.
-prepare_all_images() { # DIRECTORY
-  prepare_containers "$1" && timeout "$IMAGE_SECONDS_MAX" docker build --quiet "$ROOT/tests/Install" >"$1/machine.log" 2>&1
-}
-
 # Ends the Docker that this run started, unless somebody has containers in it by now.
 end_docker() { # DIRECTORY
   local process

@@ -13,6 +13,7 @@ namespace Quorate.Tests.Simulation;
 public sealed class When_everything_goes_wrong
 {
     private const int FirstLevelSchedules = 80;
+    private const int EventsLeast = 500;
 
     [Theory]
     [InlineData(1UL)]
@@ -65,6 +66,7 @@ public sealed class When_everything_goes_wrong
 
         Assert.True(campaign.Failed.Count == 0, transcripts.ToString());
         Assert.Equal(schedules, campaign.Played);
+        Assert.True(campaign.EventsLeast >= EventsLeast);
         Assert.Empty(campaign.Missing);
     }
 }

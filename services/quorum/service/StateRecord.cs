@@ -58,6 +58,6 @@ internal sealed class StateRecord
         DrainRequests = [.. JsonSerializer.Deserialize<DrainRequest[]>(DrainRequests, JsonSerializerOptions.Web) ?? []],
     };
 
-    public StateRow ToRow() =>
-        new(ToState(), Membership is null ? null : JsonSerializer.Deserialize<MembershipChanged>(Membership, JsonSerializerOptions.Web));
+    public StateRow ToRow() => new(
+        ToState(), Membership is null ? null : () => JsonSerializer.Deserialize<MembershipChanged>(Membership, JsonSerializerOptions.Web));
 }

@@ -3,8 +3,11 @@ using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
 
-/// <summary>The one row of <c>quorum_state</c>. It has no membership before the first generation.</summary>
-internal sealed record StateRow(ArbiterState State, MembershipChanged? Membership)
+/// <summary>The one row of <c>quorum_state</c>. The membership is parsed on use, not while the row is locked.</summary>
+internal sealed record StateRow(ArbiterState State, Func<MembershipChanged?>? ReadMembership)
 {
     public static StateRow New { get; } = new(ArbiterState.New, null);
+
+    /// <summary>Null before the first generation.</summary>
+    public MembershipChanged? Membership => ReadMembership?.Invoke();
 }

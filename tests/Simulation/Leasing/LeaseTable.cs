@@ -118,7 +118,7 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
         (ArbiterState stored, ArbiterState to) = (StateOf(work).State, next.Arbiter);
         return stored.Generation != fromGeneration ? null : new StateRow(
             stored with { Generation = to.Generation, IsQuorate = to.IsQuorate, FormedAt = to.FormedAt, IsLocked = to.IsLocked },
-            next.Membership);
+            () => next.Membership);
     });
 
     public Task RestrainAsync(ArbiterState state) =>

@@ -211,6 +211,8 @@ public sealed class When_a_service_is_renamed
 
         Assert.Null(cluster.Place("vm:b", Sweep).Next.Owner);
         Assert.Equal("n2", cluster["vm:b"].UnverifiedTarget?.Value);
+        Assert.True(cluster.Place("vm:a", Sweep).Next.IsRemoved);
+        Assert.Equal((NodeAction.Stop, "n2"), cluster.Node("n2", NodeState.Online).Place("vm:b", Sweep).Ordered());
     }
 
     [Fact]

@@ -79,7 +79,7 @@ internal sealed class HeldResources(Board board)
     private IEnumerable<(ServiceRecord Holder, ServiceChange Change, Holding Held)> GivenUp() =>
         from pair in Situation.Changes.OrderBy(pair => pair.Key)
         let holder = board.Find(pair.Key)
-        where holder is not null && (board.MayRun(holder) || holder.UnverifiedTarget is not null)
+        where holder is not null && (board.MayRun(holder) || holder is { UnverifiedTarget: not null, IsRemoved: false })
         where !(pair.Value.Kind == ServiceChangeKind.Adjust && holder.PrunedFor == Situation.Configuration.Digest)
         from held in pair.Value.GivenUp
         select (holder, pair.Value, held);

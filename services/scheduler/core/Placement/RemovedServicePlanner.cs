@@ -14,7 +14,11 @@ internal static class RemovedServicePlanner
             && membership is { IsQuorate: true, IsMaintenance: false } && membership.Of(owner, incarnation, record.Generation) == OwnerStanding.Online;
         bool isAsked = record is { State: ServiceState.Started, Pending: null, Journey.Intent: Intent.Migrate };
         bool isLetGo = board.Situation.Changes.GetValueOrDefault(record.Name) is { Kind: ServiceChangeKind.Release };
-        bool isAtRest = record is { Owner: null, IsIdle: true, Hold: null, UnverifiedTarget: null, IsRemoved: false };
+        // A migration that may have delivered the guest keeps the record, unless a new name has inherited it.
+        bool isAccountedFor = record.UnverifiedTarget is null
+            || (board.Situation.Changes.GetValueOrDefault(record.Name)?.Rename is { } rename
+                && board.Find(rename.NewName)?.UnverifiedTarget == record.UnverifiedTarget);
+        bool isAtRest = isAccountedFor && record is { Owner: null, IsIdle: true, Hold: null, IsRemoved: false };
         // Held, or taken out once more before the planner saw it back: whoever waits is told.
         bool isAwaited = record is { AwaitsPlacement: true, Journey.RequestIds.IsEmpty: false };
         return new ServicePlan

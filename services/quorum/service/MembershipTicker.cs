@@ -129,7 +129,8 @@ internal sealed class MembershipTicker(
         TimeSpan beganAt = Monotonic;
         ArbiterSight highest = view.Highest;
         await using IQuorumConnection work = await _beats.BeginAsync(cancellationToken);
-        (ArbiterState beaten, MembershipChanged? membership) = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
+        StateRow state = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
+        ArbiterState beaten = state.State;
         bool hasGoneBack = beaten.IsTrusted && highest.IsAheadBefore(beaten);
         if (hasGoneBack)
         {
@@ -165,7 +166,7 @@ internal sealed class MembershipTicker(
             Fences = [.. fences],
         };
         reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work);
-        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, membership, requests);
+        return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.Membership, requests);
     }
 
     private async Task ReadFenceDevicesAsync(IQuorumConnection connection, TickRows rows)

@@ -36,6 +36,7 @@ public sealed class When_a_stop_fails_on_a_node(When_a_stop_fails_on_a_node.Stor
         string log = await File.ReadAllTextAsync(Lab.FileCalled("log/n2.log"));
         await RestartAsync("n2");
 
+        Assert.Contains("[1309]", log, StringComparison.Ordinal);
         Assert.DoesNotContain("[1409]", log, StringComparison.Ordinal);
     }
 
@@ -46,11 +47,13 @@ public sealed class When_a_stop_fails_on_a_node(When_a_stop_fails_on_a_node.Stor
 
         (await Lab.QuorateAsync("relocate", "busy", "--node", "n1")).MustSucceed();
         string log = await File.ReadAllTextAsync(Lab.FileCalled("log/n3.log"));
-        await RestartAsync("n3");
+        // The guard does not wait for its log before a reboot. The lab starts only a node whose system is down.
+        ProcessRun poweredOn = await Lab.TryAsync("start", "n3");
 
+        poweredOn.MustSucceed();
+        await Lab.WaitForNodeAsync("n3", NodeState.Online, LabStory.StepTimeout);
         await UntilAsync("busy", service => service is { State: ServiceState.Started, Owner.Value: "n1" });
         Assert.Contains("self_fence: cannot stop service:busy", log, StringComparison.Ordinal);
-        Assert.Contains("[1409]", log, StringComparison.Ordinal);
     }
 
     [Fact]

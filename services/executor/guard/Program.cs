@@ -23,7 +23,7 @@ if (GuardOptions.Parse(args, out string problem) is not { } options)
         usage.Plain(line);
     }
 
-    new Log(usage.Add).BadOption(problem); // last, where whoever looks at the end of a container's log finds it
+    new Log(usage.Add).BadOption(problem); // Last, so that it ends a container's log.
 
     return BadUsage;
 }

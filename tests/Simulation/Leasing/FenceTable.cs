@@ -22,9 +22,9 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
     public Task<IEnumerable<FenceRow>> ReadRunningAsync() =>
         session.ReadAsync<IEnumerable<FenceRow>>(work => [.. Unfinished(work).Where(row => row.State == FenceState.Running)]);
 
-    public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan patience)
+    public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan timeout)
     {
-        FenceRow row = FenceStore.Claimed(claim, replica, patience);
+        FenceRow row = FenceStore.Claimed(claim, replica, timeout);
         string key = KeyOf(row.Node, row.Incarnation);
         return await session.UpdateAsync<FenceRow>(key, (_, known) => VersionOf(known) == VersionOf(claim.Seen) ? row : null)
             || await session.ReadAsync(work => work.Seen<FenceRow>(key) is { } known && known.Replica == replica

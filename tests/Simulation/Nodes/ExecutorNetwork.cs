@@ -52,7 +52,7 @@ internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge jud
 
     /// <summary>Responses may come after the timeout that a real client has, which only makes a schedule harder.</summary>
     public Task<IReadOnlyList<string>> SendAsync(
-        NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
+        NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {
         Action<HeartbeatAnswer>? Receiver() => cancellation.IsCancellationRequested ? null : answered;
         foreach (var replica in _cluster.QuorumReplicas)

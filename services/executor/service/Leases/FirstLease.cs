@@ -12,7 +12,7 @@ internal sealed class FirstLease(BootClock clock)
     private const int WaitingMax = 1024;
 
     /// <summary>How long a start may wait: beyond two heartbeats of the longest usual lease the refusal is the better answer.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(5);
 
     private readonly Signal _granted = new();
     private int _waiting;
@@ -23,13 +23,13 @@ internal sealed class FirstLease(BootClock clock)
     /// <summary>The lease is there: whoever waits goes on.</summary>
     public void Grant() => _granted.Set();
 
-    /// <summary>Returns when it is granted, or the patience is over.</summary>
+    /// <summary>Returns when it is granted, or after the timeout.</summary>
     public async Task WaitAsync(CancellationToken cancellation)
     {
         Interlocked.Increment(ref _waiting);
         try
         {
-            await clock.WaitAsync(_granted.Task, Patience, cancellation);
+            await clock.WaitAsync(_granted.Task, WaitMax, cancellation);
         }
         finally
         {

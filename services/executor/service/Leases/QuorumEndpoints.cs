@@ -12,11 +12,11 @@ internal interface IQuorumEndpoints
 {
     /// <summary>Sends one heartbeat to every replica at once and gives each answer as it comes.</summary>
     /// <param name="heartbeat">What to send.</param>
-    /// <param name="patience">How long to wait for each.</param>
+    /// <param name="timeout">How long to wait for each.</param>
     /// <param name="answered">Called for every answer, from any thread.</param>
     /// <returns>One sentence for each replica that gave none.</returns>
     Task<IReadOnlyList<string>> SendAsync(
-        NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
+        NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
 }
 
 /// <summary>The second path of heartbeats: HTTP straight to every quorum replica, so that a broker's restart costs no lease.</summary>
@@ -48,10 +48,10 @@ internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
     }
 
     public async Task<IReadOnlyList<string>> SendAsync(
-        NodeHeartbeat heartbeat, TimeSpan patience, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
+        NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(patience);
+        limit.CancelAfter(timeout);
         string?[] problems = await Task.WhenAll(_addresses.Select(address => SendToAsync(address, heartbeat, answered, limit.Token)));
         cancellation.ThrowIfCancellationRequested();
         return [.. problems.OfType<string>()];

@@ -46,7 +46,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             .Select(record => record.ToRow());
 
     /// <summary>The row as a successful claim leaves it.</summary>
-    public static FenceRow Claimed(FencingClaim claim, string replica, TimeSpan patience) => new()
+    public static FenceRow Claimed(FencingClaim claim, string replica, TimeSpan timeout) => new()
     {
         Node = claim.Node,
         Incarnation = claim.Incarnation,
@@ -54,7 +54,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
         Claim = (claim.Seen?.Claim ?? 0) + 1,
         Step = (claim.Seen?.Step ?? 0) + 1,
         Round = claim.Round,
-        Patience = patience,
+        Patience = timeout,
         Replica = replica,
         Reason = claim.Reason,
         SwitchedOff = claim.Seen?.SwitchedOff ?? [],
@@ -62,9 +62,9 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>Takes a fencing for this replica, if it still is as it was seen.</summary>
     /// <returns>The row as it is now; null when somebody was faster.</returns>
-    public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan patience)
+    public async Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan timeout)
     {
-        FenceRow row = Claimed(claim, replica, patience);
+        FenceRow row = Claimed(claim, replica, timeout);
         string statement = claim.Seen is null
             ? """
                 INSERT INTO quorum_fence (node, incarnation, state, claim, step, round, patience_milliseconds, replica, reason)
@@ -83,7 +83,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             row.Claim,
             row.Step,
             row.Round,
-            Patience = (long)patience.TotalMilliseconds,
+            Patience = (long)timeout.TotalMilliseconds,
             row.Replica,
             row.Reason,
             SeenState = claim.Seen?.State.ToText(),

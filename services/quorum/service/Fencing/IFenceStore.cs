@@ -9,7 +9,7 @@ internal interface IFenceStore
 {
     Task<IReadOnlyList<FenceRow>> ReadOpenAsync();
     Task<IEnumerable<FenceRow>> ReadRunningAsync();
-    Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan patience);
+    Task<FenceRow?> ClaimAsync(FencingClaim claim, string replica, TimeSpan timeout);
     Task<bool> StepAsync(FenceRow row, FenceAction? action);
     Task<bool> HasEndedAsync(FenceRow row);
     Task<bool> NextRoundAsync(FenceRow row, int round);

@@ -17,6 +17,7 @@ x-broker: &broker
   cap_drop: [ALL]
   cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]
   image: rabbitmq:4-management
+  env_file: deploy/containers/engines/rabbitmq-cluster.env
   # The first one is waited for, so that all join it. Where it is lost for good the others start without it, a little later.
   command: [bash, -c, "for try in {1..30}; do (: </dev/tcp/rabbitmq/25672) 2>/dev/null && break; sleep 1; done; exec docker-entrypoint.sh rabbitmq-server"]
   mem_limit: 1g
@@ -45,11 +46,15 @@ services:
 
   rabbitmq:
     dns_opt: *names
+    env_file: deploy/containers/engines/rabbitmq-cluster.env
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq
       ERL_EPMD_ADDRESS: ""
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
-    volumes: [./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z]
+    volumes:
+      - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/41-timeouts.conf:ro,z
+      - ./deploy/containers/engines/advanced.config:/etc/rabbitmq/advanced.config:ro,z
 
   rabbitmq2:
     <<: *broker
@@ -59,7 +64,10 @@ services:
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/41-timeouts.conf:ro,z
+      - ./deploy/containers/engines/advanced.config:/etc/rabbitmq/advanced.config:ro,z
       - secrets-rabbitmq:/run/secrets:ro
       - rabbitmq2:/var/lib/rabbitmq
 
@@ -71,7 +79,10 @@ services:
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/41-timeouts.conf:ro,z
+      - ./deploy/containers/engines/advanced.config:/etc/rabbitmq/advanced.config:ro,z
       - secrets-rabbitmq:/run/secrets:ro
       - rabbitmq3:/var/lib/rabbitmq
 

@@ -26,6 +26,7 @@ x-etcd: &etcd
       --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://$$HOSTNAME:2379
       --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$$HOSTNAME:2380
       --initial-cluster etcd1=http://etcd1:2380,etcd2=http://etcd2:2380,etcd3=http://etcd3:2380
+  env_file: deploy/containers/engines/etcd.env
   mem_limit: 512m
   networks: [etcd]
 
@@ -67,6 +68,7 @@ services:
     command: [start-patroni]
     dns_opt: ["timeout:1", "attempts:1"]
     networks: [database, etcd]
+    volumes: ["./deploy/containers/engines/patroni.json:/etc/quorate/patroni.json:ro,z"]
     stop_signal: SIGTERM
     depends_on:
       etcd2: {condition: service_started}

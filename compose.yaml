@@ -136,6 +136,7 @@ services:
     networks: [control, nodes]
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
+      - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z
       - secrets-rabbitmq:/run/secrets:ro
       - rabbitmq:/var/lib/rabbitmq
     healthcheck: &broker-health

@@ -10,6 +10,7 @@ readonly POSTGRES_MOUNT=/var/lib/postgresql
 # Sized for Quorate alone; see docs/sizing.md. compose.yaml has the same values.
 readonly ERLANG_TUNING='+S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0'
 readonly POSTGRES_TUNING=(-c shared_buffers=32MB -c jit=off)
+ENGINE_SETTINGS=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../deploy/containers/engines # a lab has its own, for its lease
 readonly APT_LOCK_SECONDS_MAX=300
 
 # Installs Debian packages whose file is missing, and says so.
@@ -88,6 +89,7 @@ rabbitmq_environment() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
     "RABBITMQ_MNESIA_BASE=$1/mnesia" "RABBITMQ_LOG_BASE=$1/log" "RABBITMQ_CONFIG_FILE=$1/rabbitmq" \
     "RABBITMQ_ENABLED_PLUGINS_FILE=$1/plugins" "RABBITMQ_CONF_ENV_FILE=$1/no-such-file" "RABBITMQ_PID_FILE=$1/pid" \
     "RABBITMQ_FEATURE_FLAGS_FILE=$1/feature_flags" "RABBITMQ_GENERATED_CONFIG_DIR=$1/generated" "RABBITMQ_SCHEMA_DIR=$1/schema" \
+    "RABBITMQ_ADVANCED_CONFIG_FILE=$1/advanced.config" "$(grep -v '^#' "$ENGINE_SETTINGS/rabbitmq-cluster.env")" \
     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$ERLANG_TUNING +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 2 \
 -kernel inet_dist_use_interface {127,0,0,1}"
 }
@@ -106,13 +108,15 @@ start_rabbitmq() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME MEMBER...]
   printf '[].\n' >"$dir/plugins"
   printf '%s\n' 'loopback_users = none' 'log.console = false' 'collect_statistics_interval = 60000' >"$dir/rabbitmq.conf"
   echo 'max_message_size = 134217728' >>"$dir/rabbitmq.conf" # the default of 3.10; tests send oversized messages
+  cat "$ENGINE_SETTINGS/rabbitmq.conf" >>"$dir/rabbitmq.conf"
   if [[ -n ${QUORATE_RABBITMQ_DENY_DEPRECATED:-} && $(rabbitmq_programs "$dir") != "$DEBIAN_RABBITMQ_PROGRAMS" ]]; then
     # The defaults of RabbitMQ 4.3.
     printf 'deprecated_features.permit.%s = false\n' transient_nonexcl_queues global_qos >>"$dir/rabbitmq.conf"
   fi
   if (($# > 5)); then
+    cp "$ENGINE_SETTINGS/advanced.config" "$dir"
     {
-      echo 'net_ticktime = 6' # by default a broker that hangs keeps its consumers' messages for a minute
+      cat "$ENGINE_SETTINGS/rabbitmq-cluster.conf"
       echo 'cluster_formation.peer_discovery_backend = classic_config'
       for member in "${@:6}"; do echo "cluster_formation.classic_config.nodes.$((++count)) = $member@localhost"; done
     } >>"$dir/rabbitmq.conf"

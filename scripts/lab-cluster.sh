@@ -245,9 +245,22 @@ broker_arguments() { # NAME
   [[ -z $number ]] || { echo "$1"; brokers; }
 }
 
+# Writes the settings that quorate init would choose for the lab's lease. They depend on it only where the engines are replicated.
+write_engine_settings() {
+  local program=$CLI_PROGRAM
+  mkdir -p "$DIR/engines"
+  cp "$ENGINE_SETTINGS"/* "$DIR/engines"
+  [[ $BROKERS != 1 && -n $TTL$CONFIG && $TTL != "$TOKEN_GENERATED" ]] || return 0
+  [[ -z ${QUORATE_LAB_PROGRAMS:-} ]] || program=$QUORATE_LAB_PROGRAMS/quorate
+  "$program" node engine-settings "$DIR/cluster.conf" "$DIR/engines" ${TTL:+--ttl "$TTL"} >&2 ||
+    say "lab: $program wrote no engine settings; using those for a lease of $TOKEN_GENERATED ms"
+}
+
 # Starts a broker and does not wait for it.
 rabbitmq_start() { # NAME
   local arguments RABBITMQ_ALSO_AT=''
+  # shellcheck disable=SC2034 # read by start_rabbitmq
+  local ENGINE_SETTINGS=$DIR/engines
   [[ -z $NETWORK ]] || RABBITMQ_ALSO_AT=$(control_address)
   mapfile -t arguments < <(broker_arguments "$1")
   mkdir -p "$DIR/$1/home"

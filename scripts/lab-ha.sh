@@ -22,18 +22,19 @@ port_of() { # NAME
 }
 
 # HOST:PORT of one kind of server on all machines, separated by commas.
-ha_addresses() { # postgres|etcd
+ha_addresses() { # KIND
   local machine
   for machine in "${MACHINES[@]}"; do echo "127.0.0.1:$(port_of "$1$machine")"; done | paste -sd,
 }
 
 etcd_start() { # NUMBER
-  local client peer members machine
+  local client peer members machine settings
+  mapfile -t settings < <(grep -v '^#' "$DIR/engines/etcd.env")
   client=http://127.0.0.1:$(port_of "etcd$1") peer=http://127.0.0.1:$(port_of "etcdpeer$1")
   members=$(for machine in "${MACHINES[@]}"; do echo "etcd$machine=http://127.0.0.1:$(port_of "etcdpeer$machine")"; done | paste -sd,)
-  spawn "etcd$1" "$DIR/log/etcd$1.log" env "QUORATE_LAB_ID=$LAB_ID" etcd --name "etcd$1" --data-dir "$DIR/etcd$1" \
+  spawn "etcd$1" "$DIR/log/etcd$1.log" env "QUORATE_LAB_ID=$LAB_ID" "${settings[@]}" etcd --name "etcd$1" --data-dir "$DIR/etcd$1" \
     --listen-client-urls "$client" --advertise-client-urls "$client" --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" \
-    --initial-cluster "$members" --initial-cluster-token "$LAB_ID" --heartbeat-interval 200 --election-timeout 2000
+    --initial-cluster "$members" --initial-cluster-token "$LAB_ID"
 }
 
 # Debian's Patroni supports Debian's PostgreSQL but not the newer one that QUORATE_ENGINES can select.
@@ -44,17 +45,10 @@ patroni_configuration() { # NUMBER
 scope: lab
 name: postgres$1
 restapi: {listen: "$api", connect_address: "$api"}
-etcd3: {hosts: "$(ha_addresses etcd)"}
+etcd3: {hosts: "127.0.0.1:$(port_of "etcd$1")", use_proxies: true}
 watchdog: {mode: "off"}
 bootstrap:
-  dcs:
-    ttl: 20
-    loop_wait: 2
-    retry_timeout: 9
-    primary_start_timeout: 0
-    synchronous_mode: true
-    synchronous_mode_strict: true
-    postgresql: {use_pg_rewind: true, parameters: {max_connections: 300, wal_sender_timeout: 10s}}
+  dcs: $(tr -d '\n' <"$DIR/engines/patroni.json")
   initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
 postgresql:
   listen: "$server"

@@ -8,17 +8,18 @@ namespace Quorate.Cli.Repair;
 internal sealed class DatabaseRepair(string node, CancellationToken cancellation) : IEngineRepair
 {
     /// <summary>PostgreSQL's wal_keep_size under Patroni. The primary may no longer have older records.</summary>
-    private const long KeptBytes = 128 * MachineChecks.Megabyte;
+    private const long KeptBytes = EngineSettings.WalKeptMegabytes * MachineChecks.Megabyte;
     private const long RebuildBytesMin = 256 * MachineChecks.Megabyte;
     private const long PrimaryBytesMin = 64 * MachineChecks.Megabyte;
 
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StaleWait = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan HandOverInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan SettingsInterval = TimeSpan.FromMinutes(1);
 
     private (long Position, long Megabytes) _progress;
     private Stopwatch? _sinceHandOver;
-    private bool _hasSettings;
+    private Stopwatch? _sinceSettings;
 
     public EngineUnit Unit => EngineUnit.Database;
 
@@ -63,6 +64,12 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
             return Diagnosis.Working;
         }
 
+        // Patroni uses only the local etcd member. Without it, a restart changes nothing and a copy cannot begin.
+        if (!local.IsManaged && !await new EtcdCluster(node, cancellation).WorksAsync())
+        {
+            return new("is not managed, because etcd does not work there");
+        }
+
         DatabaseProbe? primary = await FindPrimaryAsync();
         if (mayChange && primary is null)
         {
@@ -89,10 +96,11 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
     private async Task MaintainAsync(DatabaseProbe local)
     {
         PatroniCluster patroni = new(MachineStore.Cluster(), node, cancellation);
-        if (!_hasSettings)
+        // Only the primary's server decides, because the servers' leases differ while an operator changes them.
+        if (local.IsLeader && !(_sinceSettings?.Elapsed < SettingsInterval))
         {
-            await patroni.AddMissingSettingsAsync();
-            _hasSettings = true;
+            _sinceSettings = Stopwatch.StartNew();
+            await patroni.UpdateSettingsAsync(new(MachineFiles.Lease(MachineStore.ReadOrEmpty)));
         }
 
         // A primary with a full disk can refuse every write and still keep the leader key.

@@ -28,7 +28,7 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
 
     public static EngineUnit Broker { get; } = new(
         "broker", "RabbitMQ", "quorate-rabbitmq", "/var/lib/quorate-rabbitmq/data", [RabbitCluster.Server],
-        ["/etc/quorate/rabbitmq/environment", "/etc/quorate/rabbitmq/rabbitmq.conf"]);
+        ["/etc/quorate/rabbitmq/environment", "/etc/quorate/rabbitmq/rabbitmq.conf", EngineFiles.BrokerAdvancedFile]);
 
     /// <summary>True from <see cref="StopAsync"/> to <see cref="StartAsync"/>. A unit that an operator stopped is not repaired.</summary>
     public bool IsSuspended => File.Exists(SuspendedFile);

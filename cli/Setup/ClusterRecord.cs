@@ -33,6 +33,9 @@ internal sealed partial record ClusterRecord
     /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>
     public int? PostgresVersion { get; init; }
 
+    /// <summary>The lease on the server that admitted the latest member. Only a machine that is still joining uses it.</summary>
+    public int? LeaseMilliseconds { get; init; }
+
     /// <summary>The URL of an existing broker; null if the servers run one.</summary>
     public string? Broker { get; init; }
 

@@ -5,39 +5,27 @@ namespace Quorate.Cli.Setup;
 /// <summary>Generates the configuration of a server's private etcd, Patroni and RabbitMQ instances.</summary>
 internal static class EngineFiles
 {
+    public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
+
     private const string Authority = InstalledCluster.AuthorityFile;
     private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
     private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
     private const string RabbitDirectory = "/etc/quorate/rabbitmq";
     private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
 
-    // Strict mode is set when a standby joins, because it blocks every commit until then.
-    private const string Bootstrap = """
-        bootstrap:
-          dcs:
-            ttl: 20
-            loop_wait: 2
-            retry_timeout: 9
-            primary_start_timeout: 0
-            synchronous_mode: true
-            postgresql: {use_pg_rewind: true, parameters: {max_connections: 300, wal_sender_timeout: 10s, max_slot_wal_keep_size: 4GB}}
-          initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
-
-        """;
-
-    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate) =>
+    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings) =>
     [
         new(EtcdCertificate, certificate, "etcd"),
-        new("/etc/quorate/etcd/environment", Etcd(cluster, machine.Node)),
+        new("/etc/quorate/etcd/environment", Etcd(cluster, machine.Node, settings)),
         new(PostgresCertificate, certificate, "postgres"),
         // Only init may create a database. A server that lost its data must copy it from the primary.
         new(
             PatroniCluster.ConfigurationFile,
-            Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap : ""),
+            Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
             "postgres"),
     ];
 
-    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string certificate)
+    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings)
     {
         string node = machine.Node;
         string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
@@ -61,10 +49,10 @@ internal static class EngineFiles
                 ssl_options.keyfile = {RabbitCertificate}
                 ssl_options.verify = verify_none
                 cluster_partition_handling = pause_minority
-                net_ticktime = 6
+                {settings.BrokerTick}
                 # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
                 disk_free_limit.absolute = 0
-                raft.wal_max_size_bytes = 33554432
+                {EngineSettings.RaftLimit}
                 # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
                 log.channel.level = critical
                 log.connection.level = error
@@ -77,6 +65,18 @@ internal static class EngineFiles
                 """),
         ];
     }
+
+    /// <summary>Nothing if the file is an operator's: 0.2.0 named it, but did not write it.</summary>
+    public static GeneratedFile[] BrokerAdvanced(string existing, EngineSettings settings) =>
+        existing.Length == 0 || existing.StartsWith(EngineSettings.AdvancedNotice, StringComparison.Ordinal)
+            ? [new(BrokerAdvancedFile, settings.BrokerAdvanced)] : [];
+
+    private static string Bootstrap(EngineSettings settings) => $$"""
+        bootstrap:
+          dcs: {{PatroniSettings.Initial(settings).ToJsonString()}}
+          initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
+
+        """;
 
     private static string RabbitEnvironment(string node)
     {
@@ -92,17 +92,17 @@ internal static class EngineFiles
             RABBITMQ_CONF_ENV_FILE={RabbitDirectory}/rabbitmq-env.conf
             RABBITMQ_CONFIG_FILE={RabbitDirectory}/rabbitmq.conf
             RABBITMQ_CONFIG_FILES={RabbitDirectory}/conf.d
-            RABBITMQ_ADVANCED_CONFIG_FILE={RabbitDirectory}/advanced.config
+            RABBITMQ_ADVANCED_CONFIG_FILE={BrokerAdvancedFile}
             RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
             RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
             RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
             RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2"
-            RABBITMQ_CTL_ERL_ARGS="{Distribution} -kernel net_ticktime 6 +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
+            RABBITMQ_CTL_ERL_ARGS="{Distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
 
             """;
     }
 
-    private static string Etcd(ClusterRecord cluster, string node) => $"""
+    private static string Etcd(ClusterRecord cluster, string node, EngineSettings settings) => $"""
         {MachineFiles.Notice}
         ETCD_NAME={node}
         ETCD_DATA_DIR=/var/lib/quorate-etcd
@@ -120,9 +120,7 @@ internal static class EngineFiles
         ETCD_PEER_CERT_FILE={EtcdCertificate}
         ETCD_PEER_KEY_FILE={EtcdCertificate}
         ETCD_AUTO_COMPACTION_RETENTION=1
-        ETCD_HEARTBEAT_INTERVAL=200
-        ETCD_ELECTION_TIMEOUT=2000
-        ETCD_PRE_VOTE=true
+        {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
         ETCD_LOGGER=zap
         ETCD_LOG_LEVEL=error
@@ -148,7 +146,9 @@ internal static class EngineFiles
             ctl: {cacert: {{Authority}}, certfile: {{PostgresCertificate}}}
             etcd3:
               protocol: https
-              hosts: "{{string.Join(',', cluster.JoinedServers().Select(server => $"{server}:{Ports.Etcd}"))}}"
+              # Only the local member, so that no request waits for a lost machine.
+              hosts: "{{node}}:{{Ports.Etcd}}"
+              use_proxies: true
               cacert: {{Authority}}
               cert: {{PostgresCertificate}}
               key: {{PostgresCertificate}}

@@ -22,6 +22,9 @@ internal static class MachineFiles
         string node = machine.Node;
         Member member = cluster.Get(node);
         string certificate = read(MachineStore.CertificateFile);
+        // A joining server starts its engines before it fetches cluster.conf.
+        EngineSettings settings = new(machine.IsComplete || cluster.LeaseMilliseconds is not { } lease
+            ? Lease(read) : TimeSpan.FromMilliseconds(lease));
         return
         [
             new(InstalledCluster.AuthorityFile, cluster.Authority),
@@ -33,10 +36,14 @@ internal static class MachineFiles
             DropIn(cluster, node, "node", $"Quorate__Node={node}", $"Quorate__QuorumUrls={Urls(cluster, node, Ports.Quorum)}"),
             DropIn(cluster, node, "rmtab", $"Quorate__Node={node}"),
             .. cluster.IsServer(node) ? OfServer(cluster, node, certificate, read(TokensFile)) : [],
-            .. cluster.RunsDatabase(node) ? EngineFiles.Database(cluster, machine, certificate) : [],
-            .. cluster.RunsBroker(node) ? EngineFiles.Broker(cluster, machine, certificate) : [],
+            .. cluster.RunsDatabase(node) ? EngineFiles.Database(cluster, machine, certificate, settings) : [],
+            .. cluster.RunsBroker(node) ? EngineFiles.Broker(cluster, machine, certificate, settings) : [],
+            .. cluster.RunsBroker(node) ? EngineFiles.BrokerAdvanced(read(EngineFiles.BrokerAdvancedFile), settings) : [],
         ];
     }
+
+    public static TimeSpan Lease(Func<string, string> read) =>
+        EngineSettings.LeaseOf(read(MachineStore.ClusterConf), read("/etc/quorate/environment"));
 
     public static string DropInOf(string unit) => $"/etc/systemd/system/quorate-{unit}.service.d/10-setup.conf";
 

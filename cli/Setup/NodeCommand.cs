@@ -16,7 +16,7 @@ internal static class NodeCommand
     public static Command Create() =>
         new("node", "Manage the machines of a cluster that quorate init created.")
         {
-            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(),
+            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(), WriteEngineSettings(),
         };
 
     public static JoinToken IssueToken(int seconds)
@@ -107,6 +107,25 @@ internal static class NodeCommand
     {
         Command command = new("repair", "For quorate-repair.service: check and repair this server's engines.") { Hidden = true };
         command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => RepairService.RunAsync(cancellation)));
+        return command;
+    }
+
+    private static Command WriteEngineSettings()
+    {
+        Argument<string> configuration = new("FILE") { Description = "cluster.conf." };
+        Argument<string> directory = new("DIRECTORY") { Description = "Receives the files." };
+        Option<int?> ttl = new("--ttl") { Description = "Overrides the file's lease.", HelpName = "MS" };
+        Command command = new("engine-settings", "Write the engine settings that suit a lease.") { configuration, directory, ttl };
+        command.Hidden = true;
+        command.SetAction((parsed, cancellation) => SetupSteps.ReportAsync(async () =>
+        {
+            EngineSettings settings = new(parsed.GetValue(ttl) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds)
+                : EngineSettings.LeaseOf(await File.ReadAllTextAsync(parsed.GetRequiredValue(configuration), cancellation), ""));
+            foreach ((string name, string text) in settings.Files())
+            {
+                await File.WriteAllTextAsync(Path.Combine(parsed.GetRequiredValue(directory), name), text, cancellation);
+            }
+        }));
         return command;
     }
 

@@ -18,6 +18,19 @@ internal static class NodeList
 
     public static bool Contains(string text, string node) => Read(text).Nodes.Any(known => known.Name.Value == node);
 
+    /// <summary>Null if the file has no token, or is unusable.</summary>
+    public static TimeSpan? FindToken(string text)
+    {
+        try
+        {
+            return Read(text).Quorum.Token;
+        }
+        catch (SetupException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Adds a node without a vote, so that quorum does not depend on it before it is online.</summary>
     public static string Add(string text, string node) => Contains(text, node) ? text : Edit(text, cluster =>
     {

@@ -56,13 +56,12 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         }
     }
 
-    /// <summary>Adds the settings that a cluster of an earlier release lacks. A value that an operator has set is kept.</summary>
-    public async Task AddMissingSettingsAsync()
+    /// <summary>Brings the dynamic configuration up to date, which restarts nothing. A value that an operator has set is kept.</summary>
+    public async Task UpdateSettingsAsync(EngineSettings settings)
     {
-        JsonNode settings = await CallAsync(HttpMethod.Get, "config", null);
-        if ((settings["primary_start_timeout"] ?? settings["master_start_timeout"]) is null)
+        if (PatroniSettings.Changes(await CallAsync(HttpMethod.Get, "config", null), settings) is { } changes)
         {
-            await CallAsync(HttpMethod.Patch, "config", new() { ["primary_start_timeout"] = 0 });
+            await CallAsync(HttpMethod.Patch, "config", changes);
         }
     }
 

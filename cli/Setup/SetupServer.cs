@@ -52,7 +52,9 @@ internal static class SetupServer
                 Preflight.Require(role.IsServer ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, cancellation)] : []);
                 return new() { Role = role, Time = DateTimeOffset.UtcNow, CanAdopt = true };
             case SetupRequest.Join:
-                cluster = await new ServerPeers(cancellation).ChangeAsync(newest => newest.Admit(request.Node, request.Secret, self));
+                int lease = (int)MachineFiles.Lease(MachineStore.ReadOrEmpty).TotalMilliseconds;
+                cluster = await new ServerPeers(cancellation).ChangeAsync(
+                    newest => newest.Admit(request.Node, request.Secret, self) with { LeaseMilliseconds = lease });
                 await BrokerAccounts.ImportAsync(cluster, cancellation);
                 return new() { Cluster = cluster.For(request.Node) };
             case SetupRequest.CheckDatabase:

@@ -7,7 +7,7 @@ public sealed class When_the_database_is_checked
     private const long Megabyte = MachineChecks.Megabyte;
 
     private static readonly DatabaseProbe Primary =
-        new(PostgresState.Primary) { IsManaged = true, IsLeader = true, Position = 500 * Megabyte, Version = 15 };
+        new(PostgresState.Primary) { IsManaged = true, IsLeader = true, Position = 1500 * Megabyte, Version = 15 };
 
     private static readonly DatabaseProbe Stale = new(PostgresState.Detached) { IsManaged = true, Position = 340 * Megabyte, Version = 15 };
 
@@ -18,7 +18,7 @@ public sealed class When_the_database_is_checked
     [Fact]
     public void A_standby_that_is_close_behind_is_restarted_first()
     {
-        Diagnosis diagnosis = Diagnose(Stale with { Position = 499 * Megabyte }, Primary);
+        Diagnosis diagnosis = Diagnose(Stale with { Position = 1499 * Megabyte }, Primary);
 
         Assert.Equal((Remedy.Restart, Remedy.Rebuild), (diagnosis.First, diagnosis.Second));
     }

@@ -1,17 +1,21 @@
 """Sends commands throughout a run, and remembers those that the cluster acknowledged."""
 
+import contextlib
 import itertools
 import threading
 import time
 import uuid
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from api import SCHEDULER_PORT, Api, Unavailable
 from layout import MOVED_SERVICE, NAMES, TOGGLED_SERVICE
+from shell import Failure
 from testbed import Testbed
 
 PAUSE_SECONDS = 1
+HURRIED_PAUSE_SECONDS = 0.05
 WAIT_SECONDS = 3
+FIRST_SUCCESS_SECONDS_MAX = 30
 COMMANDS_PER_RELOCATION = 15
 PAGE_ROWS = 1000
 
@@ -24,6 +28,9 @@ class Client:
         self.relocation_targets: Sequence[str] = NAMES
         self._machines = list(testbed.machines.values())
         self._api = api
+        self._hurried_at: Sequence[str] = ()
+        self._successes: list[float] = []
+        self._has_hurried = threading.Event()
         self._is_stopped = threading.Event()
         self._thread = threading.Thread(target=self._send_all, daemon=True)
         self._thread.start()
@@ -31,6 +38,21 @@ class Client:
     def stop(self) -> None:
         self._is_stopped.set()
         self._thread.join()
+
+    @contextlib.contextmanager
+    def hurrying(self, schedulers: Sequence[str]) -> Iterator[list[float]]:
+        """Sends commands in a tight loop, to these machines only. The list gets the times of the beginning, each success and the end."""
+        self._has_hurried.clear()
+        self._hurried_at = schedulers
+        try:
+            if not self._has_hurried.wait(FIRST_SUCCESS_SECONDS_MAX):
+                raise Failure(f"no command succeeds within {FIRST_SUCCESS_SECONDS_MAX} s")
+            successes = self._successes = [time.time()]
+            yield successes
+            self._successes = []
+            successes.append(time.time())
+        finally:
+            self._hurried_at = ()
 
     def audit(self) -> tuple[list[str], list[str]]:
         """Returns the acknowledged commands that are unknown or have another result, and those with no result yet."""
@@ -47,11 +69,14 @@ class Client:
         prefix = uuid.uuid4().hex[:8]
         schedulers, toggles = itertools.cycle(self._machines), itertools.cycle(("disable", "enable"))
         machine = next(schedulers)
-        while not self._is_stopped.wait(PAUSE_SECONDS):
+        while not self._is_stopped.wait(HURRIED_PAUSE_SECONDS if self._hurried_at else PAUSE_SECONDS):
+            hurried_at = self._hurried_at
+            while hurried_at and machine.name not in hurried_at:
+                machine = next(schedulers)
             self.sent += 1
             body = {"requestId": f"{prefix}-{self.sent}"}
             relocations, remainder = divmod(self.sent, COMMANDS_PER_RELOCATION)
-            if remainder == 0:
+            if remainder == 0 and not hurried_at:
                 targets = self.relocation_targets
                 path, body["node"] = f"{MOVED_SERVICE}/relocate", targets[relocations % len(targets)]
                 machine = next(schedulers)
@@ -67,5 +92,8 @@ class Client:
                 self.acknowledged[body["requestId"]] = answer["code"] if status == 200 else None
             if status == 200 and answer["code"] == 0:
                 self.last_success_sent_at = sent_at
+                if hurried_at:
+                    self._successes.append(time.time())
+                    self._has_hurried.set()
             elif status not in (200, 409):
                 machine = next(schedulers)

@@ -4,6 +4,7 @@ from collections.abc import Callable
 from functools import partial
 
 import network
+import witness
 from engines import ENGINES, Engine, write_wal
 from layout import NAMES
 from machine import Machine
@@ -16,10 +17,15 @@ LOW_DISK_BYTES = 30 << 20
 MEMBER_EXPIRY_SECONDS = 25  # Patroni's ttl and a loop
 
 
-def power_loss(scene: Scene, role: str | None = None) -> None:
+def power_loss(scene: Scene, role: str | None = None, has_leaders: bool = False) -> None:
     victim = scene.victim(role)
+    if has_leaders:
+        scene.gather_leaders(victim)
+        scene.judge.expect_service()
+    lost_at = witness.now()
     victim.lose_power()
     scene.judge.expect_service([victim.name])
+    scene.judge.check_first_start(lost_at)
     scene.hold(0, 10)
     victim.restore_power()
 

@@ -1,11 +1,13 @@
-"""Fixed incidents, each of which a cluster of release 0.2.0 did not survive."""
+"""The incidents that can be played by name. Those defined here are ones that a cluster of release 0.2.0 did not survive."""
 
 import re
 from collections.abc import Iterable
 from dataclasses import replace
+from functools import partial
 
 import faults
 import network
+import planned
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, SHARED_MOUNT, STEADY_SERVICES
 from scene import Scene, others
@@ -92,5 +94,9 @@ INCIDENTS: dict[str, Fault] = {
     "stale-standby": stale_standby,
     "two-return": two_return,
     "low-disk": low_disk,
+    "leader-loss": partial(faults.power_loss, has_leaders=True),
+    "planned-reboot": planned.reboot,
+    "planned-drain": planned.drain,
+    "planned-refresh": planned.refresh,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }

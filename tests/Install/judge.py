@@ -1,8 +1,9 @@
 """Judges the cluster from outside. Every wait also checks the rules that always hold."""
 
 import contextlib
+import itertools
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
 from api import Api, Unavailable
@@ -23,6 +24,8 @@ COSTLY_POLL_SECONDS = 5
 class Bounds:
     takeover_seconds: float
     repair_seconds: float
+    first_start_seconds: float | None
+    pause_seconds: float | None
 
 
 class Judge:
@@ -95,6 +98,17 @@ class Judge:
         self.expect("doctor", self._doctor_findings, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
         self.expect("results", self._unanswered_commands, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
 
+    def check_first_start(self, lost_at: int) -> None:
+        if (seconds := self.witness.first_start_after(lost_at)) is not None:
+            self._check_time("first start after the loss", seconds, self.bounds.first_start_seconds)
+        elif self.bounds.first_start_seconds is not None:
+            self.report("first start after the loss: no service started")
+
+    def check_pause(self, successes: Sequence[float]) -> None:
+        began, ended = max(itertools.pairwise(successes), key=lambda gap: gap[1] - gap[0])
+        say(f"  {len(successes) - 2} commands succeeded; the longest pause began at {time.strftime('%H:%M:%S', time.localtime(began))}")
+        self._check_time("longest pause of commands", ended - began, self.bounds.pause_seconds)
+
     def audit_after_failure(self) -> None:
         self._read_witness()
         self._unanswered_commands()
@@ -105,6 +119,11 @@ class Judge:
             search = f"journalctl --merge --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
             if found := machine.attempt(search).stdout:
                 self.report(f"lost commits: {machine.name} logged {found.splitlines()[0]}")
+
+    def _check_time(self, figure: str, seconds: float, bound: float | None) -> None:
+        say(f"  {figure}: {seconds:.2f} s")
+        if bound is not None and seconds > bound:
+            self.report(f"{figure}: {seconds:.2f} s, which is more than {bound:g} s")
 
     def _read_witness(self) -> None:
         for violation in self.witness.read(self._touched, self._excused):
@@ -117,7 +136,7 @@ class Judge:
     def _missing_redundancy(self) -> str | None:
         if defect := self._missing_service(()) or self.redundancy.engines() or self.redundancy.nodes_and_services():
             return defect
-        if defect := self.redundancy.brokers():
+        if defect := self.redundancy.slots() or self.redundancy.brokers():
             self.hold(COSTLY_POLL_SECONDS)
         return defect
 

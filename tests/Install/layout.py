@@ -1,9 +1,14 @@
 """The names, addresses and directories of the test cluster."""
 
 import os
+import re
 from pathlib import Path
 
-PROJECT = "quorate-installed-test"
+# Clusters with different projects and subnets can run side by side.
+DEFAULT_PROJECT = "quorate-installed-test"
+PROJECT = os.environ.get("QUORATE_INSTALL_PROJECT", DEFAULT_PROJECT)
+if not re.fullmatch(r"quorate-[a-z0-9-]+", PROJECT):
+    raise SystemExit("QUORATE_INSTALL_PROJECT must be quorate-NAME, in lowercase letters, digits and hyphens")
 SUBNET = os.environ.get("QUORATE_INSTALL_SUBNET", "10.213.8")
 DOMAIN = "cluster.test"
 GATEWAY = f"{SUBNET}.1"
@@ -13,7 +18,7 @@ FENCE_PORT = 2376
 WEBHOOK_PORT = 8099
 
 # Outside the checkout, so that any checkout can attach to kept machines.
-STATE = Path("/var/lib") / PROJECT
+STATE = Path("/var/lib") / (PROJECT if PROJECT == DEFAULT_PROJECT else f"{DEFAULT_PROJECT}.{PROJECT}")
 SHARED = STATE / "shared"
 SHARED_MOUNT = "/srv/shared"
 

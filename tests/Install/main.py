@@ -1,7 +1,6 @@
 """Installs the package on three machines, injects faults, and judges the cluster from outside. Needs root and Docker."""
 
 import argparse
-import fcntl
 import os
 import random
 import signal
@@ -36,6 +35,8 @@ def parse_arguments() -> argparse.Namespace:
     judged.add_argument("--role", choices=ROLES, help="the machine that faults touch (default: random)")
     judged.add_argument("--takeover-seconds", type=float, default=120, metavar="S", help="the bound during a fault (default: 120)")
     judged.add_argument("--repair-seconds", type=float, default=300, metavar="S", help="the bound after a fault (default: 300)")
+    judged.add_argument("--first-start-seconds", type=float, metavar="S", help="the bound from a power loss to a start (default: none)")
+    judged.add_argument("--pause-seconds", type=float, metavar="S", help="the bound on a pause during planned work (default: none)")
     judged.add_argument("--keep", action="store_true", help="leave the machines running")
     judged.add_argument("--reuse", action="store_true", help="use kept machines, and keep them")
     parser = argparse.ArgumentParser(prog="./test --installed", description=__doc__)
@@ -55,7 +56,7 @@ def parse_arguments() -> argparse.Namespace:
 
 def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | None) -> bool:
     began = time.time()
-    judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds))
+    judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds, options.first_start_seconds, options.pause_seconds))
     storm = Storm(judge, options.seed, options.role)
     say(f"seed {options.seed}")
     try:
@@ -130,11 +131,7 @@ def main() -> int:
         raise Failure("run this as root")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     OUTPUT.mkdir(parents=True, exist_ok=True)
-    with open(f"/run/lock/{PROJECT}", "w") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise Failure("another run is using the machines") from None
+    with testbed.lock():
         if options.action == "down":
             testbed.remove()
         elif options.action == "update":

@@ -2,10 +2,10 @@
 
 from pathlib import Path
 
-from layout import ADDRESSES
+from layout import ADDRESSES, PROJECT
 from shell import Failure, run
 
-TABLE = "ip quorate_installed_test"
+TABLE = f"ip {PROJECT.replace('-', '_')}"
 
 
 def drop(name: str, *, sent: bool = True, received: bool = True, dns: bool = True) -> None:

@@ -2,13 +2,17 @@
 
 import json
 from collections.abc import Iterable
+from typing import Any
 
 from api import ETCD_PORT, PATRONI_PORT, Api, Unavailable
+from engines import PSQL
 from layout import NAMES, WITNESS_SERVICES
 from machine import Machine
 from testbed import Testbed
 
-ROLES = ("primary", "synchronous standby", "other")
+# If only one standby is synchronous, as in release 0.2.0, it is "standby".
+ROLES = ("primary", "standby", "other")
+SYNCHRONOUS_STATES = ("sync", "quorum")
 TOOL_SECONDS_MAX = 45
 
 
@@ -27,7 +31,7 @@ class Redundancy:
         return None
 
     def roles(self) -> dict[str, Machine]:
-        """The machine of each of ROLES. Raises Unavailable unless all three stream."""
+        """The machine of each of ROLES. Raises Unavailable unless both standbys stream, and as many are synchronous as configured."""
         primary = self.primary()
         if primary is None:
             raise Unavailable("there is no primary")
@@ -36,9 +40,9 @@ class Redundancy:
         standbys = [name for name in NAMES if name != primary.name]
         if missing := [name for name in standbys if name not in streams]:
             raise Unavailable(f"no standby streams on {', '.join(missing)}")
-        standbys.sort(key=lambda name: streams[name] not in ("sync", "quorum"))
-        if streams[standbys[0]] not in ("sync", "quorum"):
-            raise Unavailable("no standby is synchronous")
+        standbys.sort(key=lambda name: streams[name] not in SYNCHRONOUS_STATES)
+        if lagging := [name for name in standbys[: self._synchronous_count(primary)] if streams[name] not in SYNCHRONOUS_STATES]:
+            raise Unavailable(f"the standby on {', '.join(lagging)} is not synchronous")
         return dict(zip(ROLES, (primary, *(self._machines[name] for name in standbys)), strict=True))
 
     def engines(self) -> str | None:
@@ -69,8 +73,8 @@ class Redundancy:
             if self._api.request(machine, PATRONI_PORT, "/health")[0] != 200:
                 return f"PostgreSQL on {machine.name} is not running"
             roles = [member["role"] for member in self._api.request(machine, PATRONI_PORT, "/cluster")[1].get("members", [])]
-            if not {"sync_standby", "quorum_standby"} & set(roles):
-                return "Patroni has no synchronous standby to promote"
+            if roles.count("sync_standby") + roles.count("quorum_standby") < self._synchronous_count(machine):
+                return f"Patroni has too few synchronous standbys to promote: {roles}"
         except Unavailable as error:
             return str(error)
         return None
@@ -90,6 +94,21 @@ class Redundancy:
                 return f"{service['name']} is {service['state']}: {service['reason']}"
         return None
 
+    def slots(self) -> str | None:
+        """A replication slot that Patroni no longer manages would keep WAL until the disk is full."""
+        try:
+            if self._settings(self._machines[NAMES[0]]).get("postgresql", {}).get("use_slots", True):
+                return None
+        except Unavailable as error:
+            return str(error)
+        for machine in self._machines.values():
+            result = machine.attempt(f"cd /; {PSQL} --command 'select slot_name from pg_replication_slots'")
+            if result.returncode != 0:
+                return f"psql fails on {machine.name}"
+            if result.stdout.split():
+                return f"PostgreSQL on {machine.name} still has the replication slots {result.stdout.split()}"
+        return None
+
     def brokers(self) -> str | None:
         """Costs several seconds of CPU time."""
         machine = self._machines[NAMES[0]]
@@ -105,3 +124,12 @@ class Redundancy:
             if not isinstance(queue["online"], list) or len(queue["online"]) != len(NAMES):
                 return f"the online members of the queue {queue['name']} are {queue['online']}"
         return None if shared else "there are no shared quorum queues"
+
+    def _settings(self, machine: Machine) -> Any:
+        status, settings = self._api.request(machine, PATRONI_PORT, "/config")
+        if status != 200:
+            raise Unavailable(f"Patroni on {machine.name} cannot read its settings")
+        return settings
+
+    def _synchronous_count(self, machine: Machine) -> int:
+        return max(1, int(self._settings(machine).get("synchronous_node_count", 1)))

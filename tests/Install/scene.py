@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 from random import Random
 
+import leaders
 from judge import Judge
 from layout import NAMES
 from machine import Machine
@@ -26,6 +27,10 @@ class Scene:
         say(f"  on {machine.name} ({role})")
         self.judge.touch(machine.name)
         return machine
+
+    def gather_leaders(self, machine: Machine) -> None:
+        queues = leaders.gather(self.judge.api, self.testbed.machines, machine)
+        say(f"  it leads etcd and {queues} queues")
 
     def hold(self, shortest: int, longest: int) -> None:
         seconds = self.random.randint(shortest, longest)

@@ -4,8 +4,10 @@ import subprocess
 import time
 from pathlib import Path
 
+from layout import DEFAULT_PROJECT, PROJECT
+
 ROOT = Path(__file__).resolve().parents[2]
-OUTPUT = ROOT / ".build/install"
+OUTPUT = ROOT / ".build/install" / ("" if PROJECT == DEFAULT_PROJECT else PROJECT)
 COMMAND_SECONDS_MAX = 120
 
 

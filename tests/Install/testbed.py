@@ -1,6 +1,7 @@
 """The three machines and what surrounds them: network, name server, fence device and webhook."""
 
 import contextlib
+import fcntl
 import os
 import shutil
 import signal
@@ -8,7 +9,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -70,6 +71,16 @@ class Testbed:
                     machine.restart_if_exited()
                 except (Failure, OSError) as error:
                     say(f"cannot restart {machine.name}: {error}")
+
+
+@contextlib.contextmanager
+def lock() -> Iterator[None]:
+    with open(f"/run/lock/{PROJECT}", "w") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise Failure("another run is using the machines") from None
+        yield
 
 
 def create(image: str) -> None:

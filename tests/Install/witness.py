@@ -16,6 +16,11 @@ class Record(NamedTuple):
     service: str
 
 
+def now() -> int:
+    """The clock of the records, in nanoseconds."""
+    return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
+
+
 class Witness:
     def __init__(self) -> None:
         self.interruptions = 0
@@ -27,9 +32,14 @@ class Witness:
     def node_of(self, service: str) -> str | None:
         """Where the service ran at the last `read`."""
         record = self._last_alive.get(service)
-        if record is None or time.clock_gettime_ns(time.CLOCK_BOOTTIME) - record.at > SILENCE_NANOSECONDS_MAX:
+        if record is None or now() - record.at > SILENCE_NANOSECONDS_MAX:
             return None
         return record.node if self._owners.get(service) == record.node else None
+
+    def first_start_after(self, instant: int) -> float | None:
+        """Seconds until one of the steady services started, as of the last `read`."""
+        starts = [start.at for service in STEADY_SERVICES for start in self._starts[service] if start.at > instant]
+        return (min(starts) - instant) / 1e9 if starts else None
 
     def read(self, touched: Collection[str], excused: Collection[str]) -> list[str]:
         """Returns the violations in the new records. Services may stop on the `touched` machines, and the `excused` ones anywhere."""

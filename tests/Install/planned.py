@@ -1,0 +1,56 @@
+"""Planned work on one server. No node may be lost or fenced, and commands must continue."""
+
+import contextlib
+import time
+from collections.abc import Iterator
+
+import faults
+import journal
+from installation import operate
+from machine import Machine
+from scene import Scene, others
+
+DRAIN_SECONDS_MAX = 120
+QUEUE_HANDOVER_SECONDS = 5
+ENGINE_FILES = "/etc/quorate/etcd/environment /usr/bin/patroni /etc/quorate/rabbitmq/rabbitmq.conf"
+
+
+def reboot(scene: Scene) -> None:
+    with _planned_work(scene) as server:
+        faults.reboot(scene, server)
+
+
+def drain(scene: Scene) -> None:
+    judge = scene.judge
+    with _planned_work(scene) as server:
+        operate(server, f"quorate drain {server.name} --wait {DRAIN_SECONDS_MAX}")
+        judge.expect_service([server.name])
+        judge.expect(
+            "hand-over", lambda: None if judge.redundancy.primary(others(server)) else f"{server.name} still has the primary",
+            judge.bounds.takeover_seconds, poll=0.5)
+        judge.hold(QUEUE_HANDOVER_SECONDS)
+        operate(server, f"quorate undrain {server.name}")
+
+
+def refresh(scene: Scene) -> None:
+    with _planned_work(scene) as server:
+        server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
+        operate(server, "quorate node refresh --restart")
+
+
+@contextlib.contextmanager
+def _planned_work(scene: Scene) -> Iterator[Machine]:
+    """The pause is measured until redundancy is back, because a returning engine can also block commands."""
+    judge, server, began = scene.judge, scene.victim(), time.time()
+    scene.gather_leaders(server)
+    fences = scene.testbed.fence_device.fences
+    with judge.client.hurrying(others(server)) as successes:
+        yield server
+        judge.expect_service()
+        judge.expect_redundancy()
+    judge.check_pause(successes)
+    log = journal.read(scene.testbed.machines.values(), began, "quorate-quorum")
+    if nodes := journal.ended_nodes(log, "lost", "fenced"):
+        judge.report(f"planned work: {', '.join(nodes)} was lost or fenced")
+    if scene.testbed.fence_device.fences > fences:
+        judge.report("planned work: the fence device switched a machine off")

@@ -2,6 +2,7 @@
 """Runs Quorate and Pacemaker on the same workload: idle cost, status, relocation and failover. See docs/performance.md."""
 
 import argparse
+import os
 import random
 import statistics
 import time
@@ -10,42 +11,35 @@ from collections import defaultdict
 from contextlib import ExitStack
 from functools import partial
 
-from harness.console import Figures, begin, parser_for, positive, print_figures, print_medians
+from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, print_medians, run_main
+from harness.installed import Installed, installed
 from harness.pacemaker import Pacemaker
-from harness.processes import HARNESS, cpu_seconds, memory_mb, run, wait_for
+from harness.processes import HARNESS, memory_mb, run
 from harness.quorate import Quorate
+from harness.usage import Cluster, Meter, memory_totals, print_programs
 from harness.workload import CHECK_SECONDS, MOVED, workload
 
-Cluster = Quorate | Pacemaker
 COMMAND_SAMPLES = 7
-
-
-def is_placed(cluster: Cluster) -> bool:
-    owners = cluster.work.owners()
-    return MOVED in owners and all(owners.get(service) == cluster.victim for service in cluster.work.services)
+SETTLE_SECONDS = 2
+# The Pacemaker node that is compared with each of Quorate's.
+PACEMAKER_ROLES = {"primary": "coordinator", "standby": "member", "other": "member", "node": "member"}
+LOSSES = {"primary": "primary lost", "standby": "first standby lost", "other": "second standby lost", "node": "node lost"}
 
 
 def measure_idle(clusters: dict[str, Cluster], seconds: int) -> dict[str, Figures]:
     """All clusters share one interval, so that other activity on the machine affects them equally."""
-    before = {name: (cpu_seconds(cluster.pids()), cluster.work.checks(), time.monotonic()) for name, cluster in clusters.items()}
+    meters = {name: Meter(cluster) for name, cluster in clusters.items()}
     time.sleep(seconds)
     figures = {}
-    for name, cluster in clusters.items():
-        used, checks, began = before[name]
-        after, elapsed = cpu_seconds(cluster.pids()), time.monotonic() - began
-        cpu = {program: 100 * (total - used.get(program, 0)) / elapsed for program, total in after.items()}
-        memory = memory_mb(cluster.pids())
-        print_figures(f"{name}, % of a core", {program: share for program, share in cpu.items() if share > 0})
-        print_figures(f"{name}, MB", {program: size for program, size in memory.items() if size > 5})
-        figures[name] = {
-            "idle CPU (% of a core)": sum(cpu.values()),
-            "memory (MB)": sum(memory.values()),
-            "status checks per second": (cluster.work.checks() - checks) / elapsed,
-        }
+    for name, usage in [(name, meter.read()) for name, meter in meters.items()]:
+        figures[name] = {"idle CPU (% of a core)": sum(usage.cpu.values())} | memory_totals(clusters[name]) | usage.rates
+        print_figures(name, figures[name])
+        print_programs("  % of a core", usage.cpu, least=0.05)
+        print_programs("  MB", memory_mb(clusters[name].pids()), least=2)
     return figures
 
 
-def measure_operations(cluster: Cluster, placed_at: float) -> Figures:
+def measure_commands(cluster: Cluster) -> Figures:
     work = cluster.work
     status = timeit.repeat(cluster.status, number=1, repeat=COMMAND_SAMPLES)
     relocations = []
@@ -53,52 +47,84 @@ def measure_operations(cluster: Cluster, placed_at: float) -> Figures:
         target = next(node for node in work.nodes if node not in (cluster.victim, work.owners()[MOVED]))
         relocations += work.time_starts([MOVED], partial(cluster.relocate, target))
         time.sleep(0.5)
-    if any(at > placed_at and service != MOVED for at, _, service in work.starts()):
-        raise SystemExit("bench: a healthy service was restarted, so the run does not count")
-    time.sleep(random.uniform(0, work.token / 5000))  # a node can die at any point between two heartbeats
-    failover = work.time_starts(work.services, cluster.kill_victim)
-    return {
-        "status (s)": statistics.median(status),
-        "relocate (s)": statistics.median(relocations),
-        "node killed to first start (s)": min(failover),
-        "node killed to last start (s)": max(failover),
-    }
+    return {"status (s)": statistics.median(status), "relocate (s)": statistics.median(relocations)}
 
 
-def run_once(options: argparse.Namespace) -> dict[str, Figures]:
+def measure_loss(name: str, cluster: Cluster, role: str) -> list[float]:
+    work = cluster.work
+    cluster.prepare_loss(role)
+    time.sleep(SETTLE_SECONDS + random.uniform(0, work.token / 5000))  # a node can die at any point between two heartbeats
+    if not work.is_placed(cluster.victim):
+        raise SystemExit(f"bench: a healthy service left {cluster.victim}, so the run does not count")
+    load = os.getloadavg()[0]
+    starts = work.time_starts(work.services, cluster.lose_victim)
+    figures = {"first start (s)": min(starts), "last start (s)": max(starts), "load average before": load}
+    print_figures(f"{name} loses {cluster.victim} ({role})", figures)
+    return starts
+
+
+def measure_losses(name: str, cluster: Cluster, roles: list[str], results: list[Figures]) -> None:
+    """Adds the figures of every role to each of the runs."""
+    own_roles = {role: PACEMAKER_ROLES[role] if isinstance(cluster, Pacemaker) else role for role in roles}
+    is_whole = True
+    for figures in results:
+        for own_role in dict.fromkeys(own_roles.values()):
+            if not is_whole and not isinstance(cluster, Quorate):
+                cluster.restore_victim()
+            starts, is_whole = measure_loss(name, cluster, own_role), False
+            for role in (role for role in roles if own_roles[role] == own_role):
+                figures |= {f"{LOSSES[role]}, first start (s)": min(starts), f"{LOSSES[role]}, last start (s)": max(starts)}
+
+
+def measure_clusters(options: argparse.Namespace, runs: int) -> dict[str, list[Figures]]:
+    """All runs use the same clusters."""
+    roles = options.lose if options.layout == "installed" else ["node"]
     new_workload = partial(workload, 3, options.services, options.token, options.keep)
     with ExitStack() as peer, ExitStack() as own:
         clusters: dict[str, Cluster] = {}
-        if options.only != "pacemaker":
+        if options.only != "pacemaker" and options.layout == "installed":
+            cluster = clusters["Quorate"] = own.enter_context(installed(options))
+            cluster.choose_victim(roles[0])
+        elif options.only != "pacemaker":
             clusters["Quorate"] = Quorate(own, own.enter_context(new_workload()), options.programs)
+            clusters["Quorate"].prepare_loss(roles[0])
         warm_at = time.monotonic() + options.warm_up
         if options.only != "quorate":
             run(HARNESS / "install")
             clusters["Pacemaker"] = Pacemaker(peer, peer.enter_context(new_workload()))
-        wait_for("the initial placement", lambda: all(map(is_placed, clusters.values())), seconds=600)
+            clusters["Pacemaker"].prepare_loss(PACEMAKER_ROLES[roles[0]])
         placed_at = time.time()
         time.sleep(max(warm_at - time.monotonic(), min(options.warm_up, CHECK_SECONDS)))
-        figures = measure_idle(clusters, options.idle)
-        for name, cluster in clusters.items():
-            figures[name] |= measure_operations(cluster, placed_at)
-            print_figures(name, figures[name])
+        idle = [measure_idle(clusters, options.idle) for _ in range(runs)]
+        results = {name: [figures[name] for figures in idle] for name in clusters}
+        for name, measured in clusters.items():
+            for figures in results[name]:
+                commands = measure_commands(measured)
+                print_figures(name, commands)
+                figures |= commands
+            if any(at > placed_at and service != MOVED for at, _, service in measured.work.starts()):
+                raise SystemExit("bench: a healthy service was restarted, so the run does not count")
+            measure_losses(name, measured, roles, results[name])
             own.close()  # Pacemaker is timed with the machine to itself
-    return figures
+    return results
 
 
 def main() -> None:
-    parser = parser_for(__doc__, services=100)
-    parser.add_argument("--runs", type=positive, default=3, help="runs, each on new clusters")
+    parser = parser_for(__doc__, services=100, accepts_package=True)
+    parser.add_argument("--layout", choices=["installed", "lab"], default="installed", help="lab: nodes that run no engine")
+    add_release(parser)
+    parser.add_argument("--runs", type=positive, default=3, help="runs; in the lab, each has new clusters")
+    parser.add_argument("--lose", nargs="+", choices=Installed.roles, default=list(Installed.roles), help="the machines that a run loses")
     parser.add_argument("--warm-up", type=positive, default=45, help="seconds before the idle measurement")
-    parser.add_argument("--idle", type=positive, default=2 * CHECK_SECONDS, help="seconds of the idle measurement")
+    parser.add_argument("--idle", type=positive, default=2 * CHECK_SECONDS, help="seconds of each idle measurement")
     parser.add_argument("--only", choices=["quorate", "pacemaker"], help="measure one of the two")
-    options = begin(parser)
-    results = defaultdict(list)
-    for _ in range(options.runs):
-        for name, figures in run_once(options).items():
-            results[name].append(figures)
+    options = begin(parser, accepts_package=parser.parse_args().layout == "installed")
+    results: dict[str, list[Figures]] = defaultdict(list)
+    for runs in [options.runs] if options.layout == "installed" else [1] * options.runs:
+        for name, figures in measure_clusters(options, runs).items():
+            results[name] += figures
     print_medians(results)
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

@@ -1,119 +1,107 @@
 #!/usr/bin/env python3
-"""Saturates all cores and the disk beside a cluster. Exits with 1 if a node loses its lease or a service restarts."""
+"""Leaves an installed cluster idle, saturates all cores and its disks, and leaves it idle again.
 
-import mmap
-import multiprocessing
-import os
-import re
+Exits with 1 if a service stops, a node is lost or fenced, or memory grows by more than 10%. See docs/performance.md.
+"""
+
+import argparse
+import statistics
 import time
-from collections.abc import Callable
-from contextlib import ExitStack, suppress
-from functools import partial
-from pathlib import Path
 
-from harness.console import Figures, begin, parser_for, positive, print_figures
-from harness.processes import wait_for
-from harness.quorate import Quorate
-from harness.workload import workload
+from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, run_main
+from harness.disruptions import HARMFUL, Disruptions
+from harness.installed import Installed, installed
+from harness.processes import memory_mb
+from harness.saturation import Utilization, start_load, stop_load
+from harness.usage import Meter, memory_totals, print_programs
 
-FILE_BYTES_MAX = 256 << 20
-SPINNERS_PER_CORE = 2
-LEASE_EXPIRED = 1404
-FAILSAFE_ACTIVE = 1180
-
-
-def spin() -> None:
-    while True:
-        pass
+BASELINE_MINUTE = 10
+SATURATE_MINUTES = 30
+MEMORY_SAMPLES = 4
+GROWTH_MAX = 0.1
+SMALL_PROGRAM_MB = 10  # agents and helpers that come and go; they count only in the total
+TOTAL = "total"
 
 
-def write(path: Path, kilobytes: int) -> None:
-    """Direct I/O: copying to the page cache needs so much CPU that the disk would be idle most of the time."""
-    block = mmap.mmap(-1, kilobytes * 1024)
-    block.write(os.urandom(len(block)))
-    with open(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_DIRECT, 0o600), "wb", buffering=0) as file:
-        while True:
-            file.write(block)
-            os.fsync(file)
-            if file.tell() >= FILE_BYTES_MAX:
-                file.seek(0)
+def sleep_until(instant: float) -> None:
+    time.sleep(max(0, instant - time.monotonic()))
 
 
-def start_load(cleanup: ExitStack, load: Callable[[], None], nice: int) -> None:
-    def run() -> None:
-        # With autogrouping, Linux divides the CPU between sessions, and each of the lab's processes has its own.
-        os.setsid()
-        os.nice(nice)
-        with suppress(FileNotFoundError):
-            Path("/proc/self/autogroup").write_text(str(nice))
-        load()
-
-    process = multiprocessing.get_context("fork").Process(target=run, daemon=True)
-    process.start()
-    cleanup.callback(process.kill)
-
-
-class Utilization:
-    """The load of the whole machine since this object was created."""
-
-    def __init__(self, directory: Path) -> None:
-        device = directory.stat().st_dev
-        self._disk = Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
-        self._began, self._before = time.monotonic(), self._counters()
-
-    def read(self) -> Figures:
-        elapsed = time.monotonic() - self._began
-        return {name: (value - self._before[name]) / elapsed for name, value in self._counters().items()}
-
-    def _counters(self) -> Figures:
-        user, nice, system, _, _, irq, softirq, steal = map(int, Path("/proc/stat").read_text().split()[1:9])
-        scale = 100 / os.sysconf("SC_CLK_TCK") / multiprocessing.cpu_count()
-        counters = {"CPU busy (%)": (user + nice + system + irq + softirq + steal) * scale, "of which niced (%)": nice * scale}
-        if self._disk.exists():  # not on overlayfs or Btrfs
-            fields = self._disk.read_text().split()
-            counters |= {"disk busy (%)": int(fields[9]) / 10, "written (MB/s)": int(fields[6]) / 2048}
-        return counters
+def measure_minute(cluster: Installed, minute: int, ends_at: float) -> Figures:
+    """Prints the cost of a minute, and returns its mean memory by program."""
+    meter, samples = Meter(cluster), []
+    for left in reversed(range(MEMORY_SAMPLES)):
+        sleep_until(ends_at - left * 60 / MEMORY_SAMPLES)
+        samples.append(memory_mb(cluster.pids()))
+    usage = meter.read()
+    memory = {program: statistics.mean(sample.get(program, 0) for sample in samples) for program in set().union(*samples)}
+    print_programs(f"Minute {minute}, % of a core", usage.cpu | {TOTAL: sum(usage.cpu.values())}, least=0.05)
+    print_figures(f"Minute {minute}", usage.rates)
+    memory[TOTAL] = sum(memory.values())
+    print_programs(f"Minute {minute}, MB", memory, least=2)
+    return memory
 
 
-def count_events(cluster: Quorate, event: int) -> int:
-    return sum(len(re.findall(rf"\[{event}\]", log.read_text(errors="replace"))) for log in cluster.lab.glob("log/*.log"))
+def compare_memory(first: Figures, last: Figures, minutes: tuple[int, int]) -> list[str]:
+    """Prints a table, and returns the programs that grew too much."""
+    print(f"\n| Memory (MB) | Minute {minutes[0]} | Minute {minutes[1]} | Change |\n|---|---|---|---|")
+    grown = []
+    for program in sorted(first | last, key=lambda program: -last.get(program, 0)):
+        before, after = first.get(program, 0), last.get(program, 0)
+        if max(before, after) >= SMALL_PROGRAM_MB:
+            print(f"| {program} | {before:.0f} | {after:.0f} | {f'{after / before - 1:+.1%}' if before else 'new'} |")
+            if after > before * (1 + GROWTH_MAX):
+                grown.append(program)
+    return grown
 
 
-def incarnations(cluster: Quorate) -> set[str]:
-    return {node["incarnation"] for node in cluster.request("cluster")["nodes"] if node["state"] == "online"}
+def soak(cluster: Installed, options: argparse.Namespace) -> list[str]:
+    """Returns the failures."""
+    baseline = min(BASELINE_MINUTE, options.minutes - options.saturate_minutes - 1)
+    saturated = range(baseline + 2, baseline + 2 + options.saturate_minutes)
+    disruptions, began = Disruptions(cluster), time.monotonic()
+    memory: dict[int, Figures] = {}
+    loads: list[Figures] = []
+    for minute in range(1, options.minutes + 1):
+        if saturated and minute == saturated[0]:
+            start_load(cluster, options.nice, options.writers, options.write_kb)
+        utilization = Utilization(cluster)
+        if minute in (baseline, options.minutes):
+            memory[minute] = measure_minute(cluster, minute, began + 60 * minute)
+        sleep_until(began + 60 * minute)
+        load = utilization.read()
+        if minute in saturated:
+            loads.append(load)
+            if minute == saturated[-1]:
+                stop_load(cluster)
+        counts = disruptions.count()
+        print_figures(f"Minute {minute}, {'saturated' if minute in saturated else 'idle'}", load | memory_totals(cluster) | counts)
+    grown = compare_memory(memory[baseline], memory[options.minutes], (baseline, options.minutes))
+    if loads:
+        print_figures(f"\n{len(loads)} saturated minutes", {name: statistics.mean(load[name] for load in loads) for name in loads[0]})
+    print_figures("Total", counts)
+    failures = [f"{counts[name]:.0f} {name}" for name in HARMFUL if counts[name]]
+    return failures + [f"memory grew by more than {GROWTH_MAX:.0%}: {program}" for program in grown]
 
 
 def main() -> None:
-    parser = parser_for(__doc__, services=100)
-    parser.add_argument("--minutes", type=positive, default=30, help="duration")
+    parser = parser_for(__doc__, services=100, accepts_package=True)
+    add_release(parser)
+    parser.add_argument("--minutes", type=positive, default=60, help="duration")
+    parser.add_argument("--saturate-minutes", type=int, help=f"minutes of load; if not given, half of the run, up to {SATURATE_MINUTES}")
     parser.add_argument("--nice", type=int, default=0, help="nice value of the CPU load; the cluster runs at 0")
     parser.add_argument("--write-kb", type=positive, default=65536, help="kilobytes written before each fsync, a multiple of 4")
-    parser.add_argument("--writers", type=positive, default=2, help="processes that write to the cluster's disk")
-    options = begin(parser)
-    with workload(3, options.services, options.token, options.keep) as work, ExitStack() as cleanup:
-        cluster = Quorate(cleanup, work, options.programs)
-        wait_for("all services to start", lambda: len(work.owners()) > options.services)
-        members, starts = incarnations(cluster), len(work.starts())
-        for _ in range(SPINNERS_PER_CORE * multiprocessing.cpu_count()):
-            start_load(cleanup, spin, options.nice)
-        for number in range(options.writers):
-            file = work.directory / f"load{number}"
-            cleanup.callback(file.unlink, missing_ok=True)
-            start_load(cleanup, partial(write, file, options.write_kb), 0)
-        overall = Utilization(work.directory)
-        for minute in range(options.minutes):
-            recent = Utilization(work.directory)
-            time.sleep(60)
-            print_figures(f"Minute {minute + 1}", recent.read() | {"expired leases": count_events(cluster, LEASE_EXPIRED)})
-        faults: Figures = {
-            "expired leases": count_events(cluster, LEASE_EXPIRED),
-            "lost nodes": len(work.nodes) - len(members & incarnations(cluster)),
-            "restarted services": len(work.starts()) - starts,
-        }
-        print_figures("Total", overall.read() | faults | {"failsafe periods": count_events(cluster, FAILSAFE_ACTIVE)})
-        if any(faults.values()):
-            raise SystemExit(f"bench: the cluster did not withstand the load; see {cluster.lab}/log")
+    parser.add_argument("--writers", type=positive, default=3, help="processes that write to the machines' disks")
+    options = begin(parser, accepts_package=True)
+    if options.saturate_minutes is None:
+        options.saturate_minutes = max(0, min(SATURATE_MINUTES, options.minutes // 2, options.minutes - 2))
+    if not 0 <= options.saturate_minutes <= options.minutes - 2:
+        parser.error("a run begins with at least two idle minutes; raise --minutes or lower --saturate-minutes")
+    with installed(options) as cluster:
+        cluster.start_services(None)
+        if failures := soak(cluster, options):
+            raise SystemExit("bench: " + "; ".join(failures))
 
 
 if __name__ == "__main__":
-    main()
+    run_main(main)

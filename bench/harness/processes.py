@@ -55,14 +55,14 @@ def cpu_seconds(roots: Iterable[int]) -> dict[str, float]:
     return _by_program(roots, "stat", lambda text: sum(map(int, text.rpartition(")")[2].split()[11:15])) / os.sysconf("SC_CLK_TCK"))
 
 
-def memory_mb(roots: Iterable[int]) -> dict[str, float]:
-    """Proportional set size by program."""
-    return _by_program(roots, "smaps_rollup", lambda text: int(text.partition("\nPss:")[2].split()[0]) / 1024)
+def memory_mb(roots: Iterable[int], field: str = "Pss") -> dict[str, float]:
+    """Proportional set size by program, or a part of it such as Pss_File."""
+    return _by_program(roots, "smaps_rollup", lambda text: int(text.partition(f"\n{field}:")[2].split()[0]) / 1024)
 
 
 def _by_program(roots: Iterable[int], file: str, parse: Callable[[str], float]) -> dict[str, float]:
     totals: dict[str, float] = defaultdict(float)
     for pid in family(roots):
-        with suppress(FileNotFoundError, ProcessLookupError):
+        with suppress(FileNotFoundError, ProcessLookupError, IndexError):  # the process has exited
             totals[Path(f"/proc/{pid}/comm").read_text().strip()] += parse(Path(f"/proc/{pid}/{file}").read_text())
     return totals

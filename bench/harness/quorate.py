@@ -8,7 +8,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
-from .processes import ROOT, run
+from .processes import ROOT, run, wait_for
 from .workload import CHECK_SECONDS, MOVED, Workload
 
 
@@ -24,7 +24,7 @@ class Quorate:
             "QUORATE_LAB_SET_QUORUM": f"Quorate__FenceAgentDirectories={work.directory}/fence",
         }
         file = work.directory / "cluster.conf"
-        file.write_text(self._configuration(prefer_victim=not simulated_nodes))
+        file.write_text(cluster_conf(work, 1, None if simulated_nodes else self.victim))
         cleanup.callback(run, ROOT / "lab", "down", "--dir", self.lab, env=self._environment)
         options = ["--no-nodes"] if simulated_nodes else []
         self._api = run(ROOT / "lab", "up", "--dir", self.lab, "--config", file, *options, env=self._environment).split()[-1]
@@ -48,20 +48,24 @@ class Quorate:
     def relocate(self, node: str) -> None:
         run(self._cli, "relocate", MOVED, "--node", node, env=self._environment)
 
-    def kill_victim(self) -> None:
+    def prepare_loss(self, _: str) -> None:
+        wait_for("the placement", lambda: self.work.is_placed(self.victim), seconds=600)
+
+    def lose_victim(self) -> None:
         os.kill(self.pids(f"init-{self.victim}")[0], signal.SIGKILL)
 
-    def _configuration(self, prefer_victim: bool) -> str:
-        lines = [f'<cluster name="bench" config_version="1"><totem token="{self.work.token}"/><clusternodes>']
-        for number, node in enumerate(self.work.nodes, 1):
-            fence = f'<fence><method name="power"><device name="switch" port="{node}"/></method></fence>'
-            lines.append(f'<clusternode name="{node}" nodeid="{number}">{fence}</clusternode>')
-        lines += [
-            '</clusternodes><fencedevices><fencedevice name="switch" agent="fence_bench"/></fencedevices><rm><failoverdomains>',
-            f'<failoverdomain name="victim"><failoverdomainnode name="{self.victim}"/></failoverdomain></failoverdomains>',
-        ]
-        for service in [*self.work.services, MOVED]:
-            domain = ' domain="victim"' if prefer_victim and service != MOVED else ""
-            check = f'<action name="status" depth="*" interval="{CHECK_SECONDS}"/>'
-            lines.append(f'<service name="{service}"{domain}><ocf agent="bench:Idle" name="{service}">{check}</ocf></service>')
-        return "\n".join([*lines, "</rm></cluster>"])
+
+def cluster_conf(work: Workload, version: int, preferred: str | None, has_services: bool = True) -> str:
+    lines = [f'<cluster name="bench" config_version="{version}"><totem token="{work.token}"/><clusternodes>']
+    for number, node in enumerate(work.nodes, 1):
+        fence = f'<fence><method name="power"><device name="switch" port="{node}"/></method></fence>'
+        lines.append(f'<clusternode name="{node}" nodeid="{number}">{fence}</clusternode>')
+    lines.append('</clusternodes><fencedevices><fencedevice name="switch" agent="fence_bench"/></fencedevices><rm>')
+    if preferred:
+        lines.append(f'<failoverdomains><failoverdomain name="victim"><failoverdomainnode name="{preferred}"/></failoverdomain>')
+        lines.append("</failoverdomains>")
+    for service in [*work.services, MOVED] if has_services else []:
+        domain = ' domain="victim"' if preferred and service != MOVED else ""
+        check = f'<action name="status" depth="*" interval="{CHECK_SECONDS}"/>'
+        lines.append(f'<service name="{service}"{domain}><ocf agent="bench:Idle" name="{service}">{check}</ocf></service>')
+    return "\n".join([*lines, "</rm></cluster>"])

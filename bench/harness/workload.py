@@ -23,6 +23,13 @@ class Workload:
     services: list[str]
     token: int
 
+    @staticmethod
+    def create(directory: Path, nodes: list[str], services: int, token: int) -> "Workload":
+        (directory / "running").mkdir(parents=True)
+        for name in "starts", "stops", "checks":
+            (directory / name).touch()
+        return Workload(directory, nodes, [f"s{n}" for n in range(services)], token)
+
     def starts(self) -> list[tuple[float, str, str]]:
         """Time, node and service of every start."""
         complete_lines = (self.directory / "starts").read_text().split("\n")[:-1]
@@ -30,6 +37,22 @@ class Workload:
 
     def owners(self) -> dict[str, str]:
         return {service: node for _, node, service in self.starts()}
+
+    def is_placed(self, node: str | None) -> bool:
+        """True if everything runs, and all of `services` on the node if one is given."""
+        running = {tuple(file.name.split("@")) for file in (self.directory / "running").iterdir()}
+        owners = self.owners()
+        if not all((service, owners.get(service)) in running for service in [*self.services, MOVED]):
+            return False
+        return node is None or all(owners[service] == node for service in self.services)
+
+    def forget(self, node: str) -> None:
+        """Nothing runs on a node that has lost power."""
+        for file in (self.directory / "running").glob(f"*@{node}"):
+            file.unlink()
+
+    def stops(self) -> int:
+        return (self.directory / "stops").stat().st_size
 
     def checks(self) -> int:
         return (self.directory / "checks").stat().st_size
@@ -42,8 +65,12 @@ class Workload:
         def delays() -> dict[str, float]:
             return {service: at - began for at, _, service in self.starts() if at > began}
 
-        wait_for(f"{len(services)} services to start", lambda: delays().keys() >= set(services), seconds=600, interval=0.5)
+        wait_for(f"{len(services)} services to start", lambda: delays().keys() >= set(services), seconds=600, interval=0.25)
         return [delay for service, delay in delays().items() if service in services]
+
+
+def agent_script(name: str, directory: str) -> str:
+    return (HARNESS / name).read_text().replace("@WORK@", directory)
 
 
 @contextmanager
@@ -52,13 +79,10 @@ def workload(nodes: int, services: int, token: int, keep: bool) -> Iterator[Work
     directory = Path(tempfile.mkdtemp(prefix="quorate-bench-", dir="/var/tmp"))
     directory.chmod(0o755)
     print(f"Working in {directory}", flush=True)
-    (directory / "running").mkdir()
-    (directory / "starts").touch()
-    (directory / "checks").touch()
     for source, target in ("resource-agent", directory / "ocf/bench/Idle"), ("fence-agent", directory / "fence/fence_bench"):
         target.parent.mkdir(parents=True)
-        target.write_text((HARNESS / source).read_text().replace("@WORK@", str(directory)))
+        target.write_text(agent_script(source, str(directory)))
         target.chmod(0o755)
-    yield Workload(directory, [f"n{n + 1}" for n in range(nodes)], [f"s{n}" for n in range(services)], token)
+    yield Workload.create(directory, [f"n{n + 1}" for n in range(nodes)], services, token)
     if not keep:
         shutil.rmtree(directory)

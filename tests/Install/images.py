@@ -5,6 +5,7 @@ from pathlib import Path
 from shell import OUTPUT, ROOT, Failure, attempt, run, say
 
 BUILD_SECONDS_MAX = 1800
+RELEASES = ("bookworm", "trixie")
 
 
 def machine_image(release: str) -> str:

@@ -31,15 +31,20 @@ def install_package(machine: Machine, path: str) -> None:
     machine.disk.sync()
 
 
-def install(testbed: Testbed, package: Path) -> None:
+def form_cluster(testbed: Testbed, package: Path, init_options: str) -> None:
     path = share(package)
     testbed.on_each(lambda machine: _prepare(machine, path))
     first, *others = testbed.machines.values()
-    join = re.search(r"quorate join \S+", operate(first, f"quorate init --nodes {','.join(NAMES)}"))
+    join = re.search(r"quorate join \S+", operate(first, f"quorate init {init_options}"))
     if not join:
         raise Failure("quorate init printed no join command")
     for machine in others:
         operate(machine, join[0])
+
+
+def install(testbed: Testbed, package: Path) -> None:
+    form_cluster(testbed, package, f"--nodes {','.join(NAMES)}")
+    first = testbed.machines[NAMES[0]]
     for service in WITNESS_SERVICES:
         first.run(f"quorate service add {service} recovery=relocate autostart=0")
         first.run(f"quorate resource add {service} quorate:Witness directory={SHARED_MOUNT}/witness")

@@ -53,6 +53,20 @@ class Machine:
     def is_running(self) -> bool:
         return self._pid != 0
 
+    @property
+    def pid(self) -> int:
+        """The host's id of the machine's first process."""
+        return self._pid
+
+    def pids(self) -> list[int]:
+        """The host's ids of all its processes."""
+        namespace, members = os.readlink(f"/proc/{self._pid}/ns/pid"), []
+        for pid in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError):
+                if os.readlink(f"/proc/{pid}/ns/pid") == namespace:
+                    members.append(int(pid))
+        return members
+
     def create(self, image: str) -> None:
         self.disk.create(image)
         run(

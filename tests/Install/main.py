@@ -29,7 +29,7 @@ def parse_arguments() -> argparse.Namespace:
     common = argparse.ArgumentParser(add_help=False)
     common.add_argument("--packages", type=Path, metavar="DIR", help="the output of scripts/package (default: build it)")
     judged = argparse.ArgumentParser(add_help=False, parents=[common])
-    judged.add_argument("--release", choices=("bookworm", "trixie"), default="bookworm", help="the Debian release (default: bookworm)")
+    judged.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     judged.add_argument("--seed", type=int, default=random.randrange(100_000), help="repeats the faults, but not their timing")
     judged.add_argument("--fence", action=argparse.BooleanOptionalAction, help="use fence devices (default: in half of a storm only)")
     judged.add_argument("--role", choices=ROLES, help="the machine that faults touch (default: random)")

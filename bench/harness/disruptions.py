@@ -1,0 +1,48 @@
+"""Counts what happens to an installed cluster that should be left undisturbed."""
+
+import time
+from contextlib import suppress
+
+import journal
+from api import ETCD_PORT, PATRONI_PORT, Unavailable
+
+from .console import Figures
+from .installed import Installed
+
+LEASE_EXPIRED = "Guard[1404]"
+FAILSAFE_ACTIVE = "[1180]"
+HARMFUL = "stopped services", "restarted services", "expired leases", "lost nodes", "fenced nodes"
+
+
+class Disruptions:
+    def __init__(self, cluster: Installed) -> None:
+        self._cluster = cluster
+        self._began = time.time()
+        self._stops, self._starts = cluster.work.stops(), len(cluster.work.starts())
+        self._first_timeline, self._first_term = self._read_engines()
+
+    def count(self) -> Figures:
+        """Since this object was created."""
+        work = self._cluster.work
+        log = journal.read(self._cluster.machines.values(), self._began, "quorate-quorum", "quorate-node")
+        timeline, term = self._read_engines()
+        return {
+            "stopped services": work.stops() - self._stops,
+            "restarted services": len(work.starts()) - self._starts,
+            "expired leases": log.count(LEASE_EXPIRED),
+            "lost nodes": len(journal.ended_nodes(log, "lost")),
+            "fenced nodes": len(journal.ended_nodes(log, "fenced")),
+            "database failovers": timeline - self._first_timeline,
+            "etcd elections": term - self._first_term,
+            "failsafe entries": log.count(FAILSAFE_ACTIVE),
+        }
+
+    def _read_engines(self) -> tuple[float, float]:
+        """PostgreSQL's timeline and etcd's term; not a number if no machine responds."""
+        api, timelines, terms = self._cluster.api, [], []
+        for machine in self._cluster.machines.values():
+            with suppress(Unavailable, KeyError):
+                timelines.append(float(api.request(machine, PATRONI_PORT, "/patroni")[1]["timeline"]))
+            with suppress(Unavailable, KeyError):
+                terms.append(float(api.request(machine, ETCD_PORT, "/v3/maintenance/status", {})[1]["raftTerm"]))
+        return max(timelines, default=float("nan")), max(terms, default=float("nan"))

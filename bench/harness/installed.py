@@ -1,0 +1,169 @@
+"""Quorate's package in the three containers of tests/Install, set up with init and join."""
+
+import argparse
+import os
+import re
+import signal
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+import images
+import installation
+import leaders
+import network
+import testbed
+from api import Api
+from layout import NAMES, SHARED, SHARED_MOUNT
+from machine import Machine
+from redundancy import ROLES, Redundancy
+from shell import Failure
+from testbed import Testbed
+
+from .processes import ROOT, run, wait_for
+from .quorate import cluster_conf
+from .workload import MOVED, Workload, agent_script
+
+REPAIR_SECONDS_MAX = 300
+FENCE_STATE = "/run/fence-agents"  # a quorum replica cannot write to the shared directory
+FLUSHES_FIELD = 15  # of /sys/block/*/stat
+
+
+class Installed:
+    roles: tuple[str, ...] = ROLES
+
+    def __init__(self, bed: Testbed, work: Workload) -> None:
+        self.work = work
+        self.machines = bed.machines
+        self.api = Api(bed)
+        self._redundancy = Redundancy(bed, self.api)
+        self._first = bed.machines[NAMES[0]]
+        self.victim = self._first.name
+        self._version = 1
+        self._await_redundancy()
+
+    def start_services(self, preferred: str | None) -> None:
+        """Also moves running services to the preferred node."""
+        self._version += 1
+        configuration = cluster_conf(self.work, self._version, preferred)
+        self._first.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=configuration)
+        wait_for("the placement", lambda: self.work.is_placed(preferred), seconds=900)
+        wait_for("all services to be reported as started", self._are_all_started, interval=0.5)
+
+    def pids(self) -> list[int]:
+        """The processes of all quorate-* units, which include the engines."""
+        members = []
+        for pid in (pid for machine in self.machines.values() for pid in machine.pids()):
+            with suppress(FileNotFoundError, ProcessLookupError):
+                if re.search(r"^0::.*/quorate-[^/]+\.service", Path(f"/proc/{pid}/cgroup").read_text(), re.MULTILINE):
+                    members.append(pid)
+        return members
+
+    def flushes(self) -> int:
+        """The flush requests that the three disks have completed."""
+        devices = [machine.disk.directory.stat().st_dev for machine in self.machines.values()]
+        files = [Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat") for device in devices]
+        return sum(int(file.read_text().split()[FLUSHES_FIELD]) for file in files)
+
+    def status(self) -> None:
+        self._quorate("status")
+
+    def relocate(self, node: str) -> None:
+        self._quorate("relocate", MOVED, "--node", node)
+
+    def choose_victim(self, role: str) -> None:
+        victim = self._redundancy.roles()[role].name
+        if victim != self.victim or not self.work.is_placed(victim):
+            self.victim = victim
+            self.start_services(victim)
+
+    def prepare_loss(self, role: str) -> None:
+        self.choose_victim(role)
+        roles = self._redundancy.roles()
+        leaders.gather(self.api, self.machines, roles["primary"])
+        wait_for("all services to be reported as started", self._are_all_started, interval=0.5)
+        if self._redundancy.roles()[role].name != self.victim:
+            raise SystemExit("bench: the database roles changed without a fault, so the run does not count")
+
+    def lose_victim(self) -> None:
+        """Its packets vanish and its processes stop. Its link stays up, so that the others get no reset and no ICMP error."""
+        network.drop(self.victim)
+        for pid in self.machines[self.victim].pids():
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGSTOP)
+
+    def restore_victim(self) -> None:
+        machine = self.machines[self.victim]
+        machine.lose_power()
+        self.work.forget(self.victim)
+        network.heal()
+        machine.restore_power()
+        self._await_redundancy()
+        wait_for("the failback", lambda: self.work.is_placed(self.victim), seconds=900)
+
+    def _await_redundancy(self) -> None:
+        deadline = time.monotonic() + REPAIR_SECONDS_MAX
+        while defect := self._redundancy.engines() or self._redundancy.nodes_and_services() or self._redundancy.brokers():
+            if time.monotonic() > deadline:
+                raise SystemExit(f"bench: the cluster is not redundant after {REPAIR_SECONDS_MAX} s: {defect}")
+            time.sleep(1)
+
+    def _are_all_started(self) -> bool:
+        cluster = self.api.get("/api/cluster")
+        return cluster["freshness"] == "fresh" and all(service["state"] == "started" for service in cluster["services"])
+
+    def _quorate(self, *arguments: str) -> None:
+        """Through nsenter, as for Pacemaker, because docker exec takes longer than the command."""
+        namespaces = f"--target={self._first.pid}", "--net", "--mount", "--pid", "--ipc", "--uts"
+        run("nsenter", *namespaces, "quorate", *arguments, env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin"})
+
+
+@contextmanager
+def installed(options: argparse.Namespace) -> Iterator[Installed]:
+    """A redundant cluster with fence devices and no services yet. Its journals are saved on request and after a failure."""
+    with testbed.lock(), _package(options.programs) as package:
+        try:
+            testbed.create(images.machine_image(options.release))
+            with _testbed(options.keep) as bed:
+                work = Workload.create(SHARED / "bench", list(NAMES), options.services, options.token)
+                bed.on_each(_install_agents)
+                bed.machines[NAMES[0]].run("cat >/root/cluster.conf", stdin=cluster_conf(work, 1, None, has_services=False))
+                installation.form_cluster(bed, package, "--config /root/cluster.conf")
+                yield Installed(bed, work)
+        finally:
+            testbed.remove()
+
+
+@contextmanager
+def _testbed(keep: bool) -> Iterator[Testbed]:
+    bed = Testbed()
+    try:
+        yield bed
+    except BaseException:
+        keep = True
+        raise
+    finally:
+        try:
+            if keep:
+                with suppress(Failure):
+                    bed.save_journals()
+        finally:
+            bed.close()
+
+
+@contextmanager
+def _package(directory: Path) -> Iterator[Path]:
+    if any(directory.glob("quorate_*.deb")):
+        yield images.package(directory)
+        return
+    with tempfile.TemporaryDirectory(prefix="quorate-bench-") as packages:
+        run(ROOT / "scripts/package", packages, "--published", directory, "--format", "deb")
+        yield images.package(Path(packages))
+
+
+def _install_agents(machine: Machine) -> None:
+    machine.await_boot()
+    machine.run("install -D /dev/stdin /usr/lib/ocf/resource.d/bench/Idle", stdin=agent_script("resource-agent", f"{SHARED_MOUNT}/bench"))
+    machine.run("install /dev/stdin /usr/sbin/fence_bench", stdin=agent_script("fence-agent", FENCE_STATE))

@@ -91,7 +91,7 @@ def main() -> None:
     parser.add_argument("--saturate-minutes", type=int, help=f"minutes of load; if not given, half of the run, up to {SATURATE_MINUTES}")
     parser.add_argument("--nice", type=int, default=0, help="nice value of the CPU load; the cluster runs at 0")
     parser.add_argument("--write-kb", type=positive, default=65536, help="kilobytes written before each fsync, a multiple of 4")
-    parser.add_argument("--writers", type=positive, default=3, help="processes that write to the machines' disks")
+    parser.add_argument("--writers", type=positive, default=9, help="processes that write to the machines' disks")
     options = begin(parser, accepts_package=True)
     if options.saturate_minutes is None:
         options.saturate_minutes = max(0, min(SATURATE_MINUTES, options.minutes // 2, options.minutes - 2))

@@ -38,9 +38,9 @@ internal sealed class EngineRestart(string node, SetupSteps steps, CancellationT
             return;
         }
 
-        if (isNeeded && engine is DatabaseRepair)
+        if (isNeeded)
         {
-            await new PatroniCluster(MachineStore.Cluster(), node, cancellation).TryHandOverAsync();
+            await new HandOver(node, cancellation).BeforeStopAsync(engine.Unit);
         }
 
         await engine.Unit.StopAsync(cancellation);

@@ -17,6 +17,7 @@ internal static class RepairService
         await using Engines engines = new(node, cancellation);
         EngineWatch[] watches = [.. engines.All.Select(engine => new EngineWatch(engine, node, cancellation))];
         MachineChecks machine = new(node, [.. engines.All.Select(engine => engine.Unit)], cancellation);
+        await using DrainWatch drain = new(node, cancellation);
 
         Task ReportAsync()
         {
@@ -30,6 +31,7 @@ internal static class RepairService
         Task[] loops =
         [
             .. watches.Select(watch => RepeatAsync(watch.CheckAsync, CheckInterval, cancellation)),
+            RepeatAsync(drain.CheckAsync, CheckInterval, cancellation),
             RepeatAsync(() => machine.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, cancellation),
             RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, cancellation),
         ];

@@ -22,6 +22,13 @@ internal static class DatabasePrograms
         (await PatroniCluster.FindProgramsAsync(version, cancellation))?.Directory
         ?? throw new SetupException($"PostgreSQL {version} is not installed");
 
+    /// <summary>Wraps a command so that it runs as the user postgres.</summary>
+    public static string[] AsOwner(params string[] command) =>
+    [
+        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "-i",
+        $"--chdir={Path.GetDirectoryName(EngineUnit.Database.Directory)}", "PATH=/usr/bin:/bin", .. command,
+    ];
+
     public static async Task SelectAsync(string directory, CancellationToken cancellation)
     {
         await SystemProgram.RunAsync(

@@ -79,7 +79,8 @@ internal sealed class DatabaseUpgrade(string node, CancellationToken cancellatio
         foreach (string directory in new[] { Data, Copy }.Where(HasTemporaryServer))
         {
             await SystemProgram.TryRunAsync(
-                AsOwner($"{PatroniCluster.ProgramsLink}/pg_ctl", "stop", "--pgdata", directory, "--mode=fast"), cancellation);
+                DatabasePrograms.AsOwner($"{PatroniCluster.ProgramsLink}/pg_ctl", "stop", "--pgdata", directory, "--mode=fast"),
+                cancellation);
         }
 
         await SystemProgram.RunAsync(Path.Exists(Data) ? ["rm", "-rf", Copy] : ["mv", Copy, Data], cancellation);
@@ -96,12 +97,6 @@ internal sealed class DatabaseUpgrade(string node, CancellationToken cancellatio
 
     private static bool HasTemporaryServer(string directory) =>
         MachineStore.ReadOrEmpty($"{directory}/postmaster.pid").Contains(TemporaryPort, StringComparison.Ordinal);
-
-    private static string[] AsOwner(params string[] command) =>
-    [
-        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "-i", $"--chdir={Home}", "PATH=/usr/bin:/bin",
-        .. command,
-    ];
 
     private async Task RunAsync(SetupSteps steps)
     {
@@ -149,5 +144,6 @@ internal sealed class DatabaseUpgrade(string node, CancellationToken cancellatio
         Task.WhenAll(MachineStore.Cluster().JoinedServers()
             .Select(server => DatabaseProbe.ReadAsync(MachineStore.Cluster(), server, cancellation)));
 
-    private Task<string> AsOwnerAsync(params string[] command) => SystemProgram.RunAsync(AsOwner(command), cancellation);
+    private Task<string> AsOwnerAsync(params string[] command) =>
+        SystemProgram.RunAsync(DatabasePrograms.AsOwner(command), cancellation);
 }

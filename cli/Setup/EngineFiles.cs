@@ -165,7 +165,7 @@ internal static class EngineFiles
                 superuser: {username: postgres, password: "{{secrets.For("postgres")}}", {{Verified}}}
                 replication: {username: replicator, password: "{{secrets.For("replicator")}}", {{Verified}}}
               parameters:
-                unix_socket_directories: /run/quorate-postgresql
+                unix_socket_directories: {{PatroniCluster.SocketDirectory}}
                 log_checkpoints: "off"
                 log_min_error_statement: panic
                 ssl: "on"

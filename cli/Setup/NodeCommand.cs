@@ -16,7 +16,7 @@ internal static class NodeCommand
     public static Command Create() =>
         new("node", "Manage the machines of a cluster that quorate init created.")
         {
-            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(), WriteEngineSettings(),
+            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(), BeforeStop(), WriteEngineSettings(),
         };
 
     public static JoinToken IssueToken(int seconds)
@@ -107,6 +107,19 @@ internal static class NodeCommand
     {
         Command command = new("repair", "For quorate-repair.service: check and repair this server's engines.") { Hidden = true };
         command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => RepairService.RunAsync(cancellation)));
+        return command;
+    }
+
+    private static Command BeforeStop()
+    {
+        EngineUnit[] units = [EngineUnit.Etcd, EngineUnit.Database, EngineUnit.Broker];
+        Argument<string> kind = new Argument<string>("ENGINE").AcceptOnlyFromAmong([.. units.Select(unit => unit.Kind)]);
+        Command command = new("hand-over", "For the engines' units: prepare for a stop.") { kind };
+        command.Hidden = true;
+        // Quorate suspends a unit that it stops itself. It has then handed over already, or the engine does not work.
+        command.SetAction((parsed, cancellation) => SetupSteps.ReportAsync(() =>
+            units.Single(unit => unit.Kind == parsed.GetValue(kind)) is { IsSuspended: false } stopping
+                ? new HandOver(MachineStore.State().Node, cancellation).BeforeStopAsync(stopping) : Task.CompletedTask));
         return command;
     }
 

@@ -16,11 +16,13 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
 
     public const string ConfigurationFile = "/etc/quorate/postgresql/patroni.yaml";
 
+    public const string SocketDirectory = "/run/quorate-postgresql";
+
     private const string Writer = "quorate_writer";
     private const int VersionsSearched = 30;
 
-    public static string WriterConnection(ClusterRecord cluster) =>
-        cluster.RequireSecrets().Database ?? Connection(cluster, string.Join(',', cluster.Servers), "quorate", Writer);
+    public static string WriterConnection(ClusterRecord cluster, string? server = null) =>
+        cluster.RequireSecrets().Database ?? Connection(cluster, server ?? string.Join(',', cluster.Servers), "quorate", Writer);
 
     public static string SuperuserConnection(ClusterRecord cluster, string server) => Connection(cluster, server, "postgres", "postgres");
 
@@ -65,7 +67,7 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         }
     }
 
-    /// <summary>Switches over to the synchronous standby. False if this server is not the primary, or has no such standby.</summary>
+    /// <summary>Switches over to a synchronous standby. False if this server is not the primary, or has no such standby.</summary>
     public async Task<bool> TryHandOverAsync()
     {
         JsonNode[] members = EngineApi.Items((await CallAsync(HttpMethod.Get, "cluster", null))["members"]);

@@ -46,6 +46,9 @@ public sealed class PostgresDatabase : IDatabase
     /// <summary>The hosts of the connection string.</summary>
     public IReadOnlyList<string> Hosts => _primary.Hosts;
 
+    /// <inheritdoc cref="PrimaryLocator.LastPrimary"/>
+    internal PostgresHost? LastPrimary => _primary.LastPrimary;
+
     /// <inheritdoc/>
     public long Sessions => _pool.Sessions;
 

@@ -5,54 +5,125 @@ using Npgsql;
 
 namespace Quorate.Hosting.Database;
 
-/// <summary>Probes the role of one of several PostgreSQL servers, on a connection of its own.</summary>
-internal sealed class PostgresHost(string setting, string name) : IAsyncDisposable
+/// <summary>Keeps probing the role of one of several PostgreSQL servers, on a connection of its own.</summary>
+internal sealed class PostgresHost : IAsyncDisposable
 {
-    private const int ProbeIntervalMilliseconds = 1000;
-
     /// <summary>A WAL file name begins with the timeline, which grows with each promotion. No row on a standby.</summary>
-    private const string Query = """
-        SELECT system_identifier, CAST(CAST('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8) AS bit(32)) AS bigint)
-        FROM pg_control_system() WHERE NOT pg_is_in_recovery()
+    private const string TimelineQuery = """
+        SELECT CAST(CAST('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8) AS bit(32)) AS bigint) WHERE NOT pg_is_in_recovery()
         """;
 
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PrimaryInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StandbyInterval = TimeSpan.FromSeconds(2);
+
+    /// <summary>Shorter than the command timeout, so that Npgsql sends no cancel request.</summary>
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
+
     private static readonly PostgresLimits Limits =
-        new(ConnectionsMax: 1, ConnectSeconds: 2, CommandSeconds: 2) { ApplicationName = "quorate probe" };
+        new(ConnectionsMax: 1, ConnectSeconds: 2, CommandSeconds: 4) { ApplicationName = "quorate probe" };
 
-    private readonly NpgsqlDataSource _source = NpgsqlDataSource.Create(Limits.ConnectionString(setting, name));
-    private Task? _probe;
-    private long _probedAt;
+    private readonly SessionSockets _sockets = new();
+    private readonly SemaphoreSlim _hurry = new(0, 1);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly NpgsqlDataSource _source;
+    private Task _probing = Task.CompletedTask;
+    private volatile Role? _last;
+    private volatile int _silenceMilliseconds;
+    private long _system;
 
-    public string Name => name;
-
-    /// <summary>The result of the last completed probe; null before the first.</summary>
-    public Role? Last { get; private set; }
-
-    /// <summary>Starts a probe unless one is in progress or recent. Not thread-safe.</summary>
-    public Task RefreshAsync()
+    public PostgresHost(string setting, string name)
     {
-        if (_probe is null || (_probe.IsCompleted && Environment.TickCount64 - _probedAt >= ProbeIntervalMilliseconds))
-        {
-            _probe = Task.Run(ProbeAsync);
-        }
-        return _probe;
+        Name = name;
+        Address = name.Contains(':') && !name.EndsWith(']') ? name : $"{name}:{new NpgsqlConnectionStringBuilder(setting).Port}";
+        _source = new NpgsqlDataSourceBuilder(Limits.ConnectionString(setting, name))
+            .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), InitializeAsync)
+            .Build();
     }
 
-    public ValueTask DisposeAsync() => _source.DisposeAsync();
+    public string Name { get; }
 
-    private async Task ProbeAsync()
+    /// <summary>The name with its port.</summary>
+    public string Address { get; }
+
+    /// <summary>The result of the last completed probe; null before the first.</summary>
+    public Role? Last => _last;
+
+    /// <summary>The time since the last response, once a probe is overdue. A pause of this process does not count.</summary>
+    public TimeSpan Silence => TimeSpan.FromMilliseconds(_silenceMilliseconds);
+
+    /// <param name="review">Called after each probe and while one is overdue. Returns true while the primary is missing.</param>
+    public void Start(Func<bool> review) => _probing = Task.Run(() => RunAsync(review));
+
+    /// <summary>Ends the pause before the next probe. Not thread-safe.</summary>
+    public void Hurry()
+    {
+        if (_hurry.CurrentCount == 0)
+        {
+            _hurry.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        _sockets.Close();
+        await _probing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _source.DisposeAsync();
+    }
+
+    private async Task RunAsync(Func<bool> review)
+    {
+        for (TimeSpan paused = TimeSpan.Zero; ;)
+        {
+            Task<Role> probe = ProbeAsync();
+            TimeSpan silence = Silence + paused;
+            for (TimeSpan waited = Step; !await EndsInAStepAsync(probe); waited += Step)
+            {
+                Note(silence + waited);
+                review();
+                if (waited >= ProbeTimeout)
+                {
+                    _sockets.Close();
+                }
+            }
+            Role role = await probe;
+            // An error from the server, such as "the database system is starting up", is a response.
+            Note(role.Failure is null or PostgresException ? TimeSpan.Zero : silence > Silence ? silence : Silence);
+            _last = role;
+            bool isPrimaryMissing = review();
+            TimeSpan pause = role is not { Timeline: 0, Failure: null } ? PrimaryInterval : isPrimaryMissing ? Step : StandbyInterval;
+            paused = await _hurry.WaitAsync(pause, _stop.Token) ? TimeSpan.Zero : pause;
+        }
+    }
+
+    private void Note(TimeSpan silence) => _silenceMilliseconds = (int)Math.Min(silence.TotalMilliseconds, int.MaxValue);
+
+    private async Task<bool> EndsInAStepAsync(Task probe)
+    {
+        await probe.WaitAsync(Step, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _stop.Token.ThrowIfCancellationRequested();
+        return probe.IsCompleted;
+    }
+
+    private async Task<Role> ProbeAsync()
     {
         try
         {
-            await using NpgsqlConnection connection = await _source.OpenConnectionAsync();
-            (long system, long timeline) = await connection.QuerySingleOrDefaultAsync<(long, long)>(Query);
-            Last = new Role(system, timeline, null);
+            await using NpgsqlConnection connection = await _source.OpenConnectionAsync(_stop.Token);
+            return new Role(_system, await connection.ExecuteScalarAsync<long>(TimelineQuery), null);
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or SocketException or IOException)
         {
-            Last = new Role(0, 0, failure);
+            return new Role(0, 0, failure is { InnerException: EndOfStreamException } ? new TimeoutException("no response") : failure);
         }
-        _probedAt = Environment.TickCount64;
+    }
+
+    // Once per session, because the control file is locked while a checkpoint waits for the disk.
+    private async Task InitializeAsync(NpgsqlConnection connection)
+    {
+        _sockets.Add(connection);
+        _system = await connection.ExecuteScalarAsync<long>("SELECT system_identifier FROM pg_control_system()");
     }
 
     /// <param name="System">Identifies the primary and all its physical copies.</param>

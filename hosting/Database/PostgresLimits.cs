@@ -23,6 +23,9 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     /// <summary>Shown in <c>pg_stat_activity</c>.</summary>
     public string ApplicationName { get; init; } = "quorate";
 
+    /// <summary>Sessions on a server that is silent for this long are closed, before their statements time out.</summary>
+    public TimeSpan SilenceMax => TimeSpan.FromSeconds(CommandSeconds * 0.75);
+
     /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
     private int IdleInTransactionMilliseconds => Math.Min(CommandSeconds, IdleInTransactionSecondsMax) * 1000;
 
@@ -37,8 +40,8 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
         """);
 
     /// <summary>
-    /// For lease renewals. On a server that hangs, a statement takes its timeout plus two connection attempts for Npgsql's cancel
-    /// request: 0.7 ttl in total, which leaves time for another renewal.
+    /// For lease renewals. On a single server that hangs, a statement takes its timeout plus two connection attempts for Npgsql's
+    /// cancel request: 0.7 ttl in total, which leaves time for another renewal.
     /// </summary>
     public static PostgresLimits ForLease(int connectionsMax, TimeSpan ttl) => new(
         connectionsMax,

@@ -8,14 +8,15 @@ internal sealed class PostgresPool : IAsyncDisposable
 {
     private readonly PrimaryLocator _primary;
     private readonly PostgresLimits _limits;
-    private readonly Dictionary<string, Lazy<NpgsqlDataSource>> _sources;
-    private string? _lastHost;
+    private readonly Dictionary<string, Lazy<PostgresSessions>> _servers;
     private long _sessions;
 
     public PostgresPool(PrimaryLocator primary, PostgresLimits limits)
     {
         (_primary, _limits) = (primary, limits);
-        _sources = primary.Hosts.ToDictionary(static host => host, host => new Lazy<NpgsqlDataSource>(() => Source(host)));
+        _servers = primary.Hosts.ToDictionary(static host => host, host => new Lazy<PostgresSessions>(
+            () => new PostgresSessions(limits.ConnectionString(primary.Setting, host), host, InitializeAsync)));
+        primary.Reviewed += AbortDeadSessions;
     }
 
     /// <inheritdoc cref="IDatabase.Sessions"/>
@@ -24,28 +25,29 @@ internal sealed class PostgresPool : IAsyncDisposable
     /// <summary>True once a session went through a connection pooler.</summary>
     public bool IsBehindPooler { get; private set; }
 
-    public async Task<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken)
-    {
-        string host = await _primary.FindAsync(cancellationToken);
-        if (Interlocked.Exchange(ref _lastHost, host) is { } previous && previous != host)
-        {
-            // Should that host become the primary again, it must be through new sessions (rule S14).
-            _sources[previous].Value.Clear();
-        }
-        return CommitConfirmation.Watch(await _sources[host].Value.OpenConnectionAsync(cancellationToken));
-    }
+    public async Task<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken) =>
+        CommitConfirmation.Watch(await _servers[await _primary.FindAsync(cancellationToken)].Value.OpenAsync(cancellationToken));
 
     public async ValueTask DisposeAsync()
     {
-        foreach (Lazy<NpgsqlDataSource> source in _sources.Values.Where(static source => source.IsValueCreated))
+        _primary.Reviewed -= AbortDeadSessions;
+        foreach (Lazy<PostgresSessions> server in _servers.Values.Where(static server => server.IsValueCreated))
         {
-            await source.Value.DisposeAsync();
+            await server.Value.DisposeAsync();
         }
     }
 
-    private NpgsqlDataSource Source(string host) => new NpgsqlDataSourceBuilder(_limits.ConnectionString(_primary.Setting, host))
-        .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), InitializeAsync)
-        .Build();
+    /// <summary>Should a replaced primary become the primary again, it must be through new sessions (rule S14).</summary>
+    private void AbortDeadSessions(PostgresHost primary)
+    {
+        foreach ((string host, Lazy<PostgresSessions> sessions) in _servers)
+        {
+            if (sessions.IsValueCreated && (host != primary.Name || primary.Silence >= _limits.SilenceMax))
+            {
+                sessions.Value.Abort();
+            }
+        }
+    }
 
     private async Task InitializeAsync(NpgsqlConnection connection)
     {

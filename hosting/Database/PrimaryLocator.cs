@@ -4,7 +4,7 @@ using Quorate.Hosting.Logging;
 
 namespace Quorate.Hosting.Database;
 
-/// <summary>Finds the primary among the hosts of a connection string.</summary>
+/// <summary>Follows the primary among the hosts of a connection string, from the first use on.</summary>
 /// <remarks>
 /// Npgsql's own multi-host support tries hosts in order. A host that hangs delays connections again and again, and a replaced primary
 /// that resumes is chosen again. Here all hosts are probed in parallel, and a primary on an older timeline is never used.
@@ -13,10 +13,20 @@ internal sealed class PrimaryLocator : IAsyncDisposable
 {
     private static readonly TimeSpan SearchTimeout = TimeSpan.FromSeconds(3);
 
+    /// <summary>No session is opened on a primary that has been silent for this long.</summary>
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>For this long after the loss of the primary, callers wait for the next one. Later ones fail at once.</summary>
+    private static readonly TimeSpan FailoverTime = TimeSpan.FromSeconds(6);
+
     private readonly Lock _lock = new();
     private readonly PostgresHost[] _servers;
     private readonly Dictionary<long, long> _newestTimelines = [];
     private readonly OutageLog? _outage;
+    private TaskCompletionSource? _changed;
+    private volatile PostgresHost? _usable;
+    private volatile PostgresHost? _lastPrimary;
+    private long _lostAt;
 
     public PrimaryLocator(string setting, TimeProvider time, ILogger? logger)
     {
@@ -32,9 +42,15 @@ internal sealed class PrimaryLocator : IAsyncDisposable
         };
     }
 
+    /// <summary>Raised after each probe and while one is overdue, with <see cref="LastPrimary"/>.</summary>
+    public event Action<PostgresHost>? Reviewed;
+
     public string Setting { get; }
 
     public IReadOnlyList<string> Hosts { get; }
+
+    /// <summary>The newest primary that was found, whether or not it still responds. Null with a single host.</summary>
+    public PostgresHost? LastPrimary => _lastPrimary;
 
     /// <summary>Returns the host of the primary. A single host is returned without a probe.</summary>
     /// <exception cref="NpgsqlException">No host is the primary.</exception>
@@ -44,31 +60,9 @@ internal sealed class PrimaryLocator : IAsyncDisposable
         {
             return only;
         }
-        Dictionary<PostgresHost, Task> probes;
-        lock (_lock)
-        {
-            probes = _servers.ToDictionary(static server => server, static server => server.RefreshAsync());
-        }
-        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(SearchTimeout);
-        while (true)
-        {
-            PostgresHost[] pending = [.. _servers.Where(server => !probes[server].IsCompleted)];
-            bool isOver = pending.Length == 0 || timeout.IsCancellationRequested;
-            // A host that was never probed may be on a newer timeline.
-            if ((isOver || pending.All(static server => server.Last is not null)) && Choose(pending) is { } primary)
-            {
-                _outage?.Succeeded();
-                return primary.Name;
-            }
-            if (isOver)
-            {
-                throw NoPrimary(pending);
-            }
-            Task next = Task.WhenAny(pending.Select(server => probes[server]));
-            await next.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            cancellationToken.ThrowIfCancellationRequested();
-        }
+        PostgresHost primary = _usable ?? await SearchAsync(cancellationToken);
+        _outage?.Succeeded();
+        return primary.Name;
     }
 
     public async ValueTask DisposeAsync()
@@ -79,22 +73,71 @@ internal sealed class PrimaryLocator : IAsyncDisposable
         }
     }
 
-    private PostgresHost? Choose(PostgresHost[] pending)
+    private async Task<PostgresHost> SearchAsync(CancellationToken cancellationToken)
     {
-        lock (_lock)
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(SearchTimeout);
+        while (true)
         {
-            foreach (PostgresHost.Role role in _servers.Select(static server => server.Last).OfType<PostgresHost.Role>())
+            Task changed;
+            lock (_lock)
             {
-                _newestTimelines[role.System] = Math.Max(role.Timeline, _newestTimelines.GetValueOrDefault(role.System));
+                if (_changed is null)
+                {
+                    _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                    Array.ForEach(_servers, server => server.Start(Review));
+                }
+                if (_usable is { } primary)
+                {
+                    return primary;
+                }
+                bool isFailingOver = _lastPrimary is not null && TimeProvider.System.GetElapsedTime(_lostAt) < FailoverTime;
+                if (timeout.IsCancellationRequested || (!isFailingOver && _servers.All(static server => server.Last is not null)))
+                {
+                    throw NoPrimary();
+                }
+                changed = _changed.Task;
             }
-            // Several addresses may lead to the primary. The first one is awaited, so that the choice does not alternate.
-            PostgresHost? primary = _servers.FirstOrDefault(
-                server => server.Last is { Timeline: > 0 } role && role.Timeline >= _newestTimelines.GetValueOrDefault(role.System));
-            return primary is null || pending.Contains(primary) ? null : primary;
+            await changed.WaitAsync(timeout.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    private NpgsqlException NoPrimary(PostgresHost[] pending)
+    /// <returns>True while no primary can be used.</returns>
+    private bool Review()
+    {
+        lock (_lock)
+        {
+            PostgresHost? primary = Choose();
+            PostgresHost? usable = primary?.Silence < SilenceMax ? primary : null;
+            if (usable is null && _usable is not null)
+            {
+                _lostAt = TimeProvider.System.GetTimestamp();
+                Array.ForEach(_servers, static server => server.Hurry());
+            }
+            (_lastPrimary, _usable) = (primary ?? _lastPrimary, usable);
+            _changed?.SetResult();
+            _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (_lastPrimary is { } last)
+            {
+                Reviewed?.Invoke(last);
+            }
+            return usable is null;
+        }
+    }
+
+    private PostgresHost? Choose()
+    {
+        foreach (PostgresHost.Role role in _servers.Select(static server => server.Last).OfType<PostgresHost.Role>())
+        {
+            _newestTimelines[role.System] = Math.Max(role.Timeline, _newestTimelines.GetValueOrDefault(role.System));
+        }
+        // A host that was never probed may be on a newer timeline. Of several addresses of the primary, the first one is used.
+        return _servers.Any(static server => server.Last is null && server.Silence < 2 * SilenceMax) ? null : _servers.FirstOrDefault(
+            server => server.Last is { Timeline: > 0 } role && role.Timeline >= _newestTimelines.GetValueOrDefault(role.System));
+    }
+
+    private NpgsqlException NoPrimary()
     {
         if (_servers.All(static server => server.Last?.Failure is PostgresException { IsTransient: false })
             && _servers[0].Last?.Failure is PostgresException refusal)
@@ -106,7 +149,7 @@ internal sealed class PrimaryLocator : IAsyncDisposable
         {
             { Failure: { } failure } => failure.Message,
             { Timeline: 0 } => "standby",
-            { } role when !pending.Contains(server) => $"former primary on timeline {role.Timeline}",
+            { } role when server.Silence < SilenceMax => $"former primary on timeline {role.Timeline}",
             _ => "no response",
         });
         string reason = $"no PostgreSQL primary is available ({string.Join("; ", states)})";

@@ -111,6 +111,20 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_statement_without_a_timeout_ends_when_its_server_is_replaced()
+    {
+        await using IDatabase database = DatabaseFactory.Create(Options.Database);
+        await using DbConnection open = await database.OpenAsync();
+        Task waiting = open.ExecuteAsync("SELECT pg_sleep(3600)", commandTimeout: 0);
+
+        await Second.PromoteAsync();
+
+        await Eventually.HoldsAsync("the statement ends", () => waiting.IsCompleted);
+        Assert.IsAssignableFrom<IOException>((await Assert.ThrowsAnyAsync<DbException>(() => waiting)).InnerException);
+        Assert.Equal(Second.Port, await PortAsync(database));
+    }
+
+    [Fact]
     public async Task A_commit_without_the_standby_is_unknown_and_its_messages_wait_for_the_standby()
     {
         await using LampHost lamps = await LampHost.StartAsync(Options);

@@ -31,6 +31,10 @@ internal static class RabbitMqHost
     private const uint BodyBytesTaken = 512 * 1024 * 1024;
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>For a broker on another machine of a cluster. The client leaves it after two intervals without a frame.</summary>
+    private static readonly TimeSpan RemoteHeartbeatInterval = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan ConnectWait = TimeSpan.FromSeconds(5);
 
     /// <summary>In a cluster, a broker that hangs must not delay the connection to the next one for long.</summary>
@@ -68,7 +72,7 @@ internal static class RabbitMqHost
             }
             host.PublisherConfirmation = true;
             host.MaxMessageSize(BodyBytesTaken);
-            host.Heartbeat(HeartbeatInterval);
+            host.Heartbeat(IsCluster(options) && !IsLocal(options, broker) ? RemoteHeartbeatInterval : HeartbeatInterval);
             host.RequestedConnectionTimeout(ConnectWait);
             host.OnRefreshConnectionFactory = beforeConnect;
         });
@@ -167,6 +171,12 @@ internal static class RabbitMqHost
     public static bool IsOutage(Exception failure) =>
         failure is ConnectionException or TransportException or RabbitMQClientException or ChannelClosedException or IOException
             or SocketException or TimeoutException or ObjectDisposedException;
+
+    /// <summary>A process cannot outlive the machine of its local broker, so frequent heartbeats would only cost CPU time.</summary>
+    internal static bool IsLocal(QuorateOptions options, AmqpTcpEndpoint broker) =>
+        Factory(options).Endpoint is var first && first.HostName == broker.HostName && first.Port == broker.Port
+        && new[] { options.Node, Environment.MachineName, "localhost", "127.0.0.1" }
+            .Contains(broker.HostName, StringComparer.OrdinalIgnoreCase);
 
     private static bool IsEncrypted(Uri address) => address.Scheme == "amqps";
 }

@@ -98,7 +98,7 @@ internal sealed class ReplyChannel(QuorateOptions options) : IAsyncDisposable
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            if (_channel is { IsOpen: true } open)
+            if (_channel is { IsOpen: true } open && broker.Equals(_connection?.Endpoint))
             {
                 return open;
             }

@@ -52,7 +52,15 @@ x-database-client: &database-client
     postgres3: {condition: service_healthy}
 
 x-executor: &executor
-  environment: {Quorate__QuorumUrls: "http://quorum1:8080,http://quorum2:8080,http://quorum3:8080"}
+  environment: &replicas {Quorate__QuorumUrls: "http://quorum1:8080,http://quorum2:8080,http://quorum3:8080"}
+
+x-quorum: &quorum
+  <<: *database-client
+  networks: [control, database, nodes, etcd]
+  environment: &peers
+    <<: *replicas
+    Quorate__TokenFile: /run/secrets/token
+    Quorate__EtcdUrls: http://etcd1:2379,http://etcd2:2379,http://etcd3:2379
 
 services:
   secrets:
@@ -84,8 +92,9 @@ services:
     tmpfs: [/tmp]
     mem_limit: 512m
     pids_limit: 500
-    networks: [control, database, nodes]
+    networks: [control, database, nodes, etcd]
     environment:
+      <<: *peers
       Quorate__ConfigurationFile: /run/secrets/cluster.conf
       Quorate__BusFile: /run/secrets/broker
       Quorate__BusNodes: rabbitmq2:5672,rabbitmq3:5672
@@ -98,8 +107,8 @@ services:
     depends_on:
       quorum1: {condition: service_started}
 
-  quorum1: *database-client
-  quorum2: *database-client
+  quorum1: *quorum
+  quorum2: *quorum
   scheduler1: *database-client
   scheduler2: *database-client
   executor1: *executor
@@ -107,7 +116,7 @@ services:
   executor3: *executor
 
 networks:
-  etcd: {internal: true} # etcd has no authentication, so only the database servers can reach it
+  etcd: {internal: true} # etcd has no authentication, so only the database servers and quorum replicas can reach it
 
 volumes:
   etcd1: {}

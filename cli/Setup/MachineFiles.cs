@@ -33,8 +33,8 @@ internal static class MachineFiles
             Secret("token", member.NodeToken(), "root"),
             Secret("executor", BrokerAccounts.Url(cluster, BusParty.Executor, node), "root"),
             Secret("rmtab", BrokerAccounts.Url(cluster, BusParty.Rmtab, node), "root"),
-            DropIn(cluster, node, "node", $"Quorate__Node={node}", $"Quorate__QuorumUrls={Urls(cluster, node, Ports.Quorum)}"),
-            DropIn(cluster, node, "rmtab", $"Quorate__Node={node}"),
+            DropIn(cluster, node, "node", $"Quorate__QuorumUrls={Urls(cluster, node, Ports.Quorum)}"),
+            DropIn(cluster, node, "rmtab"),
             .. cluster.IsServer(node) ? OfServer(cluster, node, certificate, read(TokensFile)) : [],
             .. cluster.RunsDatabase(node) ? EngineFiles.Database(cluster, machine, certificate, settings) : [],
             .. cluster.RunsBroker(node) ? EngineFiles.Broker(cluster, machine, certificate, settings) : [],
@@ -56,7 +56,12 @@ internal static class MachineFiles
         Secret("operator", BrokerAccounts.Url(cluster, BusParty.Operator, node), "root"),
         Secret("observer", BrokerAccounts.Url(cluster, BusParty.Observer, node), "root"),
         new(TokensFile, Tokens(cluster, tokens), "quorate"),
-        Replica(cluster, node, "quorum", Ports.Quorum, Ports.QuorumLocal),
+        Secret("quorum-token", cluster.Get(node).NodeToken(), "quorate"),
+        Replica(cluster, node, "quorum", Ports.Quorum, Ports.QuorumLocal,
+        [
+            $"Quorate__QuorumUrls={Urls(cluster, node, Ports.Quorum)}", $"Quorate__TokenFile={SecretsDirectory}/quorum-token",
+            .. cluster.RunsDatabase(node) ? [$"Quorate__EtcdUrls=https://{node}:{Ports.Etcd}"] : Array.Empty<string>(),
+        ]),
         Replica(cluster, node, "scheduler", Ports.Scheduler, Ports.SchedulerLocal, $"Quorate__ServerReportFile={ServerReport.Path}"),
     ];
 
@@ -84,7 +89,7 @@ internal static class MachineFiles
     {
         string[] all =
         [
-            .. settings, $"Quorate__BusNodes={BrokerAccounts.OtherBrokers(cluster, node)}",
+            $"Quorate__Node={node}", .. settings, $"Quorate__BusNodes={BrokerAccounts.OtherBrokers(cluster, node)}",
             $"SSL_CERT_DIR={Path.GetDirectoryName(InstalledCluster.AuthorityFile)}:/etc/ssl/certs",
         ];
         return new(DropInOf(unit), $"{Notice}\n[Service]\n{string.Concat(all.Select(setting => $"Environment={setting}\n"))}");

@@ -24,6 +24,7 @@ internal static class Coverage
     /// <summary>The first seed whose schedule can notice this mutation.</summary>
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
+        : broken is >= Mutation.NeverReleases and <= Mutation.LeaderKeyOverwritten ? Schedule.FirstFailoverSeed
         : broken is >= Mutation.NeverExtends and <= Mutation.OldVersionFencesByTime ? Schedule.FirstFailsafeSeed : 1;
 
     /// <summary>True where breaking the one breaks the other.</summary>

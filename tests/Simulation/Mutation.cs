@@ -164,4 +164,49 @@ internal enum Mutation
 
     /// <summary>S9: the search before a start overlooks a running copy.</summary>
     SearchFindsNothing,
+
+    /// <summary>S2: silence during a database gap never counts.</summary>
+    GapRestartsSilence,
+
+    /// <summary>S2: silence counts from the last heartbeat heard, although a later one is stored.</summary>
+    SilenceAboveHeard,
+
+    /// <summary>S2: silence during a gap counts in a database that has lost commits.</summary>
+    SilenceWithoutTrust,
+
+    /// <summary>S2: silence during a gap counts although no second replica confirms it.</summary>
+    SilenceOfOneReplica,
+
+    /// <summary>S2: silence counts for a time in which the replicas did not reach each other.</summary>
+    SilenceDuringPartition,
+
+    /// <summary>S2: silence counts for a time in which the replica was paused.</summary>
+    SilenceDuringPause,
+
+    /// <summary>S16: the leader key is never released.</summary>
+    NeverReleases,
+
+    /// <summary>S16: one replica's view of the primary is enough for a release.</summary>
+    ReleaseByOneReplica,
+
+    /// <summary>S16: a release does not wait for two heartbeat intervals.</summary>
+    ReleaseTooSoon,
+
+    /// <summary>S16: the key is released whoever holds it.</summary>
+    ReleaseOfAnotherLeader,
+
+    /// <summary>S16: a release does not compare revisions.</summary>
+    ReleaseUncompared,
+
+    /// <summary>S16: a release does not rewrite the sync key.</summary>
+    ReleaseKeepsSync,
+
+    /// <summary>S16: the key is released although a standby is not synchronous.</summary>
+    ReleaseWithoutStandby,
+
+    /// <summary>S16: releases follow each other without a pause.</summary>
+    ReleaseRepeated,
+
+    /// <summary>S16: Patroni renews the leader key without a comparison, as 3.0.2 does without the launcher.</summary>
+    LeaderKeyOverwritten,
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation;
@@ -12,6 +13,9 @@ internal static class Schedule
 
     /// <summary>From this seed to the first with failsafe, nodes search before a start. Even seeds move guests by hand.</summary>
     public const ulong FirstSearchSeed = 500_001;
+
+    /// <summary>From this seed on, a schedule plays the database servers and the quorum replicas' early release.</summary>
+    public const ulong FirstFailoverSeed = 2_000_001;
 
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
@@ -31,6 +35,17 @@ internal static class Schedule
     public static Outcome Play(ulong seed, Mutation mutation, bool hasSlowEvaluators, List<string>? transcript)
     {
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
+        if (seed >= FirstFailoverSeed)
+        {
+            new FailoverSchedule(world).Play();
+            return new Outcome(seed, world.Events, world.Now, world.Violations);
+        }
+
+        return Play(seed, world);
+    }
+
+    private static Outcome Play(ulong seed, World world)
+    {
         SimulatedCluster cluster = new(world);
         Operator @operator = new(cluster);
         Faults faults = new(cluster, @operator);

@@ -10,6 +10,7 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S13")]
 [Trait("Rule", "S14")]
 [Trait("Rule", "S15")]
+[Trait("Rule", "S16")]
 public sealed class When_everything_goes_wrong
 {
     private const int FirstLevelSchedules = 80;
@@ -19,6 +20,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(1UL)]
     [InlineData(Schedule.FirstSearchSeed)]
     [InlineData(Schedule.FirstFailsafeSeed)]
+    [InlineData(Schedule.FirstFailoverSeed)]
     public void No_rule_is_violated(ulong firstSeed) => Play(firstSeed, FirstLevelSchedules);
 
     /// <summary>The phrases show that the schedules reach these situations at all.</summary>
@@ -37,6 +39,9 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstFailsafeSeed, 200, "Failsafe has ended", "replica set shrinks", "replica set cleared", "reports lease", "reports era",
         "failsafe permits no start", "replaced by a replica with a new ID", "alone reaches the database")]
+    [InlineData(
+        Schedule.FirstFailoverSeed, 300, "Deleted its leader key", "not every standby is synchronous", "deleted less than", "is promoted",
+        "is demoted", "retakes the leader key", "the leader key expires")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 

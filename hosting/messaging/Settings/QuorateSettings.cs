@@ -104,12 +104,9 @@ public static class QuorateSettings
         {
             yield return $"Quorate:TtlMilliseconds must be at least {TtlMillisecondsMin}";
         }
-        foreach (string text in options.QuorumUrls.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
+        foreach (string problem in BadUrls("QuorumUrls", options.QuorumUrls).Concat(BadUrls("EtcdUrls", options.EtcdUrls)))
         {
-            if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https"))
-            {
-                yield return $"Quorate:QuorumUrls: '{text}' is not an HTTP or HTTPS URL";
-            }
+            yield return problem;
         }
         if (options.FenceMonitorIntervalSeconds < 0)
         {
@@ -129,6 +126,11 @@ public static class QuorateSettings
             yield return $"Quorate:OtlpEndpoint: '{options.OtlpEndpoint}' is not a valid URL";
         }
     }
+
+    private static IEnumerable<string> BadUrls(string setting, string list) =>
+        from text in list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+        where !Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("http" or "https")
+        select $"Quorate:{setting}: '{text}' is not an HTTP or HTTPS URL";
 
     private static bool IsAmqp(string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? uri) && uri.Scheme is "amqp" or "amqps" or "rabbitmq" && uri.Host.Length > 0;

@@ -36,17 +36,23 @@ public sealed class QuorateOptions
     /// <summary>Quorum and scheduler: path of the file that says whose tokens count; empty leaves the API open to everybody who reaches it.</summary>
     public string TokensFile { get; set; } = "";
 
-    /// <summary>Executor: path of a file that holds its token for the quorum replicas; empty where those ask for none.</summary>
+    /// <summary>Executor and quorum: path of a file that holds its token for the quorum replicas; empty where those ask for none.</summary>
     public string TokenFile { get; set; } = "";
 
     /// <summary>The name of this replica in logs and histories; by default host name and process id.</summary>
     public string Replica { get; set; } = $"{Environment.MachineName}-{Environment.ProcessId}";
 
-    /// <summary>Executor and rmtab: which <c>clusternode</c> this is.</summary>
+    /// <summary>Which <c>clusternode</c> this is; required by the executor and rmtab.</summary>
     public string Node { get; set; } = "";
 
-    /// <summary>Executor: base addresses of the quorum replicas, separated by commas.</summary>
+    /// <summary>Executor and quorum: base addresses of the quorum replicas, separated by commas.</summary>
     public string QuorumUrls { get; set; } = "";
+
+    /// <summary>Quorum: Patroni's etcd members, separated by commas; empty leaves the leader key of a lost primary to expire.</summary>
+    public string EtcdUrls { get; set; } = "";
+
+    /// <summary>Quorum: the <c>scope</c> of the Patroni cluster in <see cref="EtcdUrls"/>.</summary>
+    public string PatroniScope { get; set; } = "quorate";
 
     /// <summary>
     /// Executor: where the journal lives. Rmtab: where it remembers how new the node's table is. Quorum: where the replica remembers how far it saw the database count (rule S14), a directory of its
@@ -101,6 +107,9 @@ public sealed class QuorateOptions
 
     /// <summary>The list in <see cref="QuorumUrls"/>.</summary>
     public IReadOnlyList<Uri> QuorumAddresses() => [.. Parts(QuorumUrls, ',').Select(static text => new Uri(text))];
+
+    /// <summary>The list in <see cref="EtcdUrls"/>.</summary>
+    public IReadOnlyList<Uri> EtcdAddresses() => [.. Parts(EtcdUrls, ',').Select(static text => new Uri(text))];
 
     /// <summary>The list in <see cref="FenceAgentDirectories"/>.</summary>
     public IReadOnlyList<string> FenceAgentDirectoryList() => Parts(FenceAgentDirectories, ':');

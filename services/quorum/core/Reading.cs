@@ -31,6 +31,9 @@ public sealed record Reading
     /// <summary>When this replica last extended the lease of each node. The node was not silent then, whatever its row says.</summary>
     public ImmutableDictionary<NodeName, TimeSpan> ExtendedAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>Since when a node is silent or lost, where two replicas agree on that without the database (rule S2).</summary>
+    internal ImmutableDictionary<Fact, TimeSpan> WitnessedSince { get; init; } = ImmutableDictionary<Fact, TimeSpan>.Empty;
+
     /// <summary>The nodes whose lease a majority may still extend, each with the replicas that have not reported (rule S15).</summary>
     public ImmutableSortedDictionary<NodeName, ReplicaSet> MissingReports { get; init; } =
         ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;

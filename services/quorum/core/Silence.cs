@@ -19,5 +19,5 @@ public static class Silence
     public static TimeSpan? NextAt(Watch watch, Reading reading) =>
         reading.Rows.Where(row => row.State == LeaseState.Live).Min(row => watch.HeldAt(Fact.Silent(row), WaitFor(row)));
 
-    private static TimeSpan WaitFor(LeaseRow row) => row.Ttl + QuorumTiming.MarginFor(row.Ttl);
+    internal static TimeSpan WaitFor(LeaseRow row) => row.Ttl + QuorumTiming.MarginFor(row.Ttl);
 }

@@ -6,7 +6,7 @@ namespace Quorate.Quorum.Core;
 
 /// <summary>
 /// Since when, as this replica saw it on its own monotonic clock, each fact has been true. A replica that starts, or that missed its
-/// own beat for a while, knows nothing and waits the whole time again: never shorter (rule S2).
+/// own beat for a while, waits the whole time again, unless a second replica confirms a node's silence (rule S2).
 /// </summary>
 /// <remarks>A value. A fact costs one entry; there are at most three for each node.</remarks>
 public sealed record Watch
@@ -29,10 +29,16 @@ public sealed record Watch
         foreach (Fact fact in FactsOf(reading, configuration))
         {
             // A heartbeat was sent before its renewal was seen, so silence that counts from the renewal still outlasts the lease.
-            since[fact] = !isContinuous ? reading.EndedAt
+            // A formation cannot end and return, so it has lasted through a gap.
+            since[fact] = !isContinuous && fact.Kind != FactKind.Formed ? reading.EndedAt
                 : Since.TryGetValue(fact, out TimeSpan seen) ? seen
                 : reading.RenewedAt.TryGetValue(fact, out TimeSpan renewed) && renewed > BeganAt ? renewed
                 : reading.EndedAt;
+            if (reading.WitnessedSince.TryGetValue(fact, out TimeSpan witnessed) && witnessed < since[fact])
+            {
+                since[fact] = witnessed;
+            }
+
             if (fact.Kind == FactKind.Silent && reading.ExtendedAt.TryGetValue(fact.Node, out TimeSpan extended) && extended > since[fact])
             {
                 since[fact] = extended;

@@ -6,6 +6,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
@@ -27,6 +28,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     private readonly ActiveConfiguration _configuration;
     private readonly QuorumTiming _timing;
     private readonly ReplicaView _view;
+    private readonly ISilenceWitness _witness;
     private readonly Func<bool> _isBusAlive;
     private readonly TimeProvider _time;
     private readonly ILogger<HeartbeatIntake> _logger;
@@ -37,12 +39,13 @@ internal sealed class HeartbeatIntake : BackgroundService
 
     public HeartbeatIntake(
         IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, Func<bool> isBusAlive,
-        TimeProvider time, ILogger<HeartbeatIntake> logger)
+        ISilenceWitness witness, TimeProvider time, ILogger<HeartbeatIntake> logger)
     {
         _store = store.Reserve(connectionsMax: 3, timing.Ttl);
         _configuration = configuration;
         _timing = timing;
         _view = view;
+        _witness = witness;
         _isBusAlive = isBusAlive;
         _time = time;
         _refusals = new RefusalsTold(time);
@@ -53,6 +56,11 @@ internal sealed class HeartbeatIntake : BackgroundService
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
     public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
     {
+        if (IsUsual(heartbeat))
+        {
+            _witness.Hear(heartbeat);
+        }
+
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
         await _view.WaitForFirstLookAsync(_timing.Ttl, _time, cancellationToken);
         PendingHeartbeat pending = new(heartbeat);

@@ -14,6 +14,7 @@ using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
+using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
@@ -24,7 +25,8 @@ namespace Quorate.Quorum.Service;
 /// </summary>
 internal sealed class MembershipTicker(
     IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, QuorateOptions options, FailsafeReporter failsafe,
-    ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, TimeProvider time, ILogger<MembershipTicker> logger)
+    ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, ISilenceWitness witness, TimeProvider time,
+    ILogger<MembershipTicker> logger)
     : BackgroundService
 {
     private const string Component = "quorum";
@@ -165,7 +167,7 @@ internal sealed class MembershipTicker(
             Rows = rows.Leases,
             Fences = [.. fences],
         };
-        reading = await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work);
+        reading = witness.Annotate(await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work));
         return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.Membership, requests);
     }
 

@@ -14,6 +14,7 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Quorum.Service.Store;
@@ -100,6 +101,7 @@ public static class QuorumHost
             return ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe.IsAlive);
         });
         AddFencing(services, options);
+        PeerServices.Add(services, options);
         services.AddSingleton<MaintenanceAnswers>();
         services.AddSingleton<OrderKeeper>();
         services.AddSingleton<RestraintKeeper>();
@@ -124,7 +126,7 @@ public static class QuorumHost
         services.AddHostedService<FenceMonitor>();
     }
 
-    /// <summary>Maps <c>POST /heartbeats</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>
+    /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>
     public static void Map(WebApplication app)
     {
         ApiAccess.Use(app);
@@ -135,6 +137,7 @@ public static class QuorumHost
             await responder.RespondAsync(heartbeat, cancellation) is { } answer
                 ? Results.Ok(answer)
                 : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node);
+        app.MapGet(HttpPeers.Route, static (SilenceWitness witness) => Results.Ok(witness.Report())).RequireAuthorization(ApiRole.Node);
     }
 
     private static void AddFailsafe(WebApplicationBuilder builder, QuorateOptions options, int firstOwn)

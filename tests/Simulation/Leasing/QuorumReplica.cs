@@ -8,6 +8,7 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Tests.Simulation.Engine;
@@ -27,6 +28,7 @@ internal sealed class QuorumReplica : IBusSender
     private readonly bool _isOldVersion;
     private readonly QuorumStore _store;
     private readonly FailsafeResponder _responder;
+    private readonly SilenceWitness _witness;
     private readonly Func<object, Task> _consume;
     private readonly Func<CancellationToken, Task>[] _loops;
     private long _clockJump;
@@ -51,20 +53,31 @@ internal sealed class QuorumReplica : IBusSender
         lag = _world.Breaks(Mutation.ExtendedNodeIsSilent) ? (long)StoreMutations.ExtensionLag.TotalMilliseconds : 0;
         _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
         FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
+        _witness = new SilenceWitness(timing, options, static () => null, keeper.Begun, time);
+        MisledWitness witness = new(_world, _witness);
+        PeerNetwork peers = new(
+            _world, cluster.Network, Life, _isOldVersion ? 0 : cluster.QuorumHosts.Length,
+            at => cluster.QuorumReplicas.ElementAtOrDefault(at) is { _isOldVersion: false } other ? (other.Life, other._witness) : null);
+        if (_world.Breaks(Mutation.SilenceDuringPause))
+        {
+            _world.After(0, null, peers.KeepAlive);
+        }
+
         HeartbeatIntake intake = new(
-            _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), time, Log<HeartbeatIntake>());
+            _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
         _responder = new FailsafeResponder(intake, keeper, view, options, time, Log<FailsafeResponder>());
         FencingWorker fencing = new(
             _store, configuration, new PowerSwitches(cluster, Life), PowerSwitches.Settings, options, view, time, Log<FencingWorker>());
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
-            _store, configuration, timing, options, failsafe, view, fencing, maintenance, time, Log<MembershipTicker>());
+            _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, Log<MembershipTicker>());
         _loops =
         [
             intake.RunAsync, fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
             new MembershipRepublisher(timing, view, this, time).RunAsync,
             new PositionKeeper(disk, view, timing, time, Log<PositionKeeper>()).RunAsync,
+            new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), timing, time).RunAsync,
             _ => cluster.SendOutboxAsync(Life),
         ];
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Simulation.Engine;
@@ -45,6 +46,9 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["mute", var host, .. var others]: Cut([HostOf(host)], Peers(others)); break;
             case ["repeat-messages-after", var seconds]: cluster.Bus.RepeatAfter = 1000 * NumberOf(seconds); break;
             case ["heal"]: cluster.Network.HealAll(); break;
+            case ["connect", var host, .. var others]: Connect(HostOf(host), Peers(others)); break;
+            case ["no-node-was-lost"]: CheckRows(); break;
+            case ["runs", var service]: CheckRuns(ServiceName.Parse(service)); break;
             case ["crash", var service, var node]: MachineOf(node).End(ServiceName.Parse(service), "crashed"); break;
             case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
             case ["starts", "slow", var node]: MachineOf(node).StartDelay = 2_000; break;
@@ -92,6 +96,31 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             _world.Violate($"{machine.Name} has lost its lease");
         }
     }
+
+    private void CheckRows()
+    {
+        foreach (Machine machine in cluster.Machines)
+        {
+            if (cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(machine.Name))?.Current?.State is LeaseState.Lost or LeaseState.Fenced)
+            {
+                _world.Violate($"{machine.Name} is healthy, and is stored as lost");
+            }
+        }
+    }
+
+    private void CheckRuns(ServiceName service)
+    {
+        if (!cluster.Machines.Any(machine => machine.Running.ContainsKey(service)))
+        {
+            _world.Violate($"{service} does not run yet");
+        }
+    }
+
+    private void Connect(Host host, IEnumerable<Host> others) => others.ToList().ForEach(other =>
+    {
+        cluster.Network.Cut(host, other, isCut: false);
+        cluster.Network.Cut(other, host, isCut: false);
+    });
 
     private Machine MachineOf(string node) => cluster.MachineOf(new NodeName(node));
 

@@ -1,0 +1,16 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+
+namespace Quorate.Quorum.Core.Peers;
+
+/// <summary>What a replica tells another one that it does not hear.</summary>
+/// <param name="Replica">Its name.</param>
+/// <param name="Nodes">The incarnations that have missed a heartbeat.</param>
+/// <param name="Primary">Null while the database primary responds.</param>
+internal sealed record PeerReport(string Replica, ImmutableArray<NodeSilence> Nodes, PrimarySilence? Primary = null);
+
+/// <summary>The time since a replica received the last heartbeat of an incarnation.</summary>
+internal sealed record NodeSilence(NodeName Node, Incarnation Incarnation, long Milliseconds);
+
+/// <summary>The time since the database primary at <paramref name="Address"/> (host:port) last responded to a replica.</summary>
+internal sealed record PrimarySilence(string Address, long Milliseconds);

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorate.Hosting.Access;
+using Quorate.Hosting.Settings;
+using Quorate.Quorum.Core.Peers;
+
+namespace Quorate.Quorum.Service.Peers;
+
+/// <summary>Reads and changes Patroni's keys through the JSON API of etcd 3.4 and later. Not thread-safe.</summary>
+internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
+{
+    private const int ResponseBytesMax = 4 * 1024 * 1024;
+
+    private readonly IReadOnlyList<Uri> _members;
+    private readonly string _prefix;
+    private readonly HttpClient _client;
+    private int _member;
+
+    public EtcdPatroniStore(QuorateOptions options, int servers)
+    {
+        (_members, _prefix, Servers) = (options.EtcdAddresses(), $"/service/{options.PatroniScope}/", servers);
+        SocketsHttpHandler handler = new() { UseProxy = false };
+        if (options.CertificateFile.Length > 0)
+        {
+            handler.SslOptions.LocalCertificateSelectionCallback =
+                (_, _, _, _, _) => X509Certificate2.CreateFromPemFile(options.CertificateFile);
+        }
+
+        _client = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = ResponseBytesMax };
+    }
+
+    public int Servers { get; }
+
+    /// <remarks>The member's own copy, which it returns during an election too. A release compares what it depends on.</remarks>
+    public Task<PatroniKeys> ReadAsync(TimeSpan timeout, CancellationToken cancellation) => CallAsync(
+        "kv/range", new() { ["key"] = Key(""), ["range_end"] = Encode(_prefix[..^1] + (char)('/' + 1)), ["serializable"] = true },
+        response => new PatroniKeys((response["kvs"]?.AsArray().OfType<JsonNode>() ?? []).ToImmutableSortedDictionary(
+            pair => Decode(pair["key"])[_prefix.Length..],
+            pair => new StoredKey(Decode(pair["value"]), long.Parse($"{pair["mod_revision"]}", CultureInfo.InvariantCulture)),
+            StringComparer.Ordinal)),
+        timeout, cancellation);
+
+    public async Task<bool> ApplyAsync(LeaderRelease release, TimeSpan timeout, CancellationToken cancellation)
+    {
+        string lease = await CallAsync(
+            "lease/grant", new() { ["TTL"] = (long)LeaderRelease.Interval.TotalSeconds }, static granted => $"{granted["ID"]}",
+            timeout, cancellation);
+        JsonObject transaction = new()
+        {
+            ["compare"] = new JsonArray([.. release.Unchanged.Select(pair =>
+                new JsonObject { ["key"] = Key(pair.Key), ["target"] = "MOD", ["mod_revision"] = pair.Value })]),
+            ["success"] = new JsonArray(
+                Operation("request_delete_range", new() { ["key"] = Key(PatroniKeys.LeaderKey) }),
+                Operation("request_put", new() { ["key"] = Key(PatroniKeys.SyncKey), ["value"] = Encode(release.Sync) }),
+                Operation("request_put", new() { ["key"] = Key(PatroniKeys.ReleasedKey), ["value"] = Encode("{}"), ["lease"] = lease })),
+        };
+        return await CallAsync("kv/txn", transaction, static response => (bool?)response["succeeded"] == true, timeout, cancellation);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private static JsonObject Operation(string kind, JsonObject request) => new() { [kind] = request };
+
+    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    private static string Decode(JsonNode? text) => Encoding.UTF8.GetString(Convert.FromBase64String($"{text}"));
+
+    private string Key(string name) => Encode(_prefix + name);
+
+    private async Task<T> CallAsync<T>(
+        string method, JsonObject request, Func<JsonNode, T> read, TimeSpan timeout, CancellationToken cancellation)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout);
+        try
+        {
+            using StringContent body = new(request.ToJsonString());
+            using HttpResponseMessage response = await _client.PostAsync(new Uri(_members[_member], $"/v3/{method}"), body, limit.Token);
+            string text = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(limit.Token);
+            return read(JsonNode.Parse(text) ?? new JsonObject());
+        }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested && failure
+            is HttpRequestException or OperationCanceledException or JsonException or FormatException or InvalidOperationException)
+        {
+            _member = (_member + 1) % _members.Count;
+            string reason = failure is OperationCanceledException ? "no response in time" : ConnectionFailure.TextOf(failure);
+            throw new IOException($"etcd: {reason}", failure);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+namespace Quorate.Quorum.Service.Peers;
+
+/// <summary>The quorum service's events about other replicas and Patroni, 1190 to 1199.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(EventId = 1190, Level = LogLevel.Warning,
+        Message = "The database primary at {Address} does not respond to two quorum replicas. Deleted its leader key, so that Patroni "
+            + "holds an election now")]
+    public static partial void LeaderKeyReleased(this ILogger logger, string address);
+
+    [LoggerMessage(EventId = 1191, Level = LogLevel.Warning,
+        Message = "The database primary at {Address} does not respond, and its leader key cannot be deleted yet: {Reason}. Patroni "
+            + "holds an election when the key expires at the latest")]
+    public static partial void LeaderKeyKept(this ILogger logger, string address, string reason);
+
+    [LoggerMessage(EventId = 1192, Level = LogLevel.Warning,
+        Message = "Cannot ask the quorum replica at {Address} what it hears: {Reason}. Takeovers after a database failover take longer. "
+            + "Quorate:TokenFile must name a file with a token of role node")]
+    public static partial void PeerRefuses(this ILogger logger, Uri address, string reason);
+}

@@ -1,0 +1,37 @@
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Settings;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Service.Failsafe;
+
+namespace Quorate.Quorum.Service.Peers;
+
+/// <summary>Registers the parts that shorten a takeover when the database fails with the node.</summary>
+internal static class PeerServices
+{
+    public static void Add(IServiceCollection services, QuorateOptions options)
+    {
+        services.AddSingleton(provider =>
+        {
+            PostgresDatabase? database = provider.GetRequiredService<IDatabase>() as PostgresDatabase;
+            return new SilenceWitness(
+                provider.GetRequiredService<QuorumTiming>(), options, () => SilenceOf(database?.LastPrimary),
+                provider.GetRequiredService<FailsafeKeeper>().Begun, provider.GetRequiredService<TimeProvider>());
+        });
+        services.AddSingleton<ISilenceWitness>(static provider => provider.GetRequiredService<SilenceWitness>());
+        services.AddSingleton<IPeers, HttpPeers>();
+        if (options.EtcdUrls.Length > 0)
+        {
+            services.AddSingleton<IPatroniStore>(provider =>
+                new EtcdPatroniStore(options, (provider.GetRequiredService<IDatabase>() as PostgresDatabase)?.Hosts.Count ?? 1));
+        }
+
+        services.AddSingleton(static provider => new LeaderReleaser(
+            provider.GetService<IPatroniStore>(), provider.GetRequiredService<QuorumTiming>(),
+            provider.GetRequiredService<ILogger<LeaderReleaser>>()));
+        services.AddHostedService<PeerPoller>();
+    }
+
+    private static PrimarySilence? SilenceOf(PostgresHost? primary) =>
+        primary is { Silence.TotalMilliseconds: > 0 and var silence } ? new PrimarySilence(primary.Address, (long)silence) : null;
+}

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using Quorate.Quorum.Core.Peers;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Failover;
+
+/// <summary>Patroni's loop in strict synchronous mode, as release 3.1 has it. The process can stall between any two steps.</summary>
+internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer server)
+{
+    private const int Ttl = 20_000;
+    private const int LoopWait = 1_000;
+    private const int RetryTimeout = 5_000;
+    private const int RequestTimeout = 1_600;
+    private const int MemberTimeout = 2_000;
+    private const int StallMax = 4_000;
+
+    private readonly World _world = cluster.World;
+    private readonly Etcd _etcd = cluster.Etcd;
+    private readonly Dictionary<PostgresServer, int> _namedAt = [];
+    private TaskCompletionSource _woken = new();
+    private bool _wasLeader;
+
+    public Life Life { get; } = cluster.World.NewProcess($"patroni {server.Name}", server.Host, server.Machine);
+
+    /// <summary>Per thousand steps that are preceded by a stall.</summary>
+    public int Stalls { get; set; }
+
+    public static string SyncValue(string leader, IEnumerable<string> standbys) =>
+        $$"""{"leader":"{{leader}}","sync_standby":"{{string.Join(',', standbys)}}"}""";
+
+    public void Start()
+    {
+        _etcd.LeaderChanged += () => cluster.Network.Post(Host.Database, Life, RequestTimeout, () => _woken.TrySetResult());
+        _world.Begin(Life, RunAsync);
+    }
+
+    private async Task RunAsync()
+    {
+        for (long reachedAt = _world.Now; ;)
+        {
+            TaskCompletionSource woken = _woken = new();
+            try
+            {
+                await CycleAsync();
+                reachedAt = _world.Now;
+            }
+            catch (IOException) when (_world.Now - reachedAt >= RetryTimeout)
+            {
+                Follow(null);
+            }
+            catch (IOException)
+            {
+                continue;
+            }
+
+            _world.After(LoopWait, Life, () => woken.TrySetResult());
+            await woken.Task;
+        }
+    }
+
+    private async Task CycleAsync()
+    {
+        PatroniKeys keys = await CallAsync(() =>
+        {
+            _etcd.Renew(server.Name, Ttl);
+            _etcd.TryPut(PatroniKeys.MemberPrefix + server.Name, $$"""{"conn_url":"postgres://{{server.Address}}/db"}""", 0, server.Name);
+            if (_wasLeader && _etcd.Keys.Leader != server.Name && _world.Breaks(Mutation.LeaderKeyOverwritten))
+            {
+                _etcd.Put(PatroniKeys.LeaderKey, server.Name, server.Name);
+            }
+
+            return _etcd.Keys;
+        });
+        if (keys.Leader is null && await IsHealthiestAsync(keys)
+            && await CallAsync(() => _etcd.TryPut(PatroniKeys.LeaderKey, server.Name, 0, server.Name)))
+        {
+            _world.Tell($"{Life}: {(server.IsPrimary ? "retakes" : "takes")} the leader key");
+            (_wasLeader, keys) = (true, await CallAsync(() => _etcd.Keys));
+            await LeadAsync(keys);
+        }
+        else if (_wasLeader = keys.Leader == server.Name)
+        {
+            await LeadAsync(keys);
+        }
+        else
+        {
+            // Without a leader, a standby that stays with the former one is the harder case.
+            Follow(cluster.Servers.FirstOrDefault(other => other.Name == keys.Leader) ?? server.Upstream);
+        }
+    }
+
+    /// <summary>The sync key is not read again after the other members were asked.</summary>
+    private async Task<bool> IsHealthiestAsync(PatroniKeys keys)
+    {
+        PostgresServer[] named = [.. cluster.Servers.Where(other => keys.Synchronous.Append(keys.SyncLeader).Contains(other.Name))];
+        if (server.IsPrimary || !named.Contains(server))
+        {
+            return named.Contains(server);
+        }
+
+        PostgresServer[] responding = [.. named.Where(other => other == server || cluster.RespondsTo(other, server))];
+        bool isHealthiest =
+            !responding.Any(other => other.IsPrimary || (other.Log.Count > server.Log.Count && other.Name != keys.SyncLeader));
+        await _world.Delay(responding.Length < named.Length ? MemberTimeout : 1, Life);
+        return isHealthiest;
+    }
+
+    private async Task LeadAsync(PatroniKeys keys)
+    {
+        if (server.IsPrimary)
+        {
+            await ChooseStandbysAsync(keys);
+        }
+        else if (await WriteSyncAsync([], keys))
+        {
+            _namedAt.Clear();
+            cluster.Promote(server);
+        }
+    }
+
+    /// <summary>A standby leaves the sync key before PostgreSQL stops waiting for it, and enters the key after it has caught up.</summary>
+    private async Task ChooseStandbysAsync(PatroniKeys keys)
+    {
+        ImmutableArray<PostgresServer> picked = [.. server.Streaming];
+        string[] kept = [.. picked.Select(standby => standby.Name).Intersect(keys.Synchronous)];
+        if (kept.Length < keys.Synchronous.Length && !await WriteSyncAsync(kept, keys))
+        {
+            return;
+        }
+
+        foreach (PostgresServer added in picked.Except(server.SynchronousNames))
+        {
+            _namedAt[added] = server.Log.Count;
+        }
+
+        server.SynchronousNames = picked;
+        string[] allowed = [.. kept.Union(
+            picked.Where(standby => server.FlushedBy(standby) >= _namedAt.GetValueOrDefault(standby)).Select(standby => standby.Name))];
+        if (allowed.Length > kept.Length && await CallAsync(() => _etcd.Keys) is var fresh && fresh.SyncLeader == server.Name)
+        {
+            await WriteSyncAsync(allowed, fresh);
+        }
+    }
+
+    private Task<bool> WriteSyncAsync(string[] standbys, PatroniKeys read) => CallAsync(() =>
+    {
+        bool isWritten = _etcd.TryPut(PatroniKeys.SyncKey, SyncValue(server.Name, standbys), read.RevisionOf(PatroniKeys.SyncKey));
+        _world.Tell($"{Life}: {(isWritten ? "sets" : "cannot set")} the synchronous standbys to [{string.Join(',', standbys)}]");
+        return isWritten;
+    });
+
+    private void Follow(PostgresServer? primary)
+    {
+        if (server.IsPrimary)
+        {
+            _world.Tell($"{server.Name} is demoted");
+        }
+
+        server.Follow(primary);
+    }
+
+    private async Task<T> CallAsync<T>(Func<T> request)
+    {
+        await _world.Delay(_world.Chance.PerThousand(Stalls) ? _world.Chance.Between(1, StallMax) : 0, Life);
+        return await _etcd.CallAsync(Life, RequestTimeout, request);
+    }
+}

@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Failover;
+
+/// <summary>PostgreSQL as a log of commits with synchronous replication.</summary>
+internal sealed class PostgresServer(World world, Network network, Host host)
+{
+    private const int WalSenderTimeout = 2_000;
+
+    private readonly Dictionary<PostgresServer, (long At, int Length)> _senders = [];
+    private int _confirmed;
+
+    public Host Host => host;
+
+    public string Name { get; } = $"{host}".ToLowerInvariant();
+
+    public string Address => $"{Name}:5432";
+
+    /// <summary>The machine; a new one after each boot.</summary>
+    public Life Machine { get; private set; } = new($"{host}", host);
+
+    public bool IsRunning => !Machine.IsDead && !Machine.IsPaused;
+
+    public ImmutableList<long> Log { get; private set; } = [];
+
+    /// <summary>Grows with each promotion; 0 on a standby.</summary>
+    public int Timeline { get; private set; }
+
+    public bool IsPrimary => Timeline > 0;
+
+    public PostgresServer? Upstream { get; private set; }
+
+    /// <summary>The standbys that must all confirm a commit. Empty stands for '*', where any one does.</summary>
+    public ImmutableArray<PostgresServer> SynchronousNames { get; set; } = [];
+
+    public IEnumerable<PostgresServer> Streaming =>
+        _senders.Where(pair => world.Now - pair.Value.At < WalSenderTimeout).Select(pair => pair.Key).OrderBy(server => server.Host);
+
+    public int FlushedBy(PostgresServer standby) => _senders.GetValueOrDefault(standby).Length;
+
+    /// <summary>Patroni starts every server as a standby.</summary>
+    public void Boot()
+    {
+        Machine = new Life($"{host}", host);
+        Follow(null);
+    }
+
+    public void Promote(int timeline) => (Timeline, Upstream, SynchronousNames, _confirmed) = (timeline, null, [], Log.Count);
+
+    public void Follow(PostgresServer? primary)
+    {
+        (Timeline, Upstream) = (0, primary);
+        _senders.Clear();
+    }
+
+    public void Write(long commit) => Log = Log.Add(commit);
+
+    /// <summary>Copies the upstream's log, which includes a rewind.</summary>
+    public void Replicate()
+    {
+        if (IsRunning && Upstream is { IsRunning: true, IsPrimary: true } primary && network.Connects(host, primary.Host))
+        {
+            Log = primary.Log;
+            primary._senders[this] = (world.Now, Log.Count);
+        }
+    }
+
+    /// <summary>The commits that are acknowledged now.</summary>
+    public IEnumerable<long> Confirm()
+    {
+        int before = _confirmed;
+        int flushed = SynchronousNames.IsEmpty ? _senders.Keys.Select(FlushedBy).DefaultIfEmpty().Max() : SynchronousNames.Min(FlushedBy);
+        _confirmed = Math.Max(before, flushed);
+        return Log.GetRange(before, _confirmed - before);
+    }
+}

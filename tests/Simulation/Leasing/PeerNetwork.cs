@@ -1,0 +1,64 @@
+using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Service.Peers;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Leasing;
+
+/// <summary>HTTP from one quorum replica to all of them, itself included.</summary>
+internal sealed class PeerNetwork(World world, Network network, Life life, int count, Func<int, (Life, SilenceWitness)?> replicaAt) : IPeers
+{
+    private const int LagMax = 900;
+    private const int KeptAliveEvery = 300;
+
+    public int Count => count;
+
+    public Task<PeerReport?> AskAsync(int peer, TimeSpan timeout, CancellationToken cancellation)
+    {
+        TaskCompletionSource<PeerReport?> response = new();
+        World.Event timer = world.After((long)timeout.TotalMilliseconds, life, () => response.TrySetResult(null));
+        if (replicaAt(peer) is var (other, witness))
+        {
+            Post(life, other, () =>
+            {
+                PeerReport report = witness.Report();
+                Post(other, life, () =>
+                {
+                    timer.Cancel();
+                    response.TrySetResult(other == life && IsOwnPeer ? report with { Replica = "itself" } : report);
+                });
+            });
+        }
+
+        return response.Task;
+    }
+
+    private bool IsOwnPeer => world.Breaks(Mutation.SilenceOfOneReplica) || world.Breaks(Mutation.ReleaseByOneReplica);
+
+    private void Post(Life from, Life to, Action arrive)
+    {
+        if (from == to || world.Breaks(Mutation.SilenceDuringPartition))
+        {
+            world.After(1, to, arrive);
+        }
+        else
+        {
+            network.Post(from.Host, to, LagMax, arrive);
+        }
+    }
+
+    /// <summary>The mutation that gives the replica its peers' reports while it is paused.</summary>
+    public void KeepAlive()
+    {
+        (Life Life, SilenceWitness Witness)[] all = [.. Enumerable.Range(0, count).Select(replicaAt).OfType<(Life, SilenceWitness)>()];
+        SilenceWitness? own = all.FirstOrDefault(replica => replica.Life == life).Witness;
+        foreach ((int peer, (Life other, SilenceWitness witness)) in all.Index())
+        {
+            if (life.IsPaused && other != life)
+            {
+                own?.Take(peer, witness.Report(), own.Now);
+            }
+        }
+
+        world.After(KeptAliveEvery, null, KeepAlive);
+    }
+}

@@ -181,4 +181,8 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1572, Level = LogLevel.Warning, Message = "A broker operation failed ({Operation}): {Reason}")]
     public static partial void BrokerOperationFailed(this ILogger logger, string operation, string reason);
+
+    [LoggerMessage(EventId = 1545, Level = LogLevel.Debug,
+        Message = "A batch of {Count} {MessageType} messages was not committed, so each is consumed separately: {Reason}")]
+    public static partial void BatchNotCommitted(this ILogger logger, int count, string messageType, string reason);
 }

@@ -22,6 +22,7 @@ public sealed class EndpointBuilder
 
     private readonly List<Action<IReceiveEndpointConfigurator, IServiceProvider>> _consumers = [];
     private readonly List<Type> _services = [];
+    private Func<IServiceProvider, IFilter<ConsumeContext>>? _batchFilter;
     private Action? _connected;
     private bool _wasApplied;
 
@@ -78,9 +79,17 @@ public sealed class EndpointBuilder
         _services.Add(typeof(TStore));
         return Add<TMachine>((endpoint, services) =>
         {
-            SagaContextFactory<TSaga, TStore> contexts = new(services.GetRequiredService<IServiceScopeFactory>(), Queue);
+            SagaContextFactory<TSaga, TStore> contexts = new(services.GetRequiredService<IServiceScopeFactory>(), InboxNameOf<TSaga>());
             endpoint.StateMachineSaga(services.GetRequiredService<TMachine>(), new SagaRepository<TSaga>(contexts, contexts, contexts));
         });
+    }
+
+    /// <summary>Gives bursts of one event of a saga to the registered <see cref="IBatchConsumer{T}"/>.</summary>
+    /// <param name="singlesMax">How many messages of any type are consumed at a time outside of batches.</param>
+    internal EndpointBuilder Batches<TSaga, T>(int singlesMax) where T : class
+    {
+        _batchFilter = services => new BatchFilter<T>(services, InboxNameOf<TSaga>(), singlesMax);
+        return this;
     }
 
     /// <summary>At most so many unacknowledged messages, 1 to 1000, and so many at a time, 1 to 100.</summary>
@@ -168,12 +177,18 @@ public sealed class EndpointBuilder
             pipe.UseFilter(new ErrorQueueFilter());
             pipe.UseFilter(new ErrorTransportFilter());
         });
+        if (_batchFilter is { } batches)
+        {
+            endpoint.UseFilter(batches(services));
+        }
         endpoint.UseMessageRetry(static retry => retry.SetRetryPolicy(static _ => new DeliveryRetry()));
         foreach (Action<IReceiveEndpointConfigurator, IServiceProvider> consumer in _consumers)
         {
             consumer(endpoint, services);
         }
     }
+
+    private string InboxNameOf<TSaga>() => $"{Queue} {typeof(TSaga).Name}";
 
     private EndpointBuilder Add<TService>(Action<IReceiveEndpointConfigurator, IServiceProvider> consumer)
     {

@@ -5,6 +5,7 @@ using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Replies;
+using Quorate.Hosting.Sagas;
 
 namespace Quorate.Hosting.Outbox;
 
@@ -184,6 +185,20 @@ public sealed class UnitOfWork
         {
             throw new StaleLockTokenException(
                 $"the lock '{handle.Name}' was lost to another holder: held with token {handle.FencingToken}, the newest is {newest}");
+        }
+    }
+
+    /// <summary>Marks several messages as consumed, in the order of their ids so that two transactions cannot deadlock.</summary>
+    /// <exception cref="SagaConflictException">One of them is a duplicate.</exception>
+    internal async Task RequireNewAsync(IEnumerable<Guid> messageIds, string consumer, CancellationToken cancellationToken)
+    {
+        long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        SqlBatch batch = new(this);
+        IEnumerable<object?[]> rows = messageIds.Order().Select(id => new object?[] { id.ToString("D"), consumer, now });
+        batch.Insert(_tables.Inbox, "message_id, consumer, received_at#", rows, "DO NOTHING");
+        if (!await batch.ExecuteAsync(cancellationToken))
+        {
+            throw new SagaConflictException("a message was consumed before");
         }
     }
 

@@ -10,13 +10,11 @@ namespace Quorate.Hosting.Sagas;
 /// Runs a saga event in one transaction: the inbox mark first, then the row, locked, then what the machine writes. The machine of a
 /// message that was consumed before is not asked.
 /// </summary>
-internal sealed class SagaContextFactory<TSaga, TStore>(IServiceScopeFactory scopes, string queue)
+internal sealed class SagaContextFactory<TSaga, TStore>(IServiceScopeFactory scopes, string consumer)
     : ISagaRepositoryContextFactory<TSaga>, IQuerySagaRepositoryContextFactory<TSaga>, ILoadSagaRepositoryContextFactory<TSaga>
     where TSaga : class, SagaStateMachineInstance where TStore : class, ISagaStore<TSaga>
 {
     private const string NoQueries = "this saga is found by its id alone: correlate with CorrelateById";
-
-    private readonly string _consumer = $"{queue} {typeof(TSaga).Name}";
 
     public void Probe(ProbeContext context) => context.Add("persistence", "quorate");
 
@@ -32,7 +30,7 @@ internal sealed class SagaContextFactory<TSaga, TStore>(IServiceScopeFactory sco
             await unit.RunAsync(
                 async (work, token) =>
                 {
-                    if (await work.InboxAsync(delivery.MessageId, _consumer))
+                    if (await work.InboxAsync(delivery.MessageId, consumer))
                     {
                         await next.Send(new SagaContext<TSaga, T>(context, store, work, scope.ServiceProvider));
                     }

@@ -112,6 +112,7 @@ public static class SchedulerHost
         services.AddSingleton<ISchedulerStore>(static provider => provider.GetRequiredService<SqlSchedulerStore>());
         services.AddSingleton<ServiceStateMachine>();
         services.AddSingleton<ServiceTransitions>();
+        services.AddSingleton<IBatchConsumer<OperationEnded>, ResultBatchConsumer>();
         services.AddSingleton<OperationProgress>();
         services.AddSingleton<InventoryComparison>();
         services.AddSingleton<EvaluationLoader>();
@@ -146,7 +147,8 @@ public static class SchedulerHost
     private static void AddQueues(IServiceCollection services)
     {
         services.AddQuorateEndpoint(Queue, endpoint => endpoint
-            .Bounds(prefetch: 32, concurrency: 6) // each further session is a server process, and needs a verification (rule S14)
+            .Bounds(prefetch: 32, concurrency: 32)
+            .Batches<ServiceSaga, OperationEnded>(singlesMax: 6) // each session is a server process, and needs a verification (rule S14)
             .Saga<ServiceStateMachine, ServiceSaga, ServiceSagaStore>()
             .Consumer<ConfigurationConsumer, RequestConfiguration>()
             .Consumer<ApplyConfigurationConsumer, ApplyConfiguration>()

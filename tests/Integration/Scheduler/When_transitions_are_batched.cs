@@ -1,5 +1,10 @@
+using Dapper;
+using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
 using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
@@ -25,6 +30,44 @@ public sealed class When_transitions_are_batched(RealEngines servers) : A_schedu
         Task UntilStartedOnAsync(string node) => Eventually.HoldsAsync($"all run on {node}", async () => Services
             == await Cluster.ScalarAsync<int>(
                 "SELECT COUNT(*) FROM scheduler_service WHERE state = 'started' AND owner = @node", new { node }));
+    }
+
+    [Fact]
+    [Trait("Rule", "S8")]
+    public async Task Results_in_one_transaction_are_judged_one_by_one()
+    {
+        await StartAsync("""<service name="a" domain="order"/>""", """<service name="b" domain="order"/>""");
+        (ExecutorDouble n1, _, _) = await Cluster.FormAsync(executor => executor.Answer = _ => null);
+        await Eventually.HoldsAsync("both are sent", () => n1.Orders.Count == 2);
+        OperationEnded[] results = [.. n1.Orders.OrderBy(order => order.Service).Select(ExecutorDouble.Succeed)];
+
+        await ConsumeAsync(results[0], results[0], results[1] with { Incarnation = new("other") });
+
+        Assert.Equal(ServiceState.Started, (await Cluster.GetAsync("a")).State);
+        Assert.Equal(ServiceState.Starting, (await Cluster.GetAsync("b")).State);
+        Assert.Equal(1, await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_history WHERE to_state = 'started'"));
+    }
+
+    [Fact]
+    public async Task A_locked_row_does_not_hold_up_the_other_results_of_a_burst()
+    {
+        const int Services = 20;
+        await StartAsync([.. Enumerable.Range(0, Services).Select(index => $"""<service name="s{index}" domain="order"/>""")]);
+        (ExecutorDouble n1, _, _) = await Cluster.FormAsync(executor => executor.Answer = _ => null);
+        await Eventually.HoldsAsync("all are sent", () => n1.Orders.Count == Services);
+        await using DatabaseTransaction other = await Cluster.First.Services.GetRequiredService<IDatabase>().BeginAsync();
+        await other.Connection.ExecuteAsync(
+            "SELECT 1 FROM scheduler_service WHERE name = @Value FOR UPDATE", new { n1.Orders[^1].Service.Value }, other.Transaction);
+
+        await Task.WhenAll(n1.Orders.Select(order => n1.ReportAsync(ExecutorDouble.Succeed(order))));
+
+        await UntilStartedAsync(Services - 1);
+        await other.CommitAsync();
+        await UntilStartedAsync(Services);
+        Assert.Equal(Services, await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_inbox WHERE consumer LIKE '%ServiceSaga'"));
+
+        Task UntilStartedAsync(int count) => Eventually.HoldsAsync($"{count} are started", async () =>
+            await Cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_service WHERE state = 'started'") == count);
     }
 
     [Fact]
@@ -60,5 +103,12 @@ public sealed class When_transitions_are_batched(RealEngines servers) : A_schedu
 
         Assert.Single(n1.Orders, order => order.Service == busy.Service);
         await Cluster.PassUntilAsync("it is resent", () => n1.Orders.Count(order => order.Service == busy.Service) > 1);
+    }
+
+    private Task ConsumeAsync(params OperationEnded[] results)
+    {
+        IServiceProvider services = Cluster.First.Services;
+        return services.GetRequiredService<UnitOfWorkFactory>().Create().RunAsync(
+            (work, token) => services.GetRequiredService<IBatchConsumer<OperationEnded>>().ConsumeAsync(work, results, token), default);
     }
 }

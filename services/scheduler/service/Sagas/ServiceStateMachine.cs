@@ -122,7 +122,8 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
     internal Task RaiseAsync(ServiceSaga saga, SagaInput input)
     {
         saga.Inputs = [input];
-        return LocalEventContext.For(this, saga).Raise(input switch
+        BehaviorContext<ServiceSaga> context = LocalEventContext.For(this, saga);
+        return input.Event is ServiceEvent.OperationEnded ended ? context.Raise(OperationReported, ended.Report) : context.Raise(input switch
         {
             { Plan: not null } => PlanMade,
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,

@@ -44,7 +44,7 @@ internal sealed class ServiceTransitions(
     {
         IReadOnlyList<SagaInput> inputs = message switch
         {
-            OperationEnded report => [new(CauseOf(report), new ServiceEvent.OperationEnded(report))],
+            OperationEnded report => [InputOf(report)],
             ServiceStatusFailed report => [new($"status of {report.Resource} on {report.Node}", new ServiceEvent.StatusFailed(report))],
             IServiceCommand command => await CommandAdmission.TakeAsync(work, command, isExpired, time.GetUtcNow()),
             _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "not an event of a service"),
@@ -69,8 +69,32 @@ internal sealed class ServiceTransitions(
         return sagas.Any(saga => saga.HasWrites) ? work.WriteAsync(sagas) : Task.CompletedTask;
     }
 
-    private static string CauseOf(OperationEnded report) =>
-        $"{report.Action.ToString().ToLowerInvariant()} on {report.Node} {report.Outcome.ToString().ToLowerInvariant()}";
+    /// <summary>Decides on the results of many operations and writes them together. Waits for no locked row.</summary>
+    /// <returns>False if the row of a service is locked, missing or unreadable. Nothing was written then.</returns>
+    public async Task<bool> TryRecordAsync(ISchedulerTransaction work, IReadOnlyList<OperationEnded> results)
+    {
+        ILookup<ServiceName, OperationEnded> ofService = results.ToLookup(result => result.Service);
+        IReadOnlyList<StoredService> rows = await work.LockAsync(ofService.Select(group => group.Key), skipsLocked: true);
+        if (rows.Count < ofService.Count)
+        {
+            return false;
+        }
+        MembershipView membership = await looks.ReadVerifiedAsync(work);
+        List<ServiceSaga> sagas = [.. rows.Select(row => Open(row, membership))];
+        foreach (ServiceSaga saga in sagas)
+        {
+            foreach (OperationEnded result in ofService[saga.Record.Name])
+            {
+                await RaiseAsync(saga, InputOf(result));
+            }
+        }
+        await SaveAsync(work, sagas);
+        return true;
+    }
+
+    private static SagaInput InputOf(OperationEnded report) => new(
+        $"{report.Action.ToString().ToLowerInvariant()} on {report.Node} {report.Outcome.ToString().ToLowerInvariant()}",
+        new ServiceEvent.OperationEnded(report));
 
     /// <summary>Lets the core refuse a relocation that could only end on the same node.</summary>
     private async Task<ServiceSituation> WithNeighborsAsync(ISchedulerTransaction work, ServiceSituation situation)

@@ -157,7 +157,7 @@ public static class SchedulerHost
             .Consumer<FenceAttemptConsumer, FenceAttempted>());
         services.AddQuorateEndpoint(HintQueue, static endpoint => endpoint
             .Hints()
-            .Consumer<MembershipConsumer, MembershipChanged>()
+            .Handler<MembershipConsumer, MembershipChanged>()
             .Handler<InventoryConsumer, NodeInventory>());
         services.AddQuorateEndpoint(QueryQueue, static endpoint => endpoint
             .Hints()

@@ -12,11 +12,19 @@ using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Consumers;
 
-/// <summary>Keeps the newest membership and asks for its evaluation. An older or repeated one changes nothing.</summary>
+/// <summary>Keeps the newest membership and asks for its evaluation.</summary>
+/// <remarks>The generation identifies an older or repeated one, which therefore needs no inbox row and writes nothing.</remarks>
 internal sealed class MembershipConsumer(
-    EvaluationSignals signals, DatabaseOrigin origin, TimeProvider time, ILogger<MembershipConsumer> logger) : InboxConsumer<MembershipChanged>
+    UnitOfWork unit, EvaluationSignals signals, DatabaseOrigin origin, TimeProvider time, ILogger<MembershipConsumer> logger)
+    : IMessageHandler<MembershipChanged>
 {
-    public override async Task HandleAsync(MembershipChanged message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
+    public Task HandleAsync(MembershipChanged message, Delivery delivery, CancellationToken cancellationToken)
+    {
+        unit.MessageType = nameof(MembershipChanged);
+        return unit.RunAsync((work, token) => StoreAsync(message, work, token), cancellationToken);
+    }
+
+    private async Task StoreAsync(MembershipChanged message, UnitOfWork work, CancellationToken cancellationToken)
     {
         if (!await origin.IsOwnAsync(work, message.DatabaseCreatedAt))
         {
@@ -26,7 +34,7 @@ internal sealed class MembershipConsumer(
         _ = MembershipView.From(message);
         long? behind = await CompareConfigurationAsync(message, work, cancellationToken);
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
-        if (!await MembershipStore.OfferAsync(work, message, cancellationToken))
+        if (before?.Generation >= message.Generation || !await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
             if (message.FenceWarnings is not null
                 || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null, Losses: null }))

@@ -144,10 +144,7 @@ public sealed class PostgresDatabase : IDatabase
     /// <inheritdoc/>
     public async Task AwaitReplicationAsync(DbConnection reader, CancellationToken cancellationToken = default)
     {
-        // A row lock writes WAL, so this commit waits until the standby has everything before it. This lock mode blocks no one.
-        await reader.ExecuteAsync(new CommandDefinition(
-            "SELECT 1 FROM quorate_migrations WHERE owner = '' AND current_setting('synchronous_standby_names') <> '' FOR KEY SHARE",
-            cancellationToken: cancellationToken));
+        await reader.ExecuteAsync(new CommandDefinition(Dialect.AwaitStandby, cancellationToken: cancellationToken));
         CommitConfirmation.Require(reader);
     }
 

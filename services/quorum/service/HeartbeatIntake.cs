@@ -184,7 +184,8 @@ internal sealed class HeartbeatIntake : BackgroundService
         // Of one life the newest counts.
         List<NodeHeartbeat> newest = [.. lives.Select(life => life.MaxBy(pending => pending.Heartbeat.Sequence)!.Heartbeat)];
         await using IQuorumConnection connection = await _store.OpenAsync(cancellationToken);
-        foreach (LeaseRow row in await connection.Leases.RenewAsync(newest))
+        Renewals renewals = await connection.Leases.RenewAsync(newest);
+        foreach (LeaseRow row in renewals.Renewed)
         {
             _view.Renewals[row.Node] = (Fact.Silent(row), _time.GetTimestamp());
             foreach (PendingHeartbeat pending in lives[(row.Node, row.Incarnation)].Where(pending => pending.Heartbeat.Sequence == row.Sequence))
@@ -200,22 +201,14 @@ internal sealed class HeartbeatIntake : BackgroundService
             }
         }
 
-        await RepeatAsync(connection, usual, open);
+        Repeat(renewals, [.. usual.Where(open.Contains)], open);
     }
 
-    /// <summary>The second copy of a heartbeat, from the other path: answered from what is stored, without a transaction.</summary>
-    private async Task RepeatAsync(IQuorumConnection connection, List<PendingHeartbeat> usual, HashSet<PendingHeartbeat> open)
+    /// <summary>Responds to the copies of heartbeats that were stored before, usually by another replica.</summary>
+    private void Repeat(Renewals renewals, List<PendingHeartbeat> copies, HashSet<PendingHeartbeat> open)
     {
-        List<PendingHeartbeat> copies = [.. usual.Where(open.Contains)];
-        if (copies.Count == 0)
-        {
-            return;
-        }
-
-        (ArbiterState arbiter, Dictionary<NodeName, LeaseRow> rows) =
-            await connection.Leases.ReadStateAndCurrentAsync(copies.Select(copy => copy.Heartbeat.Node).Distinct());
-        // These rows may come from a commit that the standby did not confirm. A failover would lose the grant (rule S14).
-        await connection.AwaitReplicationAsync();
+        ArbiterState arbiter = renewals.Arbiter;
+        Dictionary<NodeName, LeaseRow> rows = renewals.Current.ToDictionary(row => row.Node);
         foreach (PendingHeartbeat copy in copies)
         {
             if (rows.GetValueOrDefault(copy.Heartbeat.Node) is { } row && row.Incarnation == copy.Heartbeat.Incarnation
@@ -262,7 +255,8 @@ internal sealed class HeartbeatIntake : BackgroundService
         {
             AdmissionDecision.Admit admit => await AdmitAsync(store, admit, current),
             // A copy of a heartbeat that is stored already changes nothing.
-            AdmissionDecision.Renew renew => renew.Row.Sequence == own?.Sequence || await store.RenewAsync([heartbeat]) is [{ } row] && row.GrantedSequence == renew.Row.GrantedSequence,
+            AdmissionDecision.Renew renew => renew.Row.Sequence == own?.Sequence
+                || (await store.RenewAsync([heartbeat])).Renewed is [{ } row] && row.GrantedSequence == renew.Row.GrantedSequence,
             // The row was read under its lock, so it still is what was decided on.
             AdmissionDecision.Leave leave => own is not null && await store.ChangeStateAsync(own, leave.Row),
             _ => true,

@@ -9,10 +9,9 @@ internal interface ILeaseStore
 {
     Task<StateRow> ReadStateAsync(bool forUpdate = false);
     Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync();
-    Task<(ArbiterState State, Dictionary<NodeName, LeaseRow> Rows)> ReadStateAndCurrentAsync(IEnumerable<NodeName> nodes);
     Task<LeaseRow?> FindAsync(NodeName node, Incarnation incarnation);
     Task<LeaseRow?> FindCurrentAsync(NodeName node);
-    Task<IReadOnlyList<LeaseRow>> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats);
+    Task<Renewals> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats);
     Task<bool> ChangeStateAsync(LeaseRow seen, LeaseRow next);
     Task TraceAsync(NodeName node, Incarnation incarnation, string? trace);
     Task<IReadOnlyDictionary<NodeName, string>> TracesAsync(IEnumerable<(NodeName Node, Incarnation Incarnation)> lives);

@@ -26,21 +26,6 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
     public async Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync() =>
         Rows(await connection.QueryAsync<LeaseRecord>(SelectCurrent, transaction: transaction));
 
-    public async Task<(ArbiterState State, Dictionary<NodeName, LeaseRow> Rows)> ReadStateAndCurrentAsync(IEnumerable<NodeName> nodes)
-    {
-        string[] names = [.. nodes.Select(node => node.Value)];
-        // Dapper hands a list to PostgreSQL as one array and spells it out for SQLite.
-        string among = dialect.IsPostgreSql ? "= ANY (@names)" : "IN @names";
-        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(
-            $"""
-            SELECT {StateRecord.ColumnsWithoutMembership} FROM quorum_state WHERE id = 1;
-            SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 AND node {among}
-            """,
-            new { names }, transaction);
-        ArbiterState state = (await results.ReadSingleAsync<StateRecord>()).ToState();
-        return (state, Rows(await results.ReadAsync<LeaseRecord>()).ToDictionary(row => row.Node));
-    }
-
     public async Task<LeaseRow?> FindAsync(NodeName node, Incarnation incarnation) =>
         (await connection.QuerySingleOrDefaultAsync<LeaseRecord>(
             $"SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE node = @Node AND incarnation = @Incarnation{dialect.ForUpdate}",
@@ -53,15 +38,17 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>Rule S3: all heartbeats that arrived together, in one statement; it says what <see cref="Admission.Renewed"/> says.</summary>
     /// <param name="heartbeats">1 or more, each (node, incarnation) once.</param>
-    /// <returns>The rows that were renewed.</returns>
+    /// <returns>The rows that were renewed, and what is needed to respond to a heartbeat that another replica stored.</returns>
     /// <remarks>
     /// The rows are locked by name first: an update alone takes them in the order of its plan, and two replicas that lock the same rows
     /// in different order wait for each other until the server ends one of them, a second in which nobody is renewed.
+    /// The other rows may come from a commit that the standby did not confirm, so this commit always waits for it (rule S14).
     /// </remarks>
-    public async Task<IReadOnlyList<LeaseRow>> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats)
+    public async Task<Renewals> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats)
     {
         DynamicParameters values = new();
         StringBuilder rows = new();
+        string nodes = string.Join(", ", Enumerable.Range(0, heartbeats.Count).Select(index => $"@n{index}"));
         for (int index = 0; index < heartbeats.Count; index++)
         {
             NodeHeartbeat heartbeat = heartbeats[index];
@@ -90,7 +77,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
-        IReadOnlyList<LeaseRow> renewed = Rows(await connection.QueryAsync<LeaseRecord>(
+        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(
             $"""
             WITH beat (node, incarnation, sequence, failsafe,
                 stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held,
@@ -117,11 +104,13 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             WHERE held.node = beat.node AND held.incarnation = beat.incarnation
                 AND quorum_lease.node = beat.node AND quorum_lease.incarnation = beat.incarnation
                 AND quorum_lease.state = 'live' AND quorum_lease.sequence < beat.sequence
-            RETURNING {LeaseRecord.Columns}
+            RETURNING {LeaseRecord.Columns};
+            SELECT {StateRecord.ColumnsWithoutMembership} FROM quorum_state WHERE id = 1;
+            SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 AND node IN ({nodes});
+            {dialect.AwaitStandby}
             """,
-            values, transaction));
-        CommitConfirmation.Require(connection);
-        return renewed;
+            values, transaction);
+        return await ReadRenewalsAsync(results);
     }
 
     /// <summary>Ends, or loses, an incarnation, if it still is as it was seen.</summary>
@@ -281,6 +270,17 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         VALUES (@at, @what, @Era, @Sequence, @HighestEra, @HighestSequence, @reason)
         """,
         new { at, what, stored.Era, stored.Sequence, HighestEra = highest.Era, HighestSequence = highest.Sequence, reason }, transaction);
+
+    private async Task<Renewals> ReadRenewalsAsync(SqlMapper.GridReader results)
+    {
+        Renewals renewals = new(
+            Rows(await results.ReadAsync<LeaseRecord>()), (await results.ReadSingleAsync<StateRecord>()).ToState(),
+            Rows(await results.ReadAsync<LeaseRecord>()));
+        // The outcome of the commit follows the last result.
+        await results.ReadAsync<int>();
+        CommitConfirmation.Require(connection);
+        return renewals;
+    }
 
     private static List<LeaseRow> Rows(IEnumerable<LeaseRecord> records) => [.. records.Select(record => record.ToRow())];
 }

@@ -68,7 +68,7 @@ public sealed class When_two_replicas_store_leases(RealEngines engines) : IClass
         {
             await store.AdmitAsync(Row(1, "a") with { Sequence = 10, State = state });
 
-            IReadOnlyList<LeaseRow> renewed = await store.RenewAsync([Beat(1, incarnation, sequence)]);
+            IReadOnlyList<LeaseRow> renewed = (await store.RenewAsync([Beat(1, incarnation, sequence)])).Renewed;
 
             Assert.Equal(isRenewed ? 1 : 0, renewed.Count);
         });
@@ -104,7 +104,7 @@ public sealed class When_two_replicas_store_leases(RealEngines engines) : IClass
         await WithStoreAsync(database, async store =>
         {
             await store.AdmitAsync(row);
-            LeaseRow renewed = Assert.Single(await store.RenewAsync([beat]));
+            LeaseRow renewed = Assert.Single((await store.RenewAsync([beat])).Renewed);
 
             Assert.Equal(Admission.Renewed(row, beat, ArbiterState.New), renewed);
             Assert.Equal(renewed, await store.FindAsync(row.Node, row.Incarnation));

@@ -222,7 +222,7 @@ public abstract class A_store : IAsyncLifetime
 
             await Store.WithLeaseAsync(lease, arbiter, async leases =>
             {
-                LeaseRow? said = (await leases.RenewAsync([heartbeat])).SingleOrDefault();
+                LeaseRow? said = (await leases.RenewAsync([heartbeat])).Renewed.SingleOrDefault();
 
                 Assert.True(expected == said, $"{lease}\n{arbiter}\n{heartbeat}\nexpected {expected}\nbut was {said}");
                 Assert.Equal([expected ?? lease], await leases.ReadCurrentAsync());

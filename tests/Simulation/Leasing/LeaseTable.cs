@@ -37,10 +37,6 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
     public Task<IReadOnlyList<LeaseRow>> ReadCurrentAsync() =>
         session.ReadAsync<IReadOnlyList<LeaseRow>>(work => [.. CurrentOf(work).Select(Distort)]);
 
-    Task<(ArbiterState State, Dictionary<NodeName, LeaseRow> Rows)> ILeaseStore.ReadStateAndCurrentAsync(IEnumerable<NodeName> wanted) =>
-        session.ReadAsync(work =>
-            (StateOf(work).State, CurrentOf(work).IntersectBy(wanted, row => row.Node).ToDictionary(row => row.Node)));
-
     public async Task<LeaseRow?> FindAsync(NodeName node, Incarnation incarnation)
     {
         NodeLeases? leases = await session.LockAsync<NodeLeases>(NodeLeases.KeyOf(node));
@@ -53,7 +49,7 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
         return world.Breaks(Mutation.SecondIncarnationAdmitted) ? null : Selected(leases?.Current);
     }
 
-    public async Task<IReadOnlyList<LeaseRow>> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats)
+    public async Task<Renewals> RenewAsync(IReadOnlyList<NodeHeartbeat> heartbeats)
     {
         if (session.Store.RenewalsHangUntil > world.Now)
         {
@@ -79,7 +75,8 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
                 }
             }
 
-            return renewed;
+            IEnumerable<LeaseRow> current = CurrentOf(work).IntersectBy(heartbeats.Select(heartbeat => heartbeat.Node), row => row.Node);
+            return new Renewals(renewed, StateOf(work).State, [.. current]);
         });
     }
 

@@ -28,8 +28,6 @@ internal sealed class QuorumSession(
 
     public Task CommitAsync(CancellationToken cancellationToken) => session.CommitAsync();
 
-    public Task AwaitReplicationAsync() => Task.CompletedTask;
-
     public Task<TickRows> ReadTickAsync() => session.ReadAsync(work => new TickRows
     {
         Leases = [.. leases.CurrentOf(work).Select(mutations.ForTick)],

@@ -17,9 +17,6 @@ internal interface IQuorumConnection : IAsyncDisposable
     /// <summary>Commits the transaction. From then on, each statement commits by itself.</summary>
     Task CommitAsync(CancellationToken cancellationToken);
 
-    /// <summary>Waits until a synchronous standby has everything that this connection has read.</summary>
-    Task AwaitReplicationAsync();
-
     Task<TickRows> ReadTickAsync();
 
     Task RefreshAsync(ActiveConfiguration configuration);

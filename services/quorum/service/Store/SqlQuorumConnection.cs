@@ -27,8 +27,6 @@ internal sealed class SqlQuorumConnection(IDatabase database, DbConnection conne
         _isCommitted = true;
     }
 
-    public Task AwaitReplicationAsync() => database.AwaitReplicationAsync(connection);
-
     public Task<TickRows> ReadTickAsync() => TickRows.ReadAsync(connection);
 
     public Task RefreshAsync(ActiveConfiguration configuration) =>

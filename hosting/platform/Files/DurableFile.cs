@@ -6,6 +6,7 @@ namespace Quorate.Hosting.Files;
 /// <summary>Files that are whole after a power loss: written beside, flushed, renamed, and the directory flushed.</summary>
 public static partial class DurableFile
 {
+    private const int SectorBytes = 512;
     private const int OpenReadOnly = 0;
     private const int OpenCloseOnExec = 0x80000;
     private const UnixFileMode PrivateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -23,6 +24,28 @@ public static partial class DurableFile
         }
         File.Move(beside, path, overwrite: true);
         FlushDirectory(Path.GetDirectoryName(Path.GetFullPath(path)) ?? "/");
+    }
+
+    /// <summary>
+    /// As <see cref="Write"/>, for a small file that changes often. A file of the same length is overwritten in place, which takes one
+    /// flush and no journal commit. Like PostgreSQL's control file, this relies on the disk writing one sector atomically.
+    /// </summary>
+    /// <exception cref="IOException">The disk refuses.</exception>
+    /// <exception cref="UnauthorizedAccessException">This user may not write there.</exception>
+    public static void Overwrite(string path, ReadOnlySpan<byte> content)
+    {
+        if (content.Length > SectorBytes || new FileInfo(path) is not { Exists: true } old || old.Length != content.Length)
+        {
+            Write(path, content);
+            return;
+        }
+
+        using SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(file, content, 0);
+        if (FlushData(file) != 0)
+        {
+            throw SystemError.Last();
+        }
     }
 
     /// <summary>
@@ -94,6 +117,9 @@ public static partial class DurableFile
 
     [LibraryImport("libc", EntryPoint = "fsync", SetLastError = true)]
     private static partial int Flush(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
+    private static partial int FlushData(SafeFileHandle file);
 
     [LibraryImport("libc", EntryPoint = "close")]
     private static partial int Close(int descriptor);

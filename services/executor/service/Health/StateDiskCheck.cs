@@ -11,6 +11,9 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     /// <summary>Higher than <see cref="FreeBytesMin"/>, so that services do not fail back to a disk that is still nearly full.</summary>
     private const int FreeBytesToRecover = 512 * 1024;
 
+    /// <summary>A full or read-only disk shows without a flush, so a healthy one is flushed only in every fifth round.</summary>
+    private const int RoundsPerFlush = 5;
+
     /// <summary>The pause between probes.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -20,13 +23,14 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     /// <summary>Probes until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
-        while (true)
+        for (long round = 0; ; round++)
         {
             bool hadFailed = health.Problems?.Any(problem => problem.Check == Check) == true;
+            bool flushes = hadFailed || round % RoundsPerFlush == 0;
             string? reason = null;
             foreach (string directory in directories)
             {
-                reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, cancellation);
+                reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, flushes, cancellation);
             }
 
             if (reason is null)
@@ -43,9 +47,9 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
         }
     }
 
-    private async Task<string?> ProbeAsync(string directory, int bytes, CancellationToken cancellation)
+    private async Task<string?> ProbeAsync(string directory, int bytes, bool flushes, CancellationToken cancellation)
     {
-        Task<string?> probe = Task.Run(() => Probe(directory, bytes), cancellation);
+        Task<string?> probe = Task.Run(() => Probe(directory, bytes, flushes), cancellation);
         try
         {
             return await probe.WaitAsync(HungAfter, cancellation);
@@ -57,7 +61,7 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
         }
     }
 
-    private static string? Probe(string directory, int bytes)
+    private static string? Probe(string directory, int bytes, bool flushes)
     {
         const int NoSpace = 28;
         try
@@ -71,7 +75,7 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
                 PreallocationSize = bytes,
             });
             file.WriteByte(0);
-            file.Flush(flushToDisk: true);
+            file.Flush(flushToDisk: flushes);
             return null;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)

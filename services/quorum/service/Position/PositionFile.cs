@@ -48,7 +48,7 @@ internal sealed class PositionFile(string directory) : IPositionFile
     /// <exception cref="IOException">The disk refuses.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write there.</exception>
     public Task WriteAsync(ArbiterSight sight) =>
-        Task.Run(() => DurableFile.Write(FullName, JsonSerializer.SerializeToUtf8Bytes(sight.ToPoint(), Json)));
+        Task.Run(() => DurableFile.Overwrite(FullName, JsonSerializer.SerializeToUtf8Bytes(sight.ToPoint(), Json)));
 
     private SettingsException Unusable(string reason, Exception? cause = null)
     {

@@ -22,6 +22,7 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
     public async Task<bool> WriteAsync(DbConnection connection, Confirmation confirmation, TimeSpan now, CancellationToken ct) =>
         await connection.ExecuteAsync(new CommandDefinition(
             $"""
+            {database.Dialect.WithoutFlush}
             INSERT INTO scheduler_confirmation (scheduler, confirmed_at, expires_at)
             SELECT @Replica, {Clock} - @age, {Clock} + @remaining FROM scheduler_membership WHERE id = 1 AND generation = @Generation
             ON CONFLICT (scheduler) DO UPDATE SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at

@@ -1,7 +1,7 @@
 namespace Quorate.Contracts.V1;
 
 /// <summary>
-/// How far a quorum replica has seen the arbiter's own count go; published by each replica three times per ttl,
+/// How far a quorum replica has seen the arbiter's own count go; published by each replica up to three times per ttl,
 /// and for a <see cref="RequestMembership"/>. If the database is
 /// behind what any replica saw, it was restored or failed over badly, and quorum dissolves (rule S14). Schedulers keep the newest of each
 /// replica for <c>quorate arbiter status</c>, and decide nothing from a database that quorum has not looked at. Safe to lose, repeat or delay.

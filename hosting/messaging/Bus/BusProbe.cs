@@ -8,6 +8,7 @@ namespace Quorate.Hosting.Bus;
 /// <summary>
 /// Sends itself a message every few seconds. Readiness follows what came back, not what a connection claims about itself.
 /// </summary>
+/// <remarks>While other messages arrive, it only checks that the broker confirms a publish, which costs no replicated write.</remarks>
 public sealed class BusProbe : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
@@ -28,6 +29,9 @@ public sealed class BusProbe : BackgroundService
     private readonly TaskCompletionSource<WatchedEndpoint> _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _sequence;
     private long _answeredAt;
+
+    /// <summary>When a message last arrived on any queue; 0 if none has since the previous check.</summary>
+    private long _deliveredAt;
 
     internal BusProbe(BusConnection bus, IServiceProvider services, TimeProvider time, ILogger<BusProbe> logger)
     {
@@ -71,6 +75,7 @@ public sealed class BusProbe : BackgroundService
             builder.Apply(configurator, _services, _bus);
         });
         _connected.TrySetResult(endpoint);
+        using ConnectHandle observer = _bus.Observe(new DeliveryObserver(() => Volatile.Write(ref _deliveredAt, _time.GetTimestamp())));
         try
         {
             // What is sent before the queue is bound is lost. No longer than this: the broker may be away.
@@ -96,9 +101,17 @@ public sealed class BusProbe : BackgroundService
     private async Task PingAsync(CancellationToken cancellationToken)
     {
         BusPing ping = new() { Sequence = Interlocked.Increment(ref _sequence) };
+        long deliveredAt = Volatile.Read(ref _deliveredAt);
+        bool isReceiving = deliveredAt != 0 && _bus.IsRabbitMq && IsAlive;
         // A temporary queue's exchange is declared as such by the sender too, or the broker refuses the second declaration.
-        bool isSent = await _bus.TryDeliverAsync(ping, typeof(BusPing), $"{_queue}?temporary=true", cancellationToken);
-        bool isBack = isSent && await _answered.WaitAsync(AnswerWait, cancellationToken);
+        string exchange = isReceiving ? BusSupervisor.PublishProbe : $"{_queue}?temporary=true";
+        bool isSent = await _bus.TryDeliverAsync(ping, typeof(BusPing), exchange, cancellationToken);
+        bool isBack = isSent && (isReceiving || await _answered.WaitAsync(AnswerWait, cancellationToken));
+        Volatile.Write(ref _deliveredAt, 0);
+        if (isBack && isReceiving)
+        {
+            Volatile.Write(ref _answeredAt, deliveredAt);
+        }
         if (isBack)
         {
             _outage.Succeeded();

@@ -15,7 +15,7 @@ namespace Quorate.Hosting.Bus;
 internal sealed class BusSupervisor : IAsyncDisposable
 {
     /// <summary>No queue is bound to this exchange. Every program's broker user may write to <c>probe.*</c>.</summary>
-    private const string PublishProbe = "probe.publish";
+    public const string PublishProbe = "probe.publish";
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(10);

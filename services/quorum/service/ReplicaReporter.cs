@@ -14,6 +14,9 @@ internal sealed class ReplicaReporter(
 {
     private const int ReportsPerTtl = 3;
 
+    /// <summary>Schedulers trust a report for at least 5 s. While all is well, reports up to this far apart keep the status fresh.</summary>
+    private static readonly TimeSpan QuietIntervalMax = TimeSpan.FromSeconds(2);
+
     public Task PublishAsync(FenceCheckReport? fenceCheck, CancellationToken cancellation) =>
         bus.TryPublishAsync(view.Seen(options.Replica) with { Status = Status(), FenceCheck = fenceCheck }, cancellation);
 
@@ -24,10 +27,16 @@ internal sealed class ReplicaReporter(
         try
         {
             await view.FirstLook.WaitAsync(stoppingToken);
+            TimeSpan interval = timing.Ttl / ReportsPerTtl;
+            ArbiterSeen? previous = null;
             while (true)
             {
-                await PublishAsync(null, stoppingToken);
-                await Task.Delay(timing.Ttl / ReportsPerTtl, time, stoppingToken);
+                // Each report is a replicated write to one queue per process, so a short lease omits every second one that has no news.
+                ArbiterSeen report = view.Seen(options.Replica) with { Status = Status() };
+                bool isOmitted = interval * 2 <= QuietIntervalMax && previous is not null && IsRoutine(previous) && IsRoutine(report)
+                    && (previous.Era, previous.Stored?.Generation) == (report.Era, report.Stored?.Generation);
+                previous = !isOmitted && await bus.TryPublishAsync(report, stoppingToken) ? report : null;
+                await Task.Delay(interval, time, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -35,6 +44,9 @@ internal sealed class ReplicaReporter(
             // The host is stopping.
         }
     }
+
+    private static bool IsRoutine(ArbiterSeen report) =>
+        report is { IsTrusted: true, Status: { DatabaseAgeMilliseconds: not null, Extensions.Count: 0 } };
 
     private ReplicaStatus Status()
     {

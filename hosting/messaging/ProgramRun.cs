@@ -43,6 +43,7 @@ public static class ProgramRun
             return ExitNotStarted;
         }
         Systemd.NotifyReady(problem => host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(Category).NotNotified(problem));
+        using IDisposable trimming = NativeHeap.KeepTrimmed();
         await host.WaitForShutdownAsync(cancellationToken);
         return 0;
     }

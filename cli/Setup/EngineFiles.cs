@@ -81,6 +81,8 @@ internal static class EngineFiles
     private static string RabbitEnvironment(string node)
     {
         const string Distribution = $"-proto_dist inet_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
+        // By default, Erlang has a scheduler for each core and tables for a million processes.
+        const string SmallRuntime = "+S 1:1 +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
         return $"""
             {MachineFiles.Notice}
             HOME={RabbitDirectory}
@@ -96,7 +98,7 @@ internal static class EngineFiles
             RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
             RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
             RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
-            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2"
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2 {SmallRuntime}"
             RABBITMQ_CTL_ERL_ARGS="{Distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
 
             """;

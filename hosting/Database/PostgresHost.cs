@@ -1,5 +1,3 @@
-using System.Data.Common;
-using System.Net.Sockets;
 using Dapper;
 using Npgsql;
 
@@ -31,6 +29,7 @@ internal sealed class PostgresHost : IAsyncDisposable
     private volatile Role? _last;
     private volatile int _silenceMilliseconds;
     private long _system;
+    private long _standbyTicks;
 
     public PostgresHost(string setting, string name)
     {
@@ -51,6 +50,9 @@ internal sealed class PostgresHost : IAsyncDisposable
 
     /// <summary>The time since the last response, once a probe is overdue. A pause of this process does not count.</summary>
     public TimeSpan Silence => TimeSpan.FromMilliseconds(_silenceMilliseconds);
+
+    /// <summary>For how long it has responded as a standby without a break.</summary>
+    public TimeSpan StandbyFor => TimeSpan.FromTicks(Volatile.Read(ref _standbyTicks));
 
     /// <param name="review">Called after each probe and while one is overdue. Returns true while the primary is missing.</param>
     public void Start(Func<bool> review) => _probing = Task.Run(() => RunAsync(review));
@@ -90,9 +92,10 @@ internal sealed class PostgresHost : IAsyncDisposable
             Role role = await probe;
             // An error from the server, such as "the database system is starting up", is a response.
             Note(role.Failure is null or PostgresException ? TimeSpan.Zero : silence > Silence ? silence : Silence);
+            Volatile.Write(ref _standbyTicks, role.IsStandby && _last is { IsStandby: true } ? _standbyTicks + paused.Ticks : 0);
             _last = role;
             bool isPrimaryMissing = review();
-            TimeSpan pause = role is not { Timeline: 0, Failure: null } ? PrimaryInterval : isPrimaryMissing ? Step : StandbyInterval;
+            TimeSpan pause = !role.IsStandby ? PrimaryInterval : isPrimaryMissing ? Step : StandbyInterval;
             paused = await _hurry.WaitAsync(pause, _stop.Token) ? TimeSpan.Zero : pause;
         }
     }
@@ -113,8 +116,9 @@ internal sealed class PostgresHost : IAsyncDisposable
             await using NpgsqlConnection connection = await _source.OpenConnectionAsync(_stop.Token);
             return new Role(_system, await connection.ExecuteScalarAsync<long>(TimelineQuery), null);
         }
-        catch (Exception failure) when (failure is DbException or TimeoutException or SocketException or IOException)
+        catch (Exception failure)
         {
+            // Any failure is a result, because nothing else would probe this server again.
             return new Role(0, 0, failure is { InnerException: EndOfStreamException } ? new TimeoutException("no response") : failure);
         }
     }
@@ -129,5 +133,8 @@ internal sealed class PostgresHost : IAsyncDisposable
     /// <param name="System">Identifies the primary and all its physical copies.</param>
     /// <param name="Timeline">From 1 on a primary, otherwise 0.</param>
     /// <param name="Failure">Why the server did not respond.</param>
-    public sealed record Role(long System, long Timeline, Exception? Failure);
+    public sealed record Role(long System, long Timeline, Exception? Failure)
+    {
+        public bool IsStandby => Timeline == 0 && Failure is null;
+    }
 }

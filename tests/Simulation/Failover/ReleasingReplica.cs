@@ -96,7 +96,7 @@ internal sealed class ReleasingReplica : IPatroniStore
             (_primary, _timeline) = (newest, newest.Timeline);
         }
 
-        _isOverdue = _primary is not null && !Responds(_primary);
+        _isOverdue = _primary is not null && !(Responds(_primary) && _primary.IsPrimary);
         _respondedAt = _isOverdue ? _respondedAt : _world.Now;
         _world.After(ProbeInterval, Life, Probe);
     }

@@ -62,11 +62,16 @@ public sealed class When_the_primary_is_silent
     public void The_key_of_another_server_is_left_alone(string silent) =>
         Assert.Equal((null, null), LeaderRelease.Decide(new(Healthy), silent, 3));
 
+    [Fact]
+    public void A_short_lease_does_not_shorten_the_wait() => Assert.False(
+        LeaderRelease.IsDue(new("a:1", 1_000), [new("q2", [], new("a:1", 1_000))], QuorumTiming.For(TimeSpan.FromSeconds(1))));
+
     [Theory]
     [InlineData(1_200, "alpha:5442", 1_200, true)]
     [InlineData(1_199, "alpha:5442", 5_000, false)]
     [InlineData(5_000, "alpha:5442", 1_199, false)]
     [InlineData(5_000, "beta:5442", 5_000, false)]
     public void Two_replicas_must_miss_the_same_server_for_two_heartbeats(int own, string other, int others, bool isDue) => Assert.Equal(
-        isDue, LeaderRelease.IsDue(new("alpha:5442", own), [new("q2", [], new(other, others))], QuorumTiming.For(TimeSpan.FromSeconds(3))));
+        isDue,
+        LeaderRelease.IsDue(new("alpha:5442", own), [new("q2", [], new(other, others))], QuorumTiming.For(TimeSpan.FromSeconds(3))));
 }

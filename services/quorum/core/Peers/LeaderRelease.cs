@@ -15,13 +15,16 @@ internal sealed record LeaderRelease(ImmutableSortedDictionary<string, long> Unc
 
     private const int SilentHeartbeats = 2;
 
+    /// <summary>The silence includes the pause between two probes, which does not shrink with the lease.</summary>
+    private const int SilentMillisecondsMin = 1_200;
+
     private static readonly ImmutableArray<string> Compared =
         [PatroniKeys.LeaderKey, PatroniKeys.SyncKey, PatroniKeys.ConfigKey, PatroniKeys.ReleasedKey];
 
     /// <summary>True when this replica and another one have had no response from the same primary for two heartbeat intervals.</summary>
     public static bool IsDue(PrimarySilence own, IEnumerable<PeerReport> peers, QuorumTiming timing)
     {
-        double needed = (timing.HeartbeatInterval * SilentHeartbeats).TotalMilliseconds;
+        double needed = Math.Max((timing.HeartbeatInterval * SilentHeartbeats).TotalMilliseconds, SilentMillisecondsMin);
         return own.Milliseconds >= needed
             && peers.Any(peer => peer.Primary is { } other && IsSame(other.Address, own.Address) && other.Milliseconds >= needed);
     }

@@ -12,5 +12,5 @@ internal sealed record PeerReport(string Replica, ImmutableArray<NodeSilence> No
 /// <summary>The time since a replica received the last heartbeat of an incarnation.</summary>
 internal sealed record NodeSilence(NodeName Node, Incarnation Incarnation, long Milliseconds);
 
-/// <summary>The time since the database primary at <paramref name="Address"/> (host:port) last responded to a replica.</summary>
+/// <summary>The time since the database primary at <paramref name="Address"/> (host:port) last responded as the primary.</summary>
 internal sealed record PrimarySilence(string Address, long Milliseconds);

@@ -32,6 +32,9 @@ internal static class PeerServices
         services.AddHostedService<PeerPoller>();
     }
 
+    /// <summary>A primary that lost its etcd member demotes itself, but cannot delete its leader key. That counts as silence too.</summary>
     private static PrimarySilence? SilenceOf(PostgresHost? primary) =>
-        primary is { Silence.TotalMilliseconds: > 0 and var silence } ? new PrimarySilence(primary.Address, (long)silence) : null;
+        primary is not null && Math.Max(primary.Silence.TotalMilliseconds, primary.StandbyFor.TotalMilliseconds) is > 0 and var silence
+            ? new PrimarySilence(primary.Address, (long)silence)
+            : null;
 }

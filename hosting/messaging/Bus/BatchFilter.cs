@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using MassTransit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Quorate.Contracts;
 using Quorate.Hosting.Outbox;
 
 namespace Quorate.Hosting.Bus;
@@ -69,7 +68,7 @@ internal sealed class BatchFilter<T> : IFilter<ConsumeContext> where T : class
                 cancellationToken);
             return true;
         }
-        catch (Exception failure) when (failure is not InvariantViolation)
+        catch (Exception failure)
         {
             _services.GetRequiredService<ILogger<BusConnection>>().BatchNotCommitted(batch.Count, typeof(T).Name, failure.Message);
             return false;

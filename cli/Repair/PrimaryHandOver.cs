@@ -34,8 +34,10 @@ internal sealed class PrimaryHandOver(string node, CancellationToken cancellatio
         JsonNode[] standbys = [.. members.Where(member => NameOf(member) != node && (string?)member["state"] is "running" or "streaming")];
         string[] synchronous = [.. standbys.Where(member => (string?)member["role"] == "sync_standby").Select(NameOf)];
         string[] candidates = [.. synchronous.Except(avoided).Order(StringComparer.Ordinal)];
-        // In strict mode the new primary commits only with a standby of its own.
-        if (RoleOf(node, members) != "leader" || standbys.Length < 2 || candidates.Length == 0 || (bool?)settings["pause"] == true)
+        // In strict mode the new primary commits only with a standby of its own. A lost server is listed as running for 20 s,
+        // but is no longer synchronous.
+        int live = settings["synchronous_node_count"]?.ToString() == "2" ? synchronous.Length : standbys.Length;
+        if (RoleOf(node, members) != "leader" || live < 2 || candidates.Length == 0 || (bool?)settings["pause"] == true)
         {
             return (PrimaryMove.None, null);
         }

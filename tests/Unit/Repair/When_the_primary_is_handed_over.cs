@@ -21,6 +21,11 @@ public sealed class When_the_primary_is_handed_over
         Assert.Equal(PrimaryMove.None, Decide(members).Move);
 
     [Fact]
+    public void A_server_that_was_dropped_as_a_synchronous_standby_does_not_count() => Assert.Equal(
+        PrimaryMove.None,
+        Decide("leader:running replica:running sync_standby:running", new() { ["synchronous_node_count"] = 2 }).Move);
+
+    [Fact]
     public void A_paused_Patroni_is_left_alone() =>
         Assert.Equal(PrimaryMove.None, Decide(Replicated, new() { ["primary_start_timeout"] = 0, ["pause"] = true }).Move);
 

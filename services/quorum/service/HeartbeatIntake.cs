@@ -72,7 +72,7 @@ internal sealed class HeartbeatIntake : BackgroundService
 
         try
         {
-            // As long as a node waits over HTTP. What waited for a whole lease over the bus would look deaf beside its successors.
+            // What waited for a whole lease over the bus would look deaf beside its successors.
             return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)

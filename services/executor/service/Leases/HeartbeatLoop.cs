@@ -92,7 +92,8 @@ internal sealed class HeartbeatLoop(
                 }
 
                 sending.RemoveAll(task => task.IsCompleted);
-                sending.Add(SendAsync(heartbeat, state.Ttl / 2, cancellation));
+                // A late response still extends the lease, and a timeout costs a busy replica another TLS handshake.
+                sending.Add(SendAsync(heartbeat, state.Ttl, cancellation));
                 sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));
                 await parts.Clock.WaitAsync(hurry, HeartbeatRhythm.Pause(state, beats), cancellation);
                 Review();

@@ -56,7 +56,7 @@ internal sealed class FailsafeResponder(
     /// <summary>How long a renewal may take before the lease is extended.</summary>
     /// <remarks>
     /// An executor that restarted during the outage has had no response over the bus. Until its first extension it assumes the default
-    /// ttl and abandons a request after 5 s, which is less than the heartbeat interval of a long lease.
+    /// ttl and abandons a request after 5 to 10 s, which is less than the heartbeat interval of a long lease.
     /// </remarks>
     internal static TimeSpan CommitWait(NodeHeartbeat heartbeat, TimeSpan ttl)
     {

@@ -8,16 +8,16 @@ from shell import Failure
 
 ETCD_SECONDS_MAX = 30
 
-# Prints the number of queues with a member on this broker, and how many of them another broker still leads.
+# Prints the number of queues with a member on this broker, and how many of them another broker still leads. A queue can expire.
 GATHER_QUEUES = """
 Members = [{Name, node()} || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
                              {Name, _} <- [amqqueue:get_pid(Queue)], whereis(Name) =/= undefined],
 Gather = fun Try(Member, Rounds) ->
-  case ra:members(Member) of
+  case catch ra:members(Member) of
     {ok, _, Member} -> true;
-    {ok, _, Leader} when Rounds > 0 -> ra:transfer_leadership(Leader, Member), timer:sleep(100), Try(Member, Rounds - 1);
+    {ok, _, Leader} when Rounds > 0 -> catch ra:transfer_leadership(Leader, Member), timer:sleep(100), Try(Member, Rounds - 1);
     _ when Rounds > 0 -> timer:sleep(100), Try(Member, Rounds - 1);
-    _ -> false
+    _ -> whereis(element(1, Member)) =:= undefined
   end
 end,
 {length(Members), length([Member || Member <- Members, not Gather(Member, 50)])}.

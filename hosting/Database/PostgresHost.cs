@@ -36,6 +36,7 @@ internal sealed class PostgresHost : IAsyncDisposable
         Name = name;
         Address = name.Contains(':') && !name.EndsWith(']') ? name : $"{name}:{new NpgsqlConnectionStringBuilder(setting).Port}";
         _source = new NpgsqlDataSourceBuilder(Limits.ConnectionString(setting, name))
+            .ConfigureTypeLoading(static types => types.EnableTypeLoading(false))
             .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), InitializeAsync)
             .Build();
     }

@@ -21,7 +21,7 @@ internal sealed class DeliveryRetry : IRetryPolicy
     private static readonly TimeSpan ConflictPauseMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The longest pause between two looks at a database that is away; with it the work begins again that soon.</summary>
-    private static readonly TimeSpan OutagePauseMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan OutagePauseMax = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan OutagePauseMin = TimeSpan.FromMilliseconds(250);
 

@@ -62,7 +62,9 @@ internal sealed class DispatchLoop(DispatchTurn turn, WakeSignal signal, int bat
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
             {
                 outage.Failed(failure).DispatchFailed(turn.Table, failure.Message);
-                await Task.Delay(SweepInterval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                // A commit of this process shows that the database is back.
+                Task woken = signal.WaitAsync(SweepInterval, stoppingToken);
+                await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

@@ -9,7 +9,7 @@ namespace Quorate.Tests.Integration.Outages;
 public sealed class When_a_delivery_fails
 {
     private const int Often = 100_000;
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(1);
 
     [Theory]
     [InlineData("08006")] // connection failure

@@ -44,6 +44,15 @@ internal sealed class BrokerNodes(QuorateOptions options)
         }
     }
 
+    /// <summary>After a working connection to another broker has ended, the next attempt goes to this machine's own.</summary>
+    public void ReturnFrom(AmqpTcpEndpoint broker)
+    {
+        if (!RabbitMqHost.IsLocal(options, broker) && RabbitMqHost.IsLocal(options, RabbitMqHost.Factory(options).Endpoint))
+        {
+            _next = 0;
+        }
+    }
+
     /// <summary>Connects to one broker.</summary>
     /// <exception cref="BrokerUnreachableException">The broker is unavailable, or its certificate or the login is refused.</exception>
     public static async Task<IConnection> ConnectAsync(ConnectionFactory factory, AmqpTcpEndpoint node, CancellationToken cancellationToken)

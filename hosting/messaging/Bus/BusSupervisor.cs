@@ -134,6 +134,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
 
         string reason = await session.Failure.WaitAsync(cancellationToken);
         _logger.BrokerConnectionLost(broker.HostName, broker.Port, reason);
+        Brokers.ReturnFrom(broker);
         Detach(reason);
         await session.AbortAsync();
     }

@@ -26,16 +26,14 @@ PACEMAKER_ROLES = {"primary": "coordinator", "standby": "member", "other": "memb
 LOSSES = {"primary": "primary lost", "standby": "first standby lost", "other": "second standby lost", "node": "node lost"}
 
 
-def measure_idle(clusters: dict[str, Cluster], seconds: int) -> dict[str, Figures]:
-    """All clusters share one interval, so that other activity on the machine affects them equally."""
-    meters = {name: Meter(cluster) for name, cluster in clusters.items()}
+def measure_idle(name: str, cluster: Cluster, seconds: int) -> Figures:
+    meter = Meter(cluster)
     time.sleep(seconds)
-    figures = {}
-    for name, usage in [(name, meter.read()) for name, meter in meters.items()]:
-        figures[name] = {"idle CPU (% of a core)": sum(usage.cpu.values())} | memory_totals(clusters[name]) | usage.rates
-        print_figures(name, figures[name])
-        print_programs("  % of a core", usage.cpu, least=0.05)
-        print_programs("  MB", memory_mb(clusters[name].pids()), least=2)
+    usage = meter.read()
+    figures = {"idle CPU (% of a core)": sum(usage.cpu.values())} | memory_totals(cluster) | usage.rates
+    print_figures(name, figures)
+    print_programs("  % of a core", usage.cpu, least=0.05)
+    print_programs("  MB", memory_mb(cluster.pids()), least=2)
     return figures
 
 
@@ -76,36 +74,38 @@ def measure_losses(name: str, cluster: Cluster, roles: list[str], results: list[
                 figures |= {f"{LOSSES[role]}, first start (s)": min(starts), f"{LOSSES[role]}, last start (s)": max(starts)}
 
 
-def measure_clusters(options: argparse.Namespace, runs: int) -> dict[str, list[Figures]]:
-    """All runs use the same clusters."""
+def start_cluster(name: str, stack: ExitStack, options: argparse.Namespace, role: str) -> Cluster:
+    """The services run on the machine that has the role."""
+    if name == "Quorate" and options.layout == "installed":
+        machines = stack.enter_context(installed(options))
+        machines.choose_victim(role)
+        return machines
+    work = stack.enter_context(workload(3, options.services, options.token, options.keep))
+    if name == "Quorate":
+        lab = Quorate(stack, work, options.programs)
+        lab.prepare_loss(role)
+        return lab
+    run(HARNESS / "install")
+    peer = Pacemaker(stack, work)
+    peer.prepare_loss(PACEMAKER_ROLES[role])
+    return peer
+
+
+def measure_cluster(name: str, options: argparse.Namespace, runs: int) -> list[Figures]:
+    """All runs use the same cluster. It has the host to itself, because the start of Corosync can stall other processes for seconds."""
     roles = options.lose if options.layout == "installed" else ["node"]
-    new_workload = partial(workload, 3, options.services, options.token, options.keep)
-    with ExitStack() as peer, ExitStack() as own:
-        clusters: dict[str, Cluster] = {}
-        if options.only != "pacemaker" and options.layout == "installed":
-            cluster = clusters["Quorate"] = own.enter_context(installed(options))
-            cluster.choose_victim(roles[0])
-        elif options.only != "pacemaker":
-            clusters["Quorate"] = Quorate(own, own.enter_context(new_workload()), options.programs)
-            clusters["Quorate"].prepare_loss(roles[0])
-        warm_at = time.monotonic() + options.warm_up
-        if options.only != "quorate":
-            run(HARNESS / "install")
-            clusters["Pacemaker"] = Pacemaker(peer, peer.enter_context(new_workload()))
-            clusters["Pacemaker"].prepare_loss(PACEMAKER_ROLES[roles[0]])
+    with ExitStack() as stack:
+        cluster = start_cluster(name, stack, options, roles[0])
         placed_at = time.time()
-        time.sleep(max(warm_at - time.monotonic(), min(options.warm_up, CHECK_SECONDS)))
-        idle = [measure_idle(clusters, options.idle) for _ in range(runs)]
-        results = {name: [figures[name] for figures in idle] for name in clusters}
-        for name, measured in clusters.items():
-            for figures in results[name]:
-                commands = measure_commands(measured)
-                print_figures(name, commands)
-                figures |= commands
-            if any(at > placed_at and service != MOVED for at, _, service in measured.work.starts()):
-                raise SystemExit("bench: a healthy service was restarted, so the run does not count")
-            measure_losses(name, measured, roles, results[name])
-            own.close()  # Pacemaker is timed with the machine to itself
+        time.sleep(options.warm_up)
+        results = [measure_idle(name, cluster, options.idle) for _ in range(runs)]
+        for figures in results:
+            commands = measure_commands(cluster)
+            print_figures(name, commands)
+            figures |= commands
+        if any(at > placed_at and service != MOVED for at, _, service in cluster.work.starts()):
+            raise SystemExit("bench: a healthy service was restarted, so the run does not count")
+        measure_losses(name, cluster, roles, results)
     return results
 
 
@@ -121,8 +121,8 @@ def main() -> None:
     options = begin(parser, accepts_package=parser.parse_args().layout == "installed")
     results: dict[str, list[Figures]] = defaultdict(list)
     for runs in [options.runs] if options.layout == "installed" else [1] * options.runs:
-        for name, figures in measure_clusters(options, runs).items():
-            results[name] += figures
+        for name in (name for name in ("Quorate", "Pacemaker") if options.only in (None, name.lower())):
+            results[name] += measure_cluster(name, options, runs)
     print_medians(results)
 
 

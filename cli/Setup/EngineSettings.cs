@@ -34,7 +34,7 @@ internal sealed class EngineSettings(TimeSpan lease)
     private readonly int _milliseconds = (int)Math.Clamp(lease.TotalMilliseconds, LeaseMillisecondsMin, LeaseMillisecondsMax);
 
     /// <summary>Lines for etcd's environment.</summary>
-    public string Etcd => $"ETCD_HEARTBEAT_INTERVAL={Scale(50)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true";
+    public string Etcd => $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true";
 
     /// <summary>A line for rabbitmq.conf. RabbitMQ 3.10 declares no queue until the tick has found a silent broker.</summary>
     public string BrokerTick => $"net_ticktime = {Scale(3)}";

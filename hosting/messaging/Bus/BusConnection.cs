@@ -178,7 +178,7 @@ public sealed class BusConnection : IAsyncDisposable
             session.Health.Responded();
             // RabbitMQ 4 keeps the exclusive queues of a lost broker bound and rejects every message routed to one, although all other
             // queues receive it. Retrying would repeat the message, and delay those behind it, until that broker returns.
-            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct))
+            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct) || _supervisor.TryRenew(session))
             {
                 throw;
             }

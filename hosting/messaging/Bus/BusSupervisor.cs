@@ -23,6 +23,12 @@ internal sealed class BusSupervisor : IAsyncDisposable
     /// <summary>How long the outbox waits for this process's own queues to be bound after connecting.</summary>
     private static readonly TimeSpan BindWait = TimeSpan.FromSeconds(1);
 
+    /// <summary>The same in a cluster, where nothing is sent before. Binding waits until the brokers have noticed a lost one.</summary>
+    private static readonly TimeSpan ClusterBindWait = TimeSpan.FromSeconds(4);
+
+    /// <summary>The least time between two sessions that are replaced because of a rejection.</summary>
+    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1);
+
     private readonly QuorateOptions _options;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
@@ -34,13 +40,14 @@ internal sealed class BusSupervisor : IAsyncDisposable
     private volatile BusSession? _session;
     private volatile bool _isBinding;
     private OutageLog _outage;
+    private long? _renewedAt;
 
     public BusSupervisor(QuorateOptions options, ILoggerFactory loggers)
     {
         (_options, _loggers, _logger) = (options, loggers, loggers.CreateLogger<BusConnection>());
         _outage = NewOutage();
         Brokers = new BrokerNodes(options);
-        _watch = new EndpointWatch(_ => Task.FromResult(Session is not null), TimeProvider.System, _logger);
+        _watch = new EndpointWatch(_ => Task.FromResult(_session is { IsUsable: true }), TimeProvider.System, _logger);
         _running = new(() => Task.Run(() => RunAsync(_stop.Token)));
         if (options.Bus == "memory")
         {
@@ -53,7 +60,13 @@ internal sealed class BusSupervisor : IAsyncDisposable
     public ReceiveObservable Observers { get; } = new();
 
     /// <summary>The session to send on; null while there is none.</summary>
-    public BusSession? Session => _session is { IsUsable: true } session ? session : null;
+    /// <remarks>
+    /// A RabbitMQ 3.10 channel that first publishes to a queue while its lost leader is still registered keeps that leader. Each later
+    /// message for the queue blocks the whole channel for a connection timeout, and is rejected.
+    /// </remarks>
+    public BusSession? Session => _session is { IsUsable: true } session && !(_isBinding && IsCluster) ? session : null;
+
+    private bool IsCluster => RabbitMqHost.IsCluster(_options);
 
     public bool IsReady => Session is not null && !_isBinding;
 
@@ -77,6 +90,21 @@ internal sealed class BusSupervisor : IAsyncDisposable
             _watch.Add(endpoint);
             return endpoint;
         }
+    }
+
+    /// <summary>Replaces a session whose channel may have kept a lost queue leader. False if one was replaced a short time ago.</summary>
+    public bool TryRenew(BusSession session)
+    {
+        lock (_lock)
+        {
+            if (_renewedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RenewalInterval)
+            {
+                return false;
+            }
+            _renewedAt = TimeProvider.System.GetTimestamp();
+        }
+        session.Fail("the broker rejected a message while another broker is down");
+        return true;
     }
 
     public void Remove(WatchedEndpoint endpoint) => _watch.Remove(endpoint);
@@ -128,7 +156,8 @@ internal sealed class BusSupervisor : IAsyncDisposable
         await VerifyAsync(session, cancellationToken);
         _outage = NewOutage(); // The next line reports the end of the previous one.
         _logger.BrokerConnected(broker.HostName, broker.Port);
-        await Attach(session).WaitAsync(BindWait, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Attach(session).WaitAsync(IsCluster ? ClusterBindWait : BindWait, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _isBinding = false;
         _started.TrySetResult();
 

@@ -4,8 +4,8 @@ using Quorate.Quorum.Core;
 namespace Quorate.Quorum.Service;
 
 /// <summary>
-/// Says again every ttl what was said before: the membership, for whoever missed it.
-/// A task of its own, since a broker that hangs must not keep a replica from its beat.
+/// Publishes the membership every ttl, and soon after it has changed: the outbox may be with a replica whose broker connection stalls.
+/// It has its own task, because a broker that hangs must not keep a replica from its beat.
 /// </summary>
 internal sealed class MembershipRepublisher(
     QuorumTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
@@ -16,16 +16,17 @@ internal sealed class MembershipRepublisher(
     {
         try
         {
+            (long Generation, long At)? last = null;
             while (true)
             {
-                TimeSpan pause = timing.TickInterval;
-                if (view.Membership is { } membership)
+                if (view.Membership is { } membership
+                    && (last?.Generation != membership.Generation || time.GetElapsedTime(last.Value.At) >= timing.RepublishInterval))
                 {
-                    pause = timing.RepublishInterval;
+                    last = (membership.Generation, time.GetTimestamp());
                     await bus.TryPublishAsync(membership, stoppingToken);
                 }
 
-                await Task.Delay(pause, time, stoppingToken);
+                await Task.Delay(timing.TickInterval, time, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

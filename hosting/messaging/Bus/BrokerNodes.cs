@@ -13,6 +13,7 @@ internal sealed class BrokerNodes(QuorateOptions options)
 
     private readonly Lock _lock = new();
     private int _next;
+    private int _last;
     private Task<bool>? _isAnyDown;
     private long _checkedAt;
 
@@ -32,7 +33,7 @@ internal sealed class BrokerNodes(QuorateOptions options)
         for (int attempt = 1; ; attempt++)
         {
             AmqpTcpEndpoint node = nodes[_next];
-            _next = (_next + 1) % nodes.Count;
+            (_last, _next) = (_next, (_next + 1) % nodes.Count);
             try
             {
                 return await ConnectAsync(factory, node, cancellationToken);
@@ -43,6 +44,9 @@ internal sealed class BrokerNodes(QuorateOptions options)
             }
         }
     }
+
+    /// <summary>The next attempt goes to the broker that was used last.</summary>
+    public void Repeat() => _next = _last;
 
     /// <summary>After a working connection to another broker has ended, the next attempt goes to this machine's own.</summary>
     public void ReturnFrom(AmqpTcpEndpoint broker)

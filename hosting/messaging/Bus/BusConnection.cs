@@ -178,16 +178,18 @@ public sealed class BusConnection : IAsyncDisposable
             session.Health.Responded();
             // RabbitMQ 4 keeps the exclusive queues of a lost broker bound and rejects every message routed to one, although all other
             // queues receive it. Retrying would repeat the message, and delay those behind it, until that broker returns.
-            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct) || _supervisor.TryRenew(session))
+            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct)
+                || _supervisor.TryRenew(session, "a message was rejected while a broker is down"))
             {
                 throw;
             }
         }
         catch (BusUnavailableException failure) when (IsRabbitMq)
         {
-            if (session.Health.Failed(began))
+            string reason = $"cannot publish: {failure.Message}";
+            if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began))
             {
-                session.Fail($"cannot publish: {failure.Message}");
+                session.Fail(reason);
             }
             throw;
         }

@@ -26,7 +26,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
     /// <summary>The same in a cluster, where nothing is sent before. Binding waits until the brokers have noticed a lost one.</summary>
     private static readonly TimeSpan ClusterBindWait = TimeSpan.FromSeconds(4);
 
-    /// <summary>The least time between two sessions that are replaced because of a rejection.</summary>
+    /// <summary>The least time between two sessions that are replaced after a single failed send.</summary>
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1);
 
     private readonly QuorateOptions _options;
@@ -93,17 +93,18 @@ internal sealed class BusSupervisor : IAsyncDisposable
     }
 
     /// <summary>Replaces a session whose channel may have kept a lost queue leader. False if one was replaced a short time ago.</summary>
-    public bool TryRenew(BusSession session)
+    public bool TryRenew(BusSession session, string reason)
     {
         lock (_lock)
         {
-            if (_renewedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RenewalInterval)
+            if (!IsCluster || !session.IsUsable || (_renewedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RenewalInterval))
             {
                 return false;
             }
             _renewedAt = TimeProvider.System.GetTimestamp();
+            Brokers.Repeat();
         }
-        session.Fail("the broker rejected a message while another broker is down");
+        session.Fail(reason);
         return true;
     }
 

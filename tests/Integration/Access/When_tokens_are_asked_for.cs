@@ -130,7 +130,7 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         Assert.DoesNotContain("nonsense", wrong.Error, StringComparison.Ordinal);
     }
 
-    private static bool MayDo(string role, string method, string path) => path == "/heartbeats"
+    private static bool MayDo(string role, string method, string path) => path is "/heartbeats" or "/silence"
         ? role == ApiRole.Node
         : role == ApiRole.Operator || (role == ApiRole.Observer && (method == "GET" || path == AskedByObservers) && !LookedAtByOperators.Contains(path));
 

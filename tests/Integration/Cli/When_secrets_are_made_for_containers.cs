@@ -21,18 +21,20 @@ public sealed class When_secrets_are_made_for_containers : IDisposable
     }
 
     /// <summary>A database that cannot read its script is made without users, and stays so.</summary>
-    [Fact]
-    public async Task A_clone_that_only_its_owner_can_read_is_refused_with_what_to_do()
+    [Theory]
+    [InlineData("make-database")]
+    [InlineData("engines/patroni.json")]
+    public async Task A_clone_that_only_its_owner_can_read_is_refused_with_what_to_do(string file)
     {
         await PrepareAsync();
-        string closed = Path.Combine(_place.FullName, "deploy/make-database");
+        string closed = Path.Combine(_place.CreateSubdirectory("deploy/engines").Parent!.FullName, file);
         await File.WriteAllTextAsync(closed, "");
         File.SetUnixFileMode(closed, UnixFileMode.UserRead);
 
         CommandEnd end = await RunAsync();
 
         Assert.Equal(1, end.Code);
-        Assert.Contains("chmod a+r deploy/containers/", end.Error, StringComparison.Ordinal);
+        Assert.Contains("chmod -R a+rX deploy/containers/{engines,", end.Error, StringComparison.Ordinal);
         Assert.Empty(Directory.EnumerateFiles(Path.Combine(_place.FullName, "secrets")));
     }
 

@@ -95,6 +95,20 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
         await Eventually.HoldsAsync("the queue of this process receives again", () => !lamps.Reports.IsEmpty);
     }
 
+    [Fact]
+    public async Task In_a_cluster_it_tries_a_new_connection_to_the_same_broker_before_the_next_one()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        using RecordingLogger log = new();
+        await using LampHost lamps = await StartAsync(wire.Through(broker), $"{broker.Host}:{broker.Port}", log);
+
+        wire.DropsConfirms = true;
+        await Eventually.HoldsAsync("it has reconnected", () => log.Lines.Count(static line => line.Id == 1560) == 2);
+
+        Assert.Equal([1560, ConnectionLost, 1562, 1560], log.Lines.Select(static line => line.Id).Where(id => id is >= 1560 and <= 1562));
+    }
+
     [Fact, Trait("Rule", "S13")]
     public async Task An_event_that_a_subscriber_rejects_does_not_delay_an_operation()
     {

@@ -13,7 +13,6 @@ internal sealed class BrokerNodes(QuorateOptions options)
 
     private readonly Lock _lock = new();
     private int _next;
-    private int _last;
     private Task<bool>? _isAnyDown;
     private long _checkedAt;
 
@@ -33,7 +32,7 @@ internal sealed class BrokerNodes(QuorateOptions options)
         for (int attempt = 1; ; attempt++)
         {
             AmqpTcpEndpoint node = nodes[_next];
-            (_last, _next) = (_next, (_next + 1) % nodes.Count);
+            _next = (_next + 1) % nodes.Count;
             try
             {
                 return await ConnectAsync(factory, node, cancellationToken);
@@ -46,7 +45,7 @@ internal sealed class BrokerNodes(QuorateOptions options)
     }
 
     /// <summary>The next attempt goes to the broker that was used last.</summary>
-    public void Repeat() => _next = _last;
+    public void Repeat() => _next = _next > 0 ? _next - 1 : options.BusNodeList().Count;
 
     /// <summary>After a working connection to another broker has ended, the next attempt goes to this machine's own.</summary>
     public void ReturnFrom(AmqpTcpEndpoint broker)

@@ -20,7 +20,7 @@ internal static class PeerServices
         });
         services.AddSingleton<ISilenceWitness>(static provider => provider.GetRequiredService<SilenceWitness>());
         services.AddSingleton<IPeers, HttpPeers>();
-        if (options.EtcdUrls.Length > 0)
+        if (options.EtcdAddresses().Count > 0)
         {
             services.AddSingleton<IPatroniStore>(provider =>
                 new EtcdPatroniStore(options, (provider.GetRequiredService<IDatabase>() as PostgresDatabase)?.Hosts.Count ?? 1));

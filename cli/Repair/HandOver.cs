@@ -70,7 +70,9 @@ internal sealed class HandOver(string node, CancellationToken cancellation)
         {
             cancellation.ThrowIfCancellationRequested();
             string reason = limit.IsCancellationRequested ? $"no result within {TimeMax.TotalSeconds} s" : RepairLog.Brief(failure);
-            await Console.Error.WriteLineAsync($"quorate: warning: could not hand over {subject}: {reason}");
+            await Console.Error.WriteLineAsync(
+                $"quorate: warning: could not hand over {subject}: {reason}. The work continues, and commands may pause for longer. "
+                + "Run quorate doctor afterwards");
             return false;
         }
     }

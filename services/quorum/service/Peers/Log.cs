@@ -10,7 +10,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1191, Level = LogLevel.Warning,
         Message = "The database primary at {Address} does not respond, and its leader key cannot be deleted yet: {Reason}. Patroni "
-            + "holds an election when the key expires at the latest")]
+            + "holds an election when the key expires at the latest. If the outage lasts longer, run `quorate doctor`")]
     public static partial void LeaderKeyKept(this ILogger logger, string address, string reason);
 
     [LoggerMessage(EventId = 1192, Level = LogLevel.Warning,

@@ -68,6 +68,7 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
     }
 
     /// <summary>Switches over to a synchronous standby. False if this server is not the primary, or has no such standby.</summary>
+    /// <remarks>For a primary with a full disk. Planned work uses a faster way, which needs a checkpoint and three servers.</remarks>
     public async Task<bool> TryHandOverAsync()
     {
         JsonNode[] members = EngineApi.Items((await CallAsync(HttpMethod.Get, "cluster", null))["members"]);

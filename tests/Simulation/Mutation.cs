@@ -192,7 +192,7 @@ internal enum Mutation
     /// <summary>S16: a release does not wait for two heartbeat intervals.</summary>
     ReleaseTooSoon,
 
-    /// <summary>S16: the key is released whoever holds it.</summary>
+    /// <summary>S16: a release does not check that the key belongs to the silent primary.</summary>
     ReleaseOfAnotherLeader,
 
     /// <summary>S16: a release does not compare revisions.</summary>

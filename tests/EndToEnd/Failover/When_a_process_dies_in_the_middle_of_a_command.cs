@@ -123,7 +123,10 @@ public sealed class When_a_process_dies_in_the_middle_of_a_command(When_a_proces
             async () => (await story.Lab.ClusterAsync())?.Services.Any(service =>
                 service.Name.Value == $"service:{Service}" && service.State == ServiceState.Started) == true,
             StepTimeout);
-        Assert.Equal(before + 1, story.Lab.StartsOf(Service).Count);
         await story.Lab.AssertNeverTwoOwnersAsync();
+        if (story.Lab.StartsOf(Service).Count - before is not 1 and var starts)
+        {
+            Assert.Fail($"{Service} was started {starts} times instead of once.\n{await story.Lab.DescribeAsync()}");
+        }
     }
 }

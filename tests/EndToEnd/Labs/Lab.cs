@@ -265,7 +265,8 @@ public sealed partial class Lab : IAsyncDisposable
         .Select(line => line.Split('=', 2))
         .ToDictionary(parts => parts[0], parts => parts[1]);
 
-    private async Task<string> DescribeAsync()
+    /// <summary>The state and the end of each log, for a failure message. The logs are deleted with the lab.</summary>
+    public async Task<string> DescribeAsync()
     {
         var events = Witnessed().Where(line => line.Event != "alive").OrderBy(line => line.Time);
         var logs = Directory.EnumerateFiles(Path.Combine(_directory.FullName, "log")).Order(StringComparer.Ordinal)

@@ -15,6 +15,9 @@ public sealed record ConfigurationView
     /// <summary>The request that applied it; empty for one that a scheduler read from its file when it started.</summary>
     public required string RequestId { get; init; }
 
+    /// <summary>Who applied it; null if unknown or if a scheduler read it from its file.</summary>
+    public string? Author { get; init; }
+
     /// <summary>True for the active version.</summary>
     public required bool IsInForce { get; init; }
 

@@ -23,6 +23,9 @@ public sealed record EventView
     /// <summary>What happened, in a sentence.</summary>
     public required string Text { get; init; }
 
+    /// <summary>The author of the command that caused the event; null if unknown or if the cluster acted by itself.</summary>
+    public string? Author { get; init; }
+
     /// <summary>The corresponding bus message; null for a gap.</summary>
     public JsonElement? Details { get; init; }
 }

@@ -12,6 +12,9 @@ public sealed record OperationView
     /// <summary>As the API calls it: <c>enable</c>, <c>drain</c>, <c>apply-configuration</c>...</summary>
     public required string Command { get; init; }
 
+    /// <summary>Who gave the command: the name of the API token, or the user that the broker verified. Null if unknown.</summary>
+    public string? Author { get; init; }
+
     /// <summary>The service; null for a node or cluster command.</summary>
     public ServiceName? Service { get; init; }
 

@@ -24,4 +24,10 @@ public sealed record ServiceView
 
     /// <summary>Whether a quorum replica confirms this state; null from an older scheduler.</summary>
     public Freshness? Freshness { get; init; }
+
+    /// <summary>Whether the service runs, which <see cref="State"/> alone does not say; null from an older scheduler.</summary>
+    public ServiceHealth? Health { get; init; }
+
+    /// <summary>The reason for <see cref="Health"/>; null from an older scheduler.</summary>
+    public string? HealthReason { get; init; }
 }

@@ -12,7 +12,7 @@ public sealed record ApplyConfiguration : ICommand
     /// <inheritdoc/>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    /// <summary>The whole file. Its <c>config_version</c> must be greater than the active one.</summary>
+    /// <summary>The whole file. Without <see cref="AutoVersion"/>, its <c>config_version</c> must be above the active one.</summary>
     public required string Text { get; init; }
 
     /// <summary>
@@ -23,4 +23,19 @@ public sealed record ApplyConfiguration : ICommand
 
     /// <summary>True to skip the check of added and changed resources on the nodes, which can refuse the command.</summary>
     public bool? IsForced { get; init; }
+
+    /// <summary>
+    /// True to ignore the file's <c>config_version</c>: changed content gets the next version, and unchanged content gets none.
+    /// Schedulers before 0.3.0 ignore this field and those after it.
+    /// </summary>
+    public bool? AutoVersion { get; init; }
+
+    /// <summary>If set, the command is refused with code -6 unless this version is active.</summary>
+    public int? IfVersion { get; init; }
+
+    /// <summary>True to get the result without storing anything. The request id remains unused.</summary>
+    public bool? DryRun { get; init; }
+
+    /// <summary>True to refuse a file that has warnings.</summary>
+    public bool? Strict { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.V1;
 
 /// <summary>The result of a command. It is published once per request id and stored for queries.</summary>
@@ -29,4 +31,16 @@ public sealed record CommandAnswered : IEvent
 
     /// <summary>The reasons for the result, including one for each node that was tried.</summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
+
+    /// <summary>Only for <see cref="ApplyConfiguration"/>: true if a new version was stored, or in a dry run would be.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Changed { get; init; }
+
+    /// <summary>Only for a successful <see cref="ApplyConfiguration"/>: the version that is, or would be, active afterwards.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Version { get; init; }
+
+    /// <summary>Only for a successful <see cref="ApplyConfiguration"/>: the version that was active before.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? OldVersion { get; init; }
 }

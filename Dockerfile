@@ -14,6 +14,7 @@ WORKDIR /source
 COPY Directory.*.props global.json ./
 COPY cli/*.csproj cli/
 COPY cli/client/*.csproj cli/client/
+COPY client/*.csproj client/
 COPY contracts/*.csproj contracts/
 COPY hosting/*.csproj hosting/
 COPY hosting/messaging/*.csproj hosting/messaging/

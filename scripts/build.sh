@@ -21,7 +21,7 @@ die() {
 # One line for each source: its time and its name.
 sources_listing() {
   # A folder may be missing in a part of the tree (a container image without examples); that alone is no failure.
-  (cd "$ROOT" && { find contracts model hosting services cli agents examples Directory.* global.json BannedSymbols.txt \
+  (cd "$ROOT" && { find contracts model hosting services cli client agents examples Directory.* global.json BannedSymbols.txt \
     \( -name bin -o -name obj -o -name node_modules \) -prune -o \
     -type f \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.xml' -o -name '*.json' \
     -o -name '*.razor' -o -path '*/dashboard/assets/*' \

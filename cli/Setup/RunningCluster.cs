@@ -1,5 +1,6 @@
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Cli.Api;
 using Quorate.Cli.Demo.Witness;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Cli.Api;
 using Quorate.Cli.Demo.Witness;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;

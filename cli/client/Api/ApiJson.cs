@@ -11,7 +11,6 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(ClusterView))]
 [JsonSerializable(typeof(IReadOnlyList<FenceAttempted>))]
 [JsonSerializable(typeof(ArbiterView))]
-[JsonSerializable(typeof(ArbiterRequest))]
 [JsonSerializable(typeof(QueuesView))]
 [JsonSerializable(typeof(ParkedMessageView))]
 [JsonSerializable(typeof(ParkedActionView))]
@@ -26,6 +25,5 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(ConfigurationView))]
 [JsonSerializable(typeof(IReadOnlyList<ConfigurationView>))]
 [JsonSerializable(typeof(ApplyConfiguration))]
-[JsonSerializable(typeof(CommandRequest))]
 [JsonSerializable(typeof(CommandReply))]
 internal sealed partial class ApiJson : JsonSerializerContext;

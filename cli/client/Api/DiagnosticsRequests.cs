@@ -13,10 +13,10 @@ internal static class DiagnosticsRequests
     private static readonly TimeSpan DoctorTimeout = TimeSpan.FromSeconds(60);
 
     public static Task<ServiceResourcesView?> GetResourcesAsync(this ClusterApi api, ServiceName service, CancellationToken ct) =>
-        GetAsync(api, $"{PathOf(service)}/resources", DiagnosticsJson.Default.ServiceResourcesView, ClusterApi.AnswerTimeout, ct);
+        GetAsync(api, $"{ApiPath.Of(service)}/resources", DiagnosticsJson.Default.ServiceResourcesView, ClusterApi.AnswerTimeout, ct);
 
     public static Task<ServiceLogsView?> GetLogsAsync(this ClusterApi api, ServiceName service, int last, CancellationToken ct) =>
-        GetAsync(api, $"{PathOf(service)}/logs?last={last}", DiagnosticsJson.Default.ServiceLogsView, ClusterApi.AnswerTimeout, ct);
+        GetAsync(api, $"{ApiPath.Of(service)}/logs?last={last}", DiagnosticsJson.Default.ServiceLogsView, ClusterApi.AnswerTimeout, ct);
 
     public static async Task<DoctorView> GetDoctorAsync(this ClusterApi api, CancellationToken ct) =>
         await GetAsync(api, "api/doctor", DiagnosticsJson.Default.DoctorView, DoctorTimeout, ct)
@@ -29,8 +29,6 @@ internal static class DiagnosticsRequests
         await Console.Error.WriteLineAsync(PlainText.Line($"quorate: there is no service {name}; quorate status lists them{hint}"));
         return ExitCode.Refused;
     }
-
-    private static string PathOf(ServiceName service) => $"api/services/{Uri.EscapeDataString(service.Value)}";
 
     private static async Task<T?> GetAsync<T>(ClusterApi api, string path, JsonTypeInfo<T> shape, TimeSpan timeout, CancellationToken ct)
         where T : class

@@ -51,10 +51,5 @@ internal static class InstalledCluster
     }
 
     /// <summary>Trusts one certificate authority, given in PEM, instead of the system's.</summary>
-    public static X509ChainPolicy TrustOnly(string authority) => new()
-    {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        RevocationMode = X509RevocationMode.NoCheck,
-        CustomTrustStore = { X509Certificate2.CreateFromPem(authority) },
-    };
+    public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(authority));
 }

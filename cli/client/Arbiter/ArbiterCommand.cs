@@ -3,6 +3,7 @@ using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Arbiter;
@@ -62,7 +63,7 @@ internal static class ArbiterCommand
             }
 
             TimeSpan? wait = waiting.Wait(parsed);
-            ArbiterRequest request = new() { Era = era, RequestId = waiting.RequestId(parsed) };
+            AcceptArbiter request = new() { Era = era, RequestId = waiting.RequestId(parsed) };
             return Outcome.Of("arbiter accept", await api.AcceptArbiterAsync(request, wait, cancellation), wait).Print();
         });
         return accept;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Contracts;
@@ -14,9 +13,6 @@ internal static class EventsCommand
 {
     private const int EventsShown = 20;
     private const int EventsMax = 999;
-
-    /// <summary>Between two attempts to find somebody who tells on.</summary>
-    private static readonly TimeSpan ConnectAgainAfter = TimeSpan.FromSeconds(1);
 
     private static readonly ApiJson OneLine = new(new JsonSerializerOptions(ApiJson.Default.Options) { WriteIndented = false });
 
@@ -59,7 +55,7 @@ internal static class EventsCommand
 
     private static async Task<int> ListAsync(ClusterApi api, ServiceName? service, int last, Func<EventView, string> line, CancellationToken cancellation)
     {
-        foreach (EventView told in last == 0 ? [] : await api.GetEventsAsync(service, last, cancellation))
+        foreach (EventView told in await api.GetEventsAsync(service, last, cancellation))
         {
             await Console.Out.WriteLineAsync(line(told));
         }
@@ -70,34 +66,18 @@ internal static class EventsCommand
     /// <summary>Where one scheduler goes away another goes on behind the last event that was printed.</summary>
     private static async Task<int> FollowAsync(ClusterApi api, ServiceName? service, int last, Func<EventView, string> line, CancellationToken cancellation)
     {
-        string? heard = null;
         try
         {
-            while (true)
+            await foreach (EventView told in api.FollowEventsAsync(service, last, cancellation))
             {
-                try
-                {
-                    await foreach (SseItem<EventView?> item in api.FollowEventsAsync(service, last, heard, cancellation))
-                    {
-                        heard = item.EventId ?? heard;
-                        if (item.Data is { } told)
-                        {
-                            await Console.Out.WriteLineAsync(line(told));
-                        }
-                    }
-                }
-                catch (NoAnswerException silence) when (heard is not null && silence is not AccessRefusedException)
-                {
-                    await Console.Error.WriteLineAsync($"quorate: {silence.Message}; retrying");
-                }
-
-                await Task.Delay(ConnectAgainAfter, cancellation);
+                await Console.Out.WriteLineAsync(line(told));
             }
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             // Interrupting is how it ends.
-            return ExitCode.Done;
         }
+
+        return ExitCode.Done;
     }
 }

@@ -1,5 +1,6 @@
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 
 namespace Quorate.Tests.Unit.Cli;

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 
 using Quorate.Cli.Api;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 using CommandResponse = Quorate.Scheduler.Service.Api.CommandResponse;
 

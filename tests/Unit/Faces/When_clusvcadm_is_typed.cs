@@ -1,5 +1,6 @@
 using Quorate.Cli.Api;
 using Quorate.Cli.Faces.Clusvcadm;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 
 namespace Quorate.Tests.Unit.Faces;

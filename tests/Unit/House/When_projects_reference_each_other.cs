@@ -95,11 +95,13 @@ public sealed class When_projects_reference_each_other
     {
         "Quorate.Contracts" => ([], []),
         "Quorate.Model" => (["Quorate.Contracts"], []),
+        "Quorate.Client" => (["Quorate.Contracts"], []),
+        "Quorate.Client.Bus" => (["Quorate.Client"], ["RabbitMQ.Client"]),
         "Quorate.Hosting.Platform" => (["Quorate.Contracts"], []),
         "Quorate.Hosting.Messaging" => (["Quorate.Hosting.Platform"], EnginePackages),
         "Quorate.Hosting" => (["Quorate.Hosting.Messaging"], EnginePackages),
         "Quorate.Cli.Client" => (
-            [.. PureProjects, "Quorate.Hosting.Platform", .. ServiceNames.Select(service => $"Quorate.{service}.Core")],
+            [.. PureProjects, "Quorate.Client", "Quorate.Hosting.Platform", .. ServiceNames.Select(service => $"Quorate.{service}.Core")],
             ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))], ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),

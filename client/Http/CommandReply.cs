@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 using Quorate.Contracts;
 
-namespace Quorate.Cli.Api;
+namespace Quorate.Client.Http;
 
 /// <summary>What the cluster said to a command. Without <see cref="Result"/> it was only accepted.</summary>
 internal sealed record CommandReply
@@ -25,4 +25,14 @@ internal sealed record CommandReply
 
     /// <summary>The reason in a refusal that came before any operation was made, as problem details (RFC 9457) have it.</summary>
     public string? Detail { get; init; }
+
+    /// <summary>Null while the command is in progress.</summary>
+    public CommandResult? ToResult(string requestId) => Result is not { } code ? null : new CommandResult
+    {
+        RequestId = requestId,
+        Operation = string.IsNullOrEmpty(Operation) ? null : Operation,
+        Code = code,
+        Owner = Owner,
+        Reasons = Reasons ?? [],
+    };
 }

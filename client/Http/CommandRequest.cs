@@ -1,4 +1,4 @@
-namespace Quorate.Cli.Api;
+namespace Quorate.Client.Http;
 
 /// <summary>The body of a command.</summary>
 internal sealed record CommandRequest

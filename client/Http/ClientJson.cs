@@ -1,0 +1,18 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Client.Http;
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(ClusterView))]
+[JsonSerializable(typeof(IReadOnlyList<TransitionView>))]
+[JsonSerializable(typeof(IReadOnlyList<OperationView>))]
+[JsonSerializable(typeof(IReadOnlyList<EventView>))]
+[JsonSerializable(typeof(IReadOnlyList<ConfigurationView>))]
+[JsonSerializable(typeof(ApplyConfiguration))]
+[JsonSerializable(typeof(AcceptArbiter))]
+[JsonSerializable(typeof(CommandRequest))]
+[JsonSerializable(typeof(CommandReply))]
+internal sealed partial class ClientJson : JsonSerializerContext;

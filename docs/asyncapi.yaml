@@ -805,6 +805,10 @@ components:
           text: <cluster name="alpha" config_version="42">...</cluster>
           baseVersion: 3
           isForced: true
+          autoVersion: true
+          ifVersion: 3
+          dryRun: true
+          strict: true
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
       summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
@@ -1055,6 +1059,9 @@ components:
           owner: n2
           reasons:
           - 'n1: it runs there already'
+          changed: true
+          version: 42
+          oldVersion: 3
     ClusterView:
       name: ClusterView
       summary: The cluster at a glance.
@@ -1101,6 +1108,8 @@ components:
             since: 2026-01-31T12:00:00+00:00
             reason: started on n2 (best)
             freshness: fresh
+            health: off
+            healthReason: healthReason in words
           warnings:
           - kind: kind in words
             subject: subject in words
@@ -1188,6 +1197,8 @@ components:
             since: 2026-01-31T12:00:00+00:00
             reason: started on n2 (best)
             freshness: fresh
+            health: off
+            healthReason: healthReason in words
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1309,6 +1320,8 @@ components:
             since: 2026-01-31T12:00:00+00:00
             reason: started on n2 (best)
             freshness: fresh
+            health: off
+            healthReason: healthReason in words
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1354,6 +1367,8 @@ components:
           since: 2026-01-31T12:00:00+00:00
           reason: started on n2 (best)
           freshness: fresh
+          health: off
+          healthReason: healthReason in words
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -1388,6 +1403,9 @@ components:
             owner: n2
             reasons:
             - 'n1: it runs there already'
+            changed: true
+            version: 42
+            oldVersion: 3
     FenceAttemptedEvent:
       name: FenceAttempted
       summary: The result of one run of a fence agent. The quorum service publishes it, and the scheduler stores it for queries.
@@ -1676,7 +1694,7 @@ components:
           description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
         text:
           type: string
-          description: The whole file. Its config_version must be greater than the active one.
+          description: The whole file. Without AutoVersion, its config_version must be above the active one.
         baseVersion:
           type:
           - integer
@@ -1687,6 +1705,26 @@ components:
           - boolean
           - "null"
           description: True to skip the check of added and changed resources on the nodes, which can refuse the command.
+        autoVersion:
+          type:
+          - boolean
+          - "null"
+          description: "True to ignore the file's config_version: changed content gets the next version, and unchanged content gets none. Schedulers before 0.3.0 ignore this field and those after it."
+        ifVersion:
+          type:
+          - integer
+          - "null"
+          description: If set, the command is refused with code -6 unless this version is active.
+        dryRun:
+          type:
+          - boolean
+          - "null"
+          description: True to get the result without storing anything. The request id remains unused.
+        strict:
+          type:
+          - boolean
+          - "null"
+          description: True to refuse a file that has warnings.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2269,6 +2307,21 @@ components:
           items:
             type: string
           description: The reasons for the result, including one for each node that was tried.
+        changed:
+          type:
+          - boolean
+          - "null"
+          description: 'Only for ApplyConfiguration: true if a new version was stored, or in a dry run would be.'
+        version:
+          type:
+          - integer
+          - "null"
+          description: 'Only for a successful ApplyConfiguration: the version that is, or would be, active afterwards.'
+        oldVersion:
+          type:
+          - integer
+          - "null"
+          description: 'Only for a successful ApplyConfiguration: the version that was active before.'
       required:
       - requestId
       - operation
@@ -2427,6 +2480,20 @@ components:
                 - fresh
                 - 
                 description: Whether a quorum replica confirms this state; null from an older scheduler.
+              health:
+                enum:
+                - unknown
+                - ok
+                - degraded
+                - down
+                - off
+                - 
+                description: Whether the service runs, which State alone does not say; null from an older scheduler.
+              healthReason:
+                type:
+                - string
+                - "null"
+                description: The reason for Health; null from an older scheduler.
             required:
             - name
             - state
@@ -2749,6 +2816,20 @@ components:
               - fresh
               - 
               description: Whether a quorum replica confirms this state; null from an older scheduler.
+            health:
+              enum:
+              - unknown
+              - ok
+              - degraded
+              - down
+              - off
+              - 
+              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+            healthReason:
+              type:
+              - string
+              - "null"
+              description: The reason for Health; null from an older scheduler.
           required:
           - name
           - state
@@ -3189,6 +3270,20 @@ components:
               - fresh
               - 
               description: Whether a quorum replica confirms this state; null from an older scheduler.
+            health:
+              enum:
+              - unknown
+              - ok
+              - degraded
+              - down
+              - off
+              - 
+              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+            healthReason:
+              type:
+              - string
+              - "null"
+              description: The reason for Health; null from an older scheduler.
           required:
           - name
           - state
@@ -3356,6 +3451,20 @@ components:
           - fresh
           - 
           description: Whether a quorum replica confirms this state; null from an older scheduler.
+        health:
+          enum:
+          - unknown
+          - ok
+          - degraded
+          - down
+          - off
+          - 
+          description: Whether the service runs, which State alone does not say; null from an older scheduler.
+        healthReason:
+          type:
+          - string
+          - "null"
+          description: The reason for Health; null from an older scheduler.
       required:
       - name
       - state

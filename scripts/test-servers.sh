@@ -11,7 +11,7 @@ install_all() {
     psmisc='/*bin/fuser' e2fsprogs='/*bin/mkfs.ext4' util-linux='/*bin/unshare' procps='/*bin/ps' amqp-tools=/usr/bin/amqp-publish nfs-kernel-server=/usr/sbin/rpc.mountd rpcbind='/*bin/rpcbind' \
     python3-pika=/usr/lib/python3/dist-packages/pika/__init__.py
   install_missing lvm2=/sbin/lvm libvirt-clients=/usr/bin/virsh iputils-ping=/bin/ping apache2-bin=/usr/sbin/apache2 \
-    pgbouncer=/usr/sbin/pgbouncer curl=/usr/bin/curl etcd-server=/usr/bin/etcd
+    pgbouncer=/usr/sbin/pgbouncer curl=/usr/bin/curl etcd-server=/usr/bin/etcd prometheus=/usr/bin/promtool
   [[ -z ${QUORATE_TEST_LONG:-} ]] || install_missing apache2=/etc/apache2/apache2.conf mariadb-server=/usr/bin/mysqld_safe \
     bind9=/usr/sbin/named bind9-host=/usr/bin/host samba=/usr/sbin/smbd smbclient=/usr/bin/smbclient slapd=/usr/sbin/slapd \
     ldap-utils=/usr/bin/ldapsearch tomcat10=/etc/tomcat10/server.xml
@@ -61,7 +61,7 @@ stop_servers() {
 }
 
 install_linters() {
-  install_missing shellcheck=/usr/bin/shellcheck mypy=/usr/bin/mypy
+  install_missing shellcheck=/usr/bin/shellcheck mypy=/usr/bin/mypy prometheus=/usr/bin/promtool
   RUFF=$(conda_prefix ruff=0.14)/bin/ruff || RUFF=ruff # Debian 12 has none
   export RUFF
   command -v npm >/dev/null || install_missing npm=/usr/bin/npm

@@ -23,6 +23,7 @@ using Quorate.Cli.Status;
 using Quorate.Cli.Timing;
 using Quorate.Cli.Tokens;
 using Quorate.Cli.Validate;
+using Quorate.Cli.Waiting;
 using Quorate.Cli.Why;
 
 namespace Quorate.Cli;
@@ -47,6 +48,7 @@ internal static class CommandLine
     internal static readonly (string Word, Func<Command> Create)[] Subcommands =
     [
         ("status", StatusCommand.Create),
+        ("wait", WaitCommand.Create),
         ("why", WhyCommand.Why),
         ("logs", LogsCommand.Create),
         ("doctor", DoctorCommand.Create),

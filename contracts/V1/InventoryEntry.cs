@@ -19,6 +19,9 @@ public sealed record InventoryEntry
     /// <summary>The resources, comma-separated, that an earlier release skipped when it started the service; null for none.</summary>
     public string? NotStarted { get; init; }
 
+    /// <summary>A resource whose last status check failed the service; null for none, and from an older executor.</summary>
+    public string? FailedResource { get; init; }
+
     /// <summary>True while an operation of that epoch has not ended.</summary>
     public required bool IsBusy { get; init; }
 

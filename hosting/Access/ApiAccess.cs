@@ -64,7 +64,8 @@ public sealed class ApiAccess
         app.Use((HttpContext context, RequestDelegate next) =>
         {
             // Said before it is done, so that nothing is done without it; and never of a node, whose heartbeats would bury the rest.
-            if (context.User.Identity?.Name is { Length: > 0 } name && !HttpMethods.IsGet(context.Request.Method) && context.User.IsInRole(ApiRole.Operator))
+            if (context.User.Identity?.Name is { Length: > 0 } name && !HttpMethods.IsGet(context.Request.Method)
+                && !HttpMethods.IsHead(context.Request.Method) && context.User.IsInRole(ApiRole.Operator))
             {
                 logger.AskedFor(context.Request.Method, context.Request.Path, name);
             }

@@ -58,6 +58,9 @@ internal sealed class ClusterApi : IDisposable
 
     public void Dispose() => _client.Dispose();
 
+    /// <summary>Makes the next request begin with another scheduler.</summary>
+    public void PreferNext() => _client.Transport.PreferNext();
+
     public Task<ClusterView> GetClusterAsync(CancellationToken cancellation) => AskAsync(_client.GetClusterAsync(cancellation));
 
     public Task<ClusterView> GetStatusAsync(CancellationToken cancellation) => AskAsync(_client.GetStatusAsync(cancellation));

@@ -34,7 +34,8 @@ internal static class HealthCommand
         {
             if (typed.GetValue(address) is { } given && !IsAddress(given))
             {
-                typed.AddError($"'{given}' is not an address like {AddressDefault}");
+                typed.AddError($"'{given}' is not an address like {AddressDefault}; "
+                    + "for the health of a service, run quorate wait SERVICE --timeout 0");
             }
         });
         health.SetAction((parsed, cancellation) => AskAsync(parsed.GetValue(address) ?? AddressDefault, cancellation));

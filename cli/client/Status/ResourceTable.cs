@@ -12,13 +12,20 @@ internal static class ResourceTable
 
     public static IEnumerable<string> Lines(ServiceResourcesView view, DateTimeOffset now, int width) =>
     [
-        .. Terminal.Fit([WhyText.State(view.Service), $"Reason: {view.Service.Reason}", ""], width),
+        .. Terminal.Fit([.. Heading(view.Service), ""], width),
         .. TextTable.Lines([["Resource", "State", "Last check", "Failures"], .. view.Resources.Select(one => Row(one, now))], width),
         .. view.Resources.Select(resource => resource.LastFailure).OfType<AgentRun>().DistinctBy(run => run.Id).SelectMany(run =>
             Terminal.Fit(["", $"Last failure, {Terminal.Span(now - run.At)} ago {CauseText.Headline(run)}"], width)
                 .Concat(CauseText.Output(run, OutputLinesMax, indent: 4, width))),
         .. Terminal.Fit(view.Warning is null ? [] : ["", $"Warning: {view.Warning}"], width),
     ];
+
+    private static string[] Heading(ServiceView service)
+    {
+        string[] state = [WhyText.State(service), $"Reason: {service.Reason}"];
+        string health = $"Health: {HealthText.Summary(service)}";
+        return service.Health is null ? state : HealthText.ContradictsState(service) ? [health, .. state] : [.. state, health];
+    }
 
     private static string[] Row(ResourceView resource, DateTimeOffset now)
     {

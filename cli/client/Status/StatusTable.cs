@@ -24,7 +24,7 @@ internal static class StatusTable
         "",
         .. Table(["Node", "Id", "State", "Votes", "Since", "Incarnation"], [.. Nodes(cluster, width)], width, hasColor),
         "",
-        .. Table(["Service", "State", "Owner (last)", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
+        .. Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
         "",
         .. Terminal.Fit(cluster.ControlPlane is { } plane ? ControlPlaneText.Lines(plane) : [], width),
         .. Terminal.Fit((cluster.Warnings ?? []).Select(warning => $"Warning: {warning.Text}"), width),
@@ -69,11 +69,24 @@ internal static class StatusTable
             Word(service.State) + (service.Flags.Count > 0 ? $" [{string.Join(' ', service.Flags)}]" : "")
                 + FreshnessText.Mark(service.Freshness),
             OwnerOrLast(service),
+            HealthText.Word(service.Health),
             Since(service.Since, width),
-            service.Reason,
+            HealthText.Reasons(service),
         ],
         Word(service.State),
-        cluster.IsUnconfirmed() ? Color.Yellow : ColorOf(service.State).Foreground));
+        ColorOf(service, cluster)));
+
+    private static Color ColorOf(ServiceView service, ClusterView cluster) => service.Health switch
+    {
+        ServiceHealth.Ok => Color.Green,
+        ServiceHealth.Down => Color.Red,
+        ServiceHealth.Off => Color.Grey,
+        // An older scheduler reports only the state, which means little without quorum or a live owner.
+        null when cluster.IsQuorate && !cluster.IsUnconfirmed()
+            && !cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>
+            ColorOf(service.State).Foreground,
+        _ => Color.Yellow,
+    };
 
     private static IEnumerable<string> Table(string[] header, Row[] rows, int width, bool hasColor) =>
         TextTable.Rows([header, .. rows.Select(row => row.Cells)], width - Indent.Length).SelectMany((lines, index) =>

@@ -1,4 +1,5 @@
 using Quorate.Cli.Display;
+using Quorate.Cli.Status;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Model;
@@ -27,6 +28,12 @@ internal static class CauseText
             ? $" Due {(at >= now.AddSeconds(1) ? $"in {Terminal.Span(at - now)}" : "now")} ({Terminal.Time(at)})."
             : "";
         List<string> lines = [];
+        bool opensWithHealth = HealthText.ContradictsState(why.Service);
+        if (opensWithHealth)
+        {
+            Add("Health:", HealthText.Summary(why.Service));
+        }
+
         if (diagnosis.Failure is { } run && (diagnosis.IsCurrent || now - run.At < RecentFor))
         {
             Add(diagnosis.IsCurrent ? "Failure:" : "Earlier:", Headline(run));
@@ -44,6 +51,11 @@ internal static class CauseText
         else
         {
             lines.AddRange(Terminal.Fit([placement[0]], width));
+        }
+
+        if (!opensWithHealth && why.Service.Health is not null)
+        {
+            Add("Health:", HealthText.Summary(why.Service));
         }
 
         Add("Next:", diagnosis.Next + when);

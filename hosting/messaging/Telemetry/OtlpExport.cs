@@ -48,7 +48,7 @@ internal sealed class OtlpExport(QuorateOptions options, IConfiguration configur
                 .ConfigureServices(services => services.AddSingleton(settings))
                 .ConfigureResource(Describe)
                 .AddMeter(Instruments.Name, MassTransit, Npgsql)
-                .AddView(instrument => IsForeign(instrument) ? MetricStreamConfiguration.Drop : null)
+                .AddView(instrument => IsForeign(instrument) ? MetricStreamConfiguration.Drop : Exposition.LimitOf(instrument))
                 .AddOtlpExporter(exporter => Configure(exporter, settings[MetricsEndpoint])).Build();
             instruments.BeginAtZero();
         }

@@ -42,6 +42,7 @@ internal sealed class Draft(ServiceSituation situation)
         {
             State = state,
             ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
+            FailedResource = state == Next.State ? Next.FailedResource : null,
             Since = state == Next.State ? Next.Since : situation.Now,
             Reason = reason,
         };

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Scheduler.Core;
 
@@ -72,6 +73,7 @@ public static partial class Lifecycle
 
         NoteProgress(draft, report);
         WaitingStop.Note(draft, report);
+        FailedResources.Note(draft, report, isCurrent: CountsAsAbsent(service, report));
         if (StopConfirmation.TryResend(draft, report))
         {
             return draft.Done($"{report.Node} has not recorded the operator's confirmation; sending it again");

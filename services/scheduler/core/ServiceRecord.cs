@@ -48,6 +48,9 @@ public sealed record ServiceRecord
     /// <summary>The owner's latest <see cref="InventoryEntry.NotStarted"/>.</summary>
     public string? NotStarted { get; init; }
 
+    /// <summary>The resource that the owner reports as failed while the service is still started, as when it is frozen.</summary>
+    public string? FailedResource { get; init; }
+
     /// <summary>Starts for recovery since the last ordinary start.</summary>
     public int Restarts { get; init; }
 

@@ -18,6 +18,7 @@ using Quorate.Scheduler.Service.Deliveries;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
+using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Redundancy;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Status;
@@ -66,6 +67,7 @@ public static class SchedulerHost
         services.AddHostedService<ConfigurationStartup>();
         AddDecisions(services);
         DiagnosticsApi.AddServices(services);
+        HealthApi.AddServices(services);
         AddQueues(services);
         services.AddQuorateBus(options, "scheduler", bus);
         services.AddQuorateParkedMessages(

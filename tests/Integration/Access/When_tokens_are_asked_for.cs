@@ -10,7 +10,7 @@ namespace Quorate.Tests.Integration.Access;
 public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixture<ApisUnderTokens>
 {
     /// <summary>What everybody may ask: orchestrators, balancers and collectors of metrics come without a token.</summary>
-    private static readonly string[] Open = ["/health/live", "/health/ready", "/metrics"];
+    private static readonly string[] Open = ["/health/live", "/health/ready", "/metrics", "/api/services/nobody/health"];
 
     /// <summary>What is looked at, and holds more than an observer may know.</summary>
     private static readonly string[] LookedAtByOperators = ["/api/config", "/api/queues/nobody"];
@@ -59,6 +59,18 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         Assert.Contains(("GET", "/openapi/v1.json"), apis.WaysInto("scheduler"));
         Assert.Contains(("POST", "/api/services/nobody/no-command"), apis.WaysInto("scheduler"));
         Assert.True(apis.WaysInto("scheduler").Count > 20);
+    }
+
+    [Fact]
+    public async Task A_load_balancer_without_a_token_learns_only_the_health()
+    {
+        using HttpResponseMessage open = await apis.AskAsync("scheduler", "GET", "/api/services/web/health", null);
+        using HttpResponseMessage known =
+            await apis.AskAsync("scheduler", "GET", "/api/services/web/health", apis.TokenOf(ApiRole.Observer));
+
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, open.StatusCode);
+        Assert.Matches("""^\{"isAvailable":false,"health":"\w+"}$""", await open.Content.ReadAsStringAsync());
+        Assert.Contains("healthReason", await known.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     /// <summary>A body may be a configuration, with the passwords of fence devices.</summary>

@@ -59,6 +59,18 @@ public sealed class When_part_of_a_service_fails : IAsyncLifetime, IAsyncDisposa
     }
 
     [Fact]
+    public async Task Inventories_name_a_failed_resource_until_its_check_passes_again()
+    {
+        await StartedAsync(Part("x", ""));
+
+        File.Delete(StateOf("x"));
+        await _node.UntilAsync(() => _node.Inventories.LastOrDefault()?.Services is [{ FailedResource: "ocf:x" }], "the failure is named");
+        File.WriteAllText(StateOf("x"), "");
+
+        await _node.UntilAsync(() => _node.Inventories.Last().Services is [{ FailedResource: null }], "the failure is withdrawn");
+    }
+
+    [Fact]
     public async Task A_restart_that_an_order_to_stop_cuts_short_is_no_failure()
     {
         string digest = await StartedAsync(Part("x", "__independent_subtree=\"1\""));

@@ -29,7 +29,7 @@ public sealed class When_the_API_describes_itself() : A_scheduler(null)
         using JsonDocument description = JsonDocument.Parse(await Cluster.First.Http.GetStringAsync("/openapi/v1.json"));
         JsonElement paths = description.RootElement.GetProperty("paths");
 
-        Assert.Equal(["state", "node", "domain"], Parameters(paths, "/api/services"));
+        Assert.Equal(["state", "node", "domain", "health"], Parameters(paths, "/api/services"));
         Assert.Equal(["state"], Parameters(paths, "/api/nodes"));
         Assert.Equal(["name", "last", "before"], Parameters(paths, "/api/services/{name}/history"));
         Assert.Equal(["service", "node", "state", "command", "result", "last", "before"], Parameters(paths, "/api/operations"));

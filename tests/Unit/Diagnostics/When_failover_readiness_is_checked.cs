@@ -44,6 +44,18 @@ public sealed class When_failover_readiness_is_checked
     private static readonly NodeEvidence Healthy = new(Node, new NodeInspection { Id = "", Problems = [] }, Harmless);
 
     [Theory]
+    [InlineData(ServiceHealth.Unknown, NodeState.Lost)]
+    [InlineData(ServiceHealth.Down, NodeState.Online)]
+    public void A_started_service_that_may_not_run_is_critical(ServiceHealth health, NodeState owner)
+    {
+        ClusterView cluster = Status with { Nodes = [Node with { State = owner }], Services = [Web with { Health = health }] };
+
+        DoctorView view = Doctor.Examine(Configuration, cluster, [], []);
+
+        Assert.Equal("critical", Assert.Single(view.Findings, finding => finding.Service == Web.Name).Severity);
+    }
+
+    [Theory]
     [InlineData(true, true, "ok")]
     [InlineData(false, true, "warning")]
     [InlineData(false, false, "critical")]

@@ -31,6 +31,16 @@ public sealed class When_status_is_printed
         Assert.Matches("service:web +started +n1 .* end", string.Join('\n', StatusTable.Lines(Wide, int.MaxValue, hasColor: false)));
 
     [Theory]
+    [InlineData(ServiceHealth.Unknown)]
+    [InlineData(null)] // from an older scheduler
+    public void A_service_whose_owner_is_lost_is_not_green(ServiceHealth? health)
+    {
+        ClusterView lost = Status with { Nodes = [Node with { State = NodeState.Lost }], Services = [Web with { Health = health }] };
+
+        Assert.DoesNotContain("\e[32m", string.Concat(StatusTable.Lines(lost, 80, hasColor: true)), StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("service:wbe", " (did you mean service:web?)")]
     [InlineData("service:WEB", " (did you mean service:web?)")]
     [InlineData("service:guest", " (did you mean vm:guest?)")]

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorate.Hosting.Telemetry.Metrics;
+using YamlDotNet.RepresentationModel;
 
 namespace Quorate.Tests.Unit.House;
 
@@ -29,7 +30,8 @@ public sealed partial class When_the_metrics_are_documented
         string[] families = [.. Name().Matches(expression).Select(name => FamilyOf(name.Value)).Distinct()];
 
         Assert.NotEmpty(families);
-        string[] labels = [.. families.SelectMany(family => MetricCatalogue.All.Single(metric => metric.PrometheusName == family).Labels), "le"];
+        string[] labels =
+            [.. families.SelectMany(family => MetricCatalogue.All.Single(metric => metric.PrometheusName == family).Labels), "le", "job"];
         Assert.All(UsedLabel().Matches(expression).SelectMany(used => used.Groups.Values.Skip(1)).SelectMany(group => group.Value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)), label => Assert.Contains(label, labels));
     });
 
@@ -38,7 +40,26 @@ public sealed partial class When_the_metrics_are_documented
         typeof(MetricCatalogue).GetFields().Select(field => field.GetValue(null)).OfType<MetricDefinition>().OrderBy(metric => metric.Name, StringComparer.Ordinal),
         MetricCatalogue.All.OrderBy(metric => metric.Name, StringComparer.Ordinal));
 
-    private static IEnumerable<string> Expressions() => Expression().Matches(Document).Select(match => match.Groups[1].Value);
+    [Fact]
+    public void Every_alert_is_documented_and_fires_in_a_test()
+    {
+        string tests = File.ReadAllText(Path.Combine(Repository.Root, "deploy", "prometheus", "quorate-alerts.test.yml"));
+        string[] alerts = [.. Rules().Select(rule => rule["alert"].ToString())];
+
+        Assert.NotEmpty(alerts);
+        Assert.All(alerts, alert => Assert.Contains($"`{alert}`", Document, StringComparison.Ordinal));
+        Assert.All(alerts, alert => Assert.Contains($"alertname=\"{alert}\"", tests, StringComparison.Ordinal));
+    }
+
+    private static IEnumerable<string> Expressions() => Rules().Select(rule => rule["expr"].ToString());
+
+    private static IEnumerable<YamlNode> Rules()
+    {
+        YamlStream yaml = [];
+        using StreamReader file = new(Path.Combine(Repository.Root, "deploy", "prometheus", "quorate-alerts.yml"));
+        yaml.Load(file);
+        return ((YamlSequenceNode)yaml.Documents[0].RootNode["groups"]).SelectMany(group => (YamlSequenceNode)group["rules"]);
+    }
 
     /// <summary>A histogram's samples have the names of three.</summary>
     private static string FamilyOf(string name) =>
@@ -46,9 +67,6 @@ public sealed partial class When_the_metrics_are_documented
 
     [GeneratedRegex(@"^\| `(quorate_[a-z_]+)` \|([^|]*)\|([^|]*)\|", RegexOptions.Multiline)]
     private static partial Regex Row();
-
-    [GeneratedRegex(@"^\s+expr: (.+)$", RegexOptions.Multiline)]
-    private static partial Regex Expression();
 
     [GeneratedRegex("quorate_[a-z_]+")]
     private static partial Regex Name();

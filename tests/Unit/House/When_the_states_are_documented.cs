@@ -17,7 +17,8 @@ public sealed class When_the_states_are_documented
     private const string Introduction = """
         # Service states
 
-        This page is generated from the scheduler's state machine.
+        This page is generated from the scheduler's state machine. To learn whether a service runs, read its
+        [health](status.md#service-health).
 
         A service is in one of these states. `clustat` uses the same names. `clustat -s` exits with the state's number,
         or with 0 for starting, started and stopping.

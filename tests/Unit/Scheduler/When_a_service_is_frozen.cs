@@ -77,10 +77,12 @@ public sealed class When_a_service_is_frozen
     {
         Cluster cluster = Frozen();
         cluster.Now += TimeSpan.FromMinutes(1);
+        ServiceRecord before = cluster["s"];
 
         Decision decision = cluster.Decide("s", new ServiceEvent.InventoryReported(new("a"), Cluster.Life("a"), null));
 
-        Assert.False(decision.IsChanged);
+        Assert.Empty(decision.Effects);
+        Assert.Equal(before with { FailedResource = "service:s" }, decision.Next);
     }
 
     /// <summary>Scenario 31. DESIGN 9: it says what unfreezing will do, which the original leaves undefined.</summary>

@@ -54,15 +54,17 @@ public sealed class When_an_operator_works_on_the_cluster
     }
 
     [Fact]
-    public void What_a_node_no_longer_runs_is_no_failure()
+    public void What_a_node_no_longer_runs_is_recorded_and_not_recovered()
     {
         Cluster cluster = new Cluster("a", "b").Service("s").Running("s", "a");
         cluster.IsMaintenance = true;
         cluster.Now += TimeSpan.FromMinutes(1);
+        ServiceRecord before = cluster["s"];
 
         Decision decision = cluster.Decide("s", new ServiceEvent.InventoryReported(Cluster.N("a"), Cluster.Life("a"), null));
 
-        Assert.False(decision.IsChanged);
+        Assert.Empty(decision.Effects);
+        Assert.Equal(before with { FailedResource = "service:s" }, decision.Next);
     }
 
     [Fact]

@@ -18,6 +18,8 @@ internal sealed class Exposition : IDisposable
     /// <summary>The limit for a metric with a service label. Further measurements are summed in one overflow series.</summary>
     public const int SeriesMax = 5_000;
 
+    private const int SeriesPerServiceHealth = 5;
+
     private readonly ConcurrentDictionary<string, bool> _names = new(StringComparer.Ordinal);
     private readonly Gauges _gauges;
     private readonly MeterProvider _provider;
@@ -63,6 +65,12 @@ internal sealed class Exposition : IDisposable
         _noServices.Dispose();
     }
 
+    /// <summary>Raises the default limit of 2,000 series for the metrics that have a service label.</summary>
+    public static MetricStreamConfiguration? LimitOf(Instrument instrument) =>
+        instrument.Name == MetricCatalogue.Transitions.Name ? new() { CardinalityLimit = SeriesMax }
+        : instrument.Name == MetricCatalogue.ServiceHealth.Name ? new() { CardinalityLimit = SeriesMax * SeriesPerServiceHealth }
+        : null;
+
     /// <summary>The exporter omits a metric that has no samples. Its HELP and TYPE lines show that this process provides it.</summary>
     private string WithEmptyMetrics(string page) => page + string.Concat(MetricCatalogue.All
         .Where(metric => _names.ContainsKey(metric.Name) && !page.Contains($"# TYPE {metric.PrometheusName} ", StringComparison.Ordinal))
@@ -72,6 +80,6 @@ internal sealed class Exposition : IDisposable
     private MetricStreamConfiguration? Register(Instrument instrument)
     {
         _names[instrument.Name] = true;
-        return instrument.Name == MetricCatalogue.Transitions.Name ? new MetricStreamConfiguration { CardinalityLimit = SeriesMax } : null;
+        return LimitOf(instrument);
     }
 }

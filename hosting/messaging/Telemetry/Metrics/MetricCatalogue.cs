@@ -38,6 +38,9 @@ public static class MetricCatalogue
         "quorate.lease_margin", MetricKind.Gauge, "s",
             "Time until the lease of a node expires; negative if services are kept running after expiry", ["node"]);
 
+    /// <summary>The ttl, so that alert rules need no threshold of their own.</summary>
+    public static readonly MetricDefinition LeaseTime = new("quorate.lease_time", MetricKind.Gauge, "s", "The length of a lease (ttl)", []);
+
     /// <summary>Messages in the broker's queues.</summary>
     public static readonly MetricDefinition QueueDepth = new(
         "quorate.queue_depth", MetricKind.Gauge, "{message}", "Messages waiting for delivery in a broker queue", ["queue"]);
@@ -57,6 +60,10 @@ public static class MetricCatalogue
     /// <summary>Services by state, each state always there.</summary>
     public static readonly MetricDefinition Services = new(
         "quorate.services", MetricKind.Gauge, "{service}", "Services in a state", ["state"]);
+
+    /// <summary>One series for each service and value of health.</summary>
+    public static readonly MetricDefinition ServiceHealth = new(
+        "quorate.service_health", MetricKind.Gauge, "", "1 for the current health of a service, 0 for the others", ["service", "health"]);
 
     /// <summary>One series for each node.</summary>
     public static readonly MetricDefinition NodeFlapping = new(
@@ -85,8 +92,8 @@ public static class MetricCatalogue
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin,
-        MessagesParked, MessagesRaised, NodeFlapping, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem, Services,
-        StatusAge, StatusFreshness, Transitions,
+        AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin, LeaseTime,
+        MessagesParked, MessagesRaised, NodeFlapping, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem,
+        ServiceHealth, Services, StatusAge, StatusFreshness, Transitions,
     ];
 }

@@ -8,6 +8,9 @@ namespace Quorate.Executor.Service.Operations;
 /// <remarks>Following a newer configuration where the service runs. Source: rgmanager.md 2.9.</remarks>
 internal sealed partial class ServiceActor
 {
+    /// <inheritdoc cref="InventoryEntry.FailedResource"/>
+    public string? FailedResource => _checks?.FailedResource;
+
     private async Task<OperationResult> CondstopAsync(OperateService order, CancellationToken cancellation)
     {
         (ChangeLookup change, LocalTree? local) = await ChangeAsync(order, cancellation);

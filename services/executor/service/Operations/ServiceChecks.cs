@@ -20,6 +20,7 @@ internal sealed class ServiceChecks
     private readonly HashSet<StatusCheck> _degraded = [];
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
+    private volatile ImmutableHashSet<StatusCheck> _failing = [];
 
     public ServiceChecks(ServiceName service, ActorContext context, ResourceNode tree, long startEpoch)
     {
@@ -35,6 +36,10 @@ internal sealed class ServiceChecks
 
     /// <summary>True while something non-critical of it is left stopped.</summary>
     public bool IsPartial => _recovery.IsPartial;
+
+    /// <summary>A resource whose check failed the service and has not passed since; null for none.</summary>
+    public string? FailedResource =>
+        _failing.Where(check => !_recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
     public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
@@ -97,6 +102,7 @@ internal sealed class ServiceChecks
         if (result.End == AgentEnd.Cancelled || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running)
         {
             Unproven = result.End == AgentEnd.Cancelled ? Unproven : Unproven.Remove(check.Resource);
+            _failing = result.End == AgentEnd.Cancelled ? _failing : _failing.Remove(check);
             return result.End != AgentEnd.Cancelled;
         }
 
@@ -123,7 +129,7 @@ internal sealed class ServiceChecks
                 why = await RepairAsync(check.Step, leaveOut, _recovery.LeavingOut([check.Resource]), cancellation);
             }
 
-            return why is null || (!cancellation.IsCancellationRequested && Fail(run, result, $"{detail}; {why}"));
+            return why is null || (!cancellation.IsCancellationRequested && Fail(check, result, $"{detail}; {why}"));
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
@@ -203,9 +209,10 @@ internal sealed class ServiceChecks
     private async Task<bool> RecoversAsync(ResourceNode resource, CancellationToken cancellation) =>
         InvocationOf.Action(resource, AgentCall.For(resource) is { Class: AgentClass.Ocf } ? "start" : "recover") is { } recover && await RunAsync(OnNode.Named(recover, _context.Node), cancellation) is { IsSuccess: true };
 
-    private bool Fail(AgentInvocation run, AgentResult result, string detail)
+    private bool Fail(StatusCheck check, AgentResult result, string detail)
     {
-        _context.Failed(_service, _startEpoch, run.Resource, result.ExitCode, detail);
+        _failing = _failing.Add(check);
+        _context.Failed(_service, _startEpoch, _runs[check].Resource, result.ExitCode, detail);
         return false;
     }
 

@@ -19,6 +19,7 @@ internal static class InventoryOf
         StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
         IsPartial = actor is { IsPartial: true },
         LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,
+        FailedResource = actor?.FailedResource,
         NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
     };
 }

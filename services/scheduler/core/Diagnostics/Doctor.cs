@@ -28,7 +28,7 @@ public static class Doctor
         FindingView[] findings =
         [
             .. Label("cluster", OfCluster(cluster, devices ?? [])),
-            .. Label("service", cluster.Services.Select(OfService).OfType<Finding>()),
+            .. Label("service", cluster.Services.Select(service => OfService(service, cluster)).OfType<Finding>()),
             .. StrayFindings.Of(cluster, nodes),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
         ];
@@ -100,12 +100,17 @@ public static class Doctor
         }
     }
 
-    private static Finding? OfService(ServiceView service)
+    private static Finding? OfService(ServiceView service, ClusterView cluster)
     {
         string remedy = $"Run: quorate why {ShellWord.Of(service.Name)}";
         return service switch
         {
             { State: ServiceState.Failed } => new(Critical, $"{service.Name} has failed and does not fail over.", remedy, service.Name),
+            { Health: ServiceHealth.Down, State: ServiceState.Started } =>
+                new(Critical, $"{service.Name} is down: {service.HealthReason}.", remedy, service.Name),
+            { Health: ServiceHealth.Unknown }
+                when cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>
+                new(Critical, $"{service.Name} may be down: {service.HealthReason}.", remedy, service.Name),
             { Flags.Count: > 0 } => new(Warning, $"{service.Name} is {string.Join(" and ", service.Flags)}.", remedy, service.Name),
             { State: ServiceState.Stopped or ServiceState.Recoverable or ServiceState.Recovering } =>
                 new(Warning, $"{service.Name} is enabled but not running.", remedy, service.Name),

@@ -22,6 +22,8 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         _ when cluster.Services.Any(service => service.Name == record.Name && service.Flags.Contains("parked")) =>
             new("Nothing: the service is quarantined after an internal error.", Remedy($"unpark {name}", "after checking where it runs")),
         _ when !cluster.IsQuorate => new("Nothing starts until the cluster has quorum.", Remedy("status", "find the missing nodes")),
+        _ when cluster.Freshness == Freshness.Stale =>
+            new("Unknown until a quorum replica confirms the state.", Remedy("status", "check the control plane")),
         { IsFrozen: true } => new("No recovery while the service is frozen.", Remedy($"unfreeze {name}", "resume recovery")),
         { Pending: null, State: not (ServiceState.Disabled or ServiceState.Failed) } when cluster.IsMaintenance =>
             new("No recovery during maintenance.", Remedy("maintenance off", "resume recovery")),

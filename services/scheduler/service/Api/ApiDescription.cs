@@ -12,10 +12,12 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
     /// <summary>By name, or where a name means something else, by path and name.</summary>
     private static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
+        ["accept"] = "The values of health that give status 200; ok,degraded by default. May be repeated or comma-separated.",
         ["after"] = "Only events after this event id. Equivalent to the Last-Event-ID header.",
         ["before"] = "Only rows older than this id. The Link header with rel=\"next\" gives the next page.",
         ["command"] = "The service command, such as enable or relocate.",
         ["domain"] = "Only services of this failover domain.",
+        ["health"] = "Only services with this health: ok, degraded, down, unknown or off. May be repeated or comma-separated.",
         ["isForced"] = "true skips the check of added and changed resources on the nodes.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",
         ["name"] = "The service or node. A service name without ':' means service:NAME; slashes are percent-encoded.",
@@ -35,6 +37,8 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["GET api/preview command"] = "A service command, drain, undrain, fence, acknowledge-fence, maintenance-on|off, lock or unlock.",
         ["GET api/preview node"] = "The subject of a node command, or the target of a service command.",
         ["GET api/preview service"] = "The subject of a service command.",
+        ["GET api/services/{name}/health node"] = "Status 200 only if this node is the owner.",
+        ["HEAD api/services/{name}/health node"] = "Status 200 only if this node is the owner.",
         ["GET api/timeline minutes"] = "The length of the range that ends now: 60 by default, at most 30 days.",
         ["GET api/queues/{id} id"] = "The id of the parked message, from GET /api/queues.",
         ["POST api/lock/{state} state"] = "on or off.",

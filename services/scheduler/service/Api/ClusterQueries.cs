@@ -7,6 +7,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
@@ -24,9 +25,11 @@ internal sealed class ClusterQueries(
         {
             ClusterConfiguration current = configuration.Current;
             (Freshness freshness, DateTimeOffset? confirmedAt) = await confirmations.ReadAsync(work.Connection, work.Transaction, token);
-            MembershipChanged? membership = await MembershipStore.NewestAsync(work, token);
             List<ServiceView> unreadable = [];
             IReadOnlyList<StoredService> services = await cache.ReadAllAsync(work, broken => unreadable.Add(Unreadable(broken)), token);
+            // Read after the services, so that it knows every owner that they name.
+            MembershipChanged? membership = await MembershipStore.NewestAsync(work, token);
+            IReadOnlyDictionary<string, HealthVerdict?> hosts = HealthRules.OfHosts(membership);
             ClusterView cluster = new()
             {
                 Name = current.ClusterName,
@@ -40,7 +43,7 @@ internal sealed class ClusterQueries(
                 ConfigurationDigest = current.Digest,
                 ConfirmedAt = confirmedAt,
                 Nodes = Nodes(current, membership),
-                Services = [.. services.Select(View).Concat(unreadable)
+                Services = [.. services.Select(service => View(service, hosts)).Concat(unreadable)
                     .Where(service => IsShown(current, service)).OrderBy(service => service.Name)],
             };
             List<WarningView> warnings = [];
@@ -58,7 +61,7 @@ internal sealed class ClusterQueries(
     {
         Freshness = freshness,
         Nodes = [.. cluster.Nodes.Select(node => node with { Freshness = freshness })],
-        Services = [.. cluster.Services.Select(service => service with { Freshness = freshness })],
+        Services = [.. cluster.Services.Select(service => HealthRules.WithFreshness(service, freshness))],
     };
 
     /// <summary>What was taken out of the configuration stays in sight until it is proven to run nowhere.</summary>
@@ -72,12 +75,13 @@ internal sealed class ClusterQueries(
         (Freshness freshness, _) = await confirmations.ReadAsync(connection, null, ct);
         try
         {
-            return await ServiceStore.ReadAsync(connection, name, ct) is { } stored && View(stored) is var view
-                && IsShown(configuration.Current, view) ? view with { Freshness = freshness } : null;
+            return await ServiceStore.ReadAsync(connection, name, ct) is { } stored
+                && View(stored, HealthRules.OfHosts(await MembershipStore.NewestAsync(connection, ct))) is var view
+                && IsShown(configuration.Current, view) ? HealthRules.WithFreshness(view, freshness) : null;
         }
         catch (RowUnreadableException broken) when (configuration.Current.FindService(name) is not null)
         {
-            return Unreadable(broken) with { Freshness = freshness };
+            return HealthRules.WithFreshness(Unreadable(broken), freshness);
         }
     }
 
@@ -155,12 +159,15 @@ internal sealed class ClusterQueries(
         Restarts = 0,
         Since = default,
         Reason = broken.Message,
+        Health = ServiceHealth.Unknown,
+        HealthReason = broken.Message,
     };
 
     /// <summary>A row as every interface shows it.</summary>
-    public static ServiceView View(StoredService stored)
+    private static ServiceView View(StoredService stored, IReadOnlyDictionary<string, HealthVerdict?> hosts)
     {
         ServiceRecord record = stored.Record;
+        HealthVerdict verdict = HealthRules.Of(record, stored.Parked is not null, hosts);
         return new ServiceView
         {
             Name = record.Name,
@@ -173,6 +180,8 @@ internal sealed class ClusterQueries(
             Since = record.Since,
             // As SQL shows it, where no text holds a NUL.
             Reason = SchedulerJson.Storable(stored.Parked ?? IncompleteServices.StatusReason(record)),
+            Health = verdict.Health,
+            HealthReason = SchedulerJson.Storable(verdict.Reason),
         };
     }
 

@@ -16,12 +16,12 @@ internal sealed class PlacementQueries(
     UnitOfWorkFactory units, ConfigurationHolder configuration, TimeProvider time, ILogger<ConfigurationDifferences> logger)
 {
     /// <summary>What the planner would do with a service now; null for one that has no readable row.</summary>
-    public Task<PlacementView?> WhyAsync(ServiceName name, CancellationToken ct) => units.Create().RunAsync(
+    public Task<PlacementView?> WhyAsync(ServiceView view, CancellationToken ct) => units.Create().RunAsync(
         async (work, token) =>
         {
             ClusterConfiguration current = configuration.Current;
             IReadOnlyList<StoredService> services = await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, static _ => { }, token);
-            if (services.FirstOrDefault(service => service.Record.Name == name) is not { } asked)
+            if (services.FirstOrDefault(service => service.Record.Name == view.Name) is not { } asked)
             {
                 return null;
             }
@@ -36,18 +36,18 @@ internal sealed class PlacementQueries(
                 Parked = [.. services.Where(service => service.Parked is not null).Select(service => service.Record.Name)],
                 Now = time.GetUtcNow(),
             };
-            return View(asked, situation) with { Last = await PlacementStore.FindAsync(work, name, token) };
+            return View(view, asked, situation) with { Last = await PlacementStore.FindAsync(work, view.Name, token) };
         },
         ct);
 
-    private static PlacementView View(StoredService asked, PlacementSituation situation)
+    private static PlacementView View(ServiceView view, StoredService asked, PlacementSituation situation)
     {
         ServiceName name = asked.Record.Name;
         PlacementPlan together = SturdyPlanner.Plan(situation, new PlacementEvent.ServicesNeedPlacement([name]));
         ServicePlan? plan = together.Services.FirstOrDefault(plan => plan.Service == name);
         return new PlacementView
         {
-            Service = ClusterQueries.View(asked),
+            Service = view,
             Action = plan?.Action.ToString().ToLowerInvariant() ?? "none",
             Node = plan?.Node,
             Reason = plan?.Reason

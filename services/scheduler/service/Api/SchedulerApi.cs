@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Service.Diagnostics;
+using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
@@ -25,12 +26,13 @@ internal static class SchedulerApi
             .WithSummary("The cluster with its control plane; the last known state while the database is unavailable.");
         api.MapGet("/nodes", GetNodesAsync).WithSummary("Every configured node; ?state=lost,left for those in one of these states.");
         api.MapGet("/services", GetServicesAsync)
-            .WithSummary("Every configured service; filter with ?state=failed,stopped, ?node=NAME or ?domain=NAME.");
+            .WithSummary("Every configured service; filter with ?state=failed,stopped, ?health=down, ?node=NAME or ?domain=NAME.");
         // A service's name may hold slashes; a client percent-encodes them and routing keeps the segment whole.
         api.MapGet("/services/{name}", GetServiceAsync).WithSummary("One service. A name without ':' means service:NAME.");
         api.MapGet("/services/{name}/history", GetHistoryAsync)
             .WithSummary("The transitions of one service, newest last. Paginated by ?last=N, ?before=ID and the Link header.");
         DiagnosticsApi.Map(api);
+        HealthApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
             .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, "
                 + "confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
@@ -61,9 +63,12 @@ internal static class SchedulerApi
     }
 
     private static async Task<Results<Ok<IReadOnlyList<ServiceView>>, BadRequest<ProblemDetails>>> GetServicesAsync(
-        ClusterQueries queries, CancellationToken ct, string[]? state = null, string? node = null, string? domain = null)
+        ClusterQueries queries, CancellationToken ct, string[]? state = null, string? node = null, string? domain = null,
+        string[]? health = null)
     {
         (IReadOnlyList<string> states, string? problem) = ApiInput.WordsOf(nameof(state), state, ApiInput.WordsOf<ServiceState>());
+        (IReadOnlyList<string> healths, string? noHealth) = ApiInput.WordsOf(nameof(health), health, ApiInput.WordsOf<ServiceHealth>());
+        problem ??= noHealth;
         ClusterView cluster = await queries.ClusterAsync(ct);
         NodeName? owner = string.IsNullOrEmpty(node) ? null : new NodeName(node);
         problem ??= owner is { } named && cluster.Nodes.All(known => known.Name != named) && cluster.Services.All(service => service.Owner != named)
@@ -78,6 +83,7 @@ internal static class SchedulerApi
             : TypedResults.Ok<IReadOnlyList<ServiceView>>(
             [
                 .. cluster.Services.Where(service => (states.Count == 0 || states.Contains(ApiInput.WordOf(service.State)))
+                    && (healths.Count == 0 || healths.Contains(ApiInput.WordOf(service.Health.GetValueOrDefault())))
                     && (owner is null || service.Owner == owner)
                     && (string.IsNullOrEmpty(domain) || domain.Equals(queries.DomainOf(service.Name), StringComparison.OrdinalIgnoreCase))),
             ]);

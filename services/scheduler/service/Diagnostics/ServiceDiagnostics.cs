@@ -23,7 +23,8 @@ internal sealed class ServiceDiagnostics(
     public async Task<PlacementView?> WhyAsync(ServiceName name, CancellationToken ct)
     {
         ClusterView cluster = await queries.ClusterAsync(ct);
-        if (cluster.Services.All(service => service.Name != name) || await placement.WhyAsync(name, ct) is not { } why)
+        if (cluster.Services.FirstOrDefault(service => service.Name == name) is not { } view
+            || await placement.WhyAsync(view, ct) is not { } why)
         {
             return null;
         }
@@ -32,7 +33,6 @@ internal sealed class ServiceDiagnostics(
         await using DbConnection connection = await database.OpenAsync(ct);
         return await ServiceStore.ReadAsync(connection, name, ct) is not { } stored ? null : why with
         {
-            Service = ClusterQueries.View(stored) with { Freshness = cluster.Freshness },
             Diagnosis = ServiceDiagnosis.Of(stored.Record, cluster, await FailuresAsync(connection, name, ct), history),
         };
     }

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Scheduler.Service.Health;
 
 namespace Quorate.Scheduler.Service.Status;
 
@@ -72,6 +73,7 @@ internal sealed class ConfirmationRecorder(
                 _cleanAt = reports.Now + CleaningInterval;
             }
             await lastKnown.RefreshAsync(connection, ct);
+            await StoredVerdicts.CatchUpAsync(database, connection, ct);
             _outage.Succeeded();
         }
         catch (Exception failure) when (failure is not InvariantViolation && !ct.IsCancellationRequested)

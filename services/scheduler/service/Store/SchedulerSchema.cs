@@ -168,5 +168,10 @@ internal static class SchedulerSchema
         "CREATE TABLE scheduler_report (scheduler TEXT PRIMARY KEY, renewal BIGINT NOT NULL, document TEXT NOT NULL)",
         "CREATE TABLE scheduler_problem (id TEXT PRIMARY KEY, document TEXT NOT NULL)",
         "ALTER TABLE scheduler_operation ADD COLUMN allows_restart INTEGER NOT NULL DEFAULT 0",
+        // For the column health of the SQL views: see StoredVerdicts.
+        "ALTER TABLE scheduler_service ADD COLUMN verdict TEXT",
+        "ALTER TABLE scheduler_service ADD COLUMN verdict_version BIGINT",
+        "ALTER TABLE scheduler_membership ADD COLUMN verdicts TEXT",
+        "ALTER TABLE scheduler_membership ADD COLUMN verdicts_generation BIGINT",
     ];
 }

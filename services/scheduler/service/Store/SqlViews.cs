@@ -42,12 +42,14 @@ internal static class SqlViews
         (SELECT replace(document, '\u0000', '\ufffd')::jsonb AS document FROM scheduler_membership WHERE id = 1) AS membership
         """;
 
-    /// <summary>The column <c>freshness</c>, by the same rule as <see cref="Status.ConfirmationStore"/>.</summary>
-    private const string Freshness = """
-        , (SELECT CASE bool_or((EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::bigint BETWEEN confirmed_at AND expires_at)
+    /// <summary>The freshness of the data, by the same rule as <see cref="Status.ConfirmationStore"/>.</summary>
+    private const string CurrentFreshness = """
+        (SELECT CASE bool_or((EXTRACT(EPOCH FROM clock_timestamp()) * 1000)::bigint BETWEEN confirmed_at AND expires_at)
                       WHEN TRUE THEN 'fresh' WHEN FALSE THEN 'stale' ELSE 'unknown' END
-           FROM scheduler_confirmation) AS freshness
+           FROM scheduler_confirmation)
         """;
+
+    private const string Freshness = $", {CurrentFreshness} AS freshness";
 
     /// <summary>In the order they are applied.</summary>
     public static readonly IReadOnlyList<string> Migrations =
@@ -111,6 +113,9 @@ internal static class SqlViews
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
             + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping"),
+        Services(
+            more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason",
+            join: Health.StoredVerdicts.Join(CurrentFreshness)),
     ];
 
     /// <summary>One row for each node.</summary>
@@ -146,7 +151,7 @@ internal static class SqlViews
         FROM {InForce} LEFT JOIN {Membership} ON TRUE
         """;
 
-    private static string Services(string more) =>
+    private static string Services(string more, string join = "") =>
         $"""
         CREATE OR REPLACE VIEW quorate.services AS
         SELECT name,
@@ -158,7 +163,7 @@ internal static class SqlViews
                restarts,
                TIMESTAMPTZ 'epoch' + since * INTERVAL '1 millisecond' AS since,
                COALESCE(parked, reason) AS reason{more}
-        FROM scheduler_service
+        FROM scheduler_service{join}
         WHERE owner IS NOT NULL OR held_on IS NOT NULL
             OR name IN (SELECT jsonb_array_elements_text(configuration.outline -> 'services') FROM {InForce})
         """;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Xml;
 using System.Xml.Linq;
 
@@ -9,6 +8,9 @@ internal static class BoundedXml
 {
     /// <summary>Deeper texts are refused: the time the loader takes grows with the square of the depth. Real ones are less than ten deep.</summary>
     public const int NestingMax = 1000;
+
+    /// <summary>The message for such a text.</summary>
+    public const string TooDeep = "elements are nested more than 1000 levels deep";
 
     /// <summary>Loads a document, with line numbers.</summary>
     /// <returns>Its root.</returns>
@@ -30,9 +32,7 @@ internal static class BoundedXml
             if (reader.Depth > NestingMax)
             {
                 IXmlLineInfo where = (IXmlLineInfo)reader;
-                throw new XmlException(
-                    string.Create(CultureInfo.InvariantCulture,
-                        $"elements are nested more than {NestingMax} levels deep."), null, where.LineNumber, where.LinePosition);
+                throw new XmlException($"{TooDeep}.", null, where.LineNumber, where.LinePosition);
             }
         }
     }

@@ -15,25 +15,33 @@ public static partial class SecretText
 
     /// <summary>The secrets in an attribute: its whole value if the name suggests one, otherwise any embedded credentials.</summary>
     public static IEnumerable<string> Of(string name, string value) =>
-        SecretName().IsMatch(name) && !LocationName().IsMatch(name)
+        IsSecret(name)
             ? [value]
             : Embedded().Matches(value).Select(match => match.Groups["secret"].Value.Trim('"', '\''))
                 .SelectMany(secret => new[] { secret, secret.Split(',', ';', '&')[0] });
 
     /// <summary>Masks the known secrets, assignments such as <c>password=x</c>, and credentials in URLs and HTTP headers.</summary>
-    public static string Mask(string text, IEnumerable<string> secrets)
+    public static string Mask(string text, IEnumerable<string> secrets) =>
+        Replace(text, secrets.SelectMany(Spellings).Distinct().SelectMany(secret => Occurrences(text, secret)));
+
+    internal static bool IsSecret(string name) => SecretName().IsMatch(name) && !IsLocation(name);
+
+    /// <summary>True for a name such as <c>token_file</c>, whose value says where a secret is.</summary>
+    internal static bool IsLocation(string name) => LocationName().IsMatch(name);
+
+    /// <summary>Replaces ranges of a text, and any embedded credentials. Overlapping ranges get the mask of the first.</summary>
+    internal static string Replace(string text, IEnumerable<(int Index, int Length, string Mask)> known)
     {
         // All ranges are found in the original text: masking one secret first could hide the label of another.
-        IEnumerable<(int Index, int Length)> ranges = Embedded().Matches(text)
-            .Select(match => (match.Groups["secret"].Index, match.Groups["secret"].Length))
-            .Concat(secrets.SelectMany(Spellings).Distinct().SelectMany(secret => Occurrences(text, secret)));
+        IEnumerable<(int Index, int Length, string Mask)> ranges =
+            known.Concat(Embedded().Matches(text).Select(match => (match.Groups["secret"].Index, match.Groups["secret"].Length, Masked)));
         StringBuilder masked = new();
         int end = 0;
-        foreach ((int index, int length) in ranges.Order())
+        foreach ((int index, int length, string mask) in ranges.OrderBy(range => range.Index))
         {
             if (index >= end)
             {
-                masked.Append(text, end, index - end).Append(Masked);
+                masked.Append(text, end, index - end).Append(mask);
             }
 
             end = Math.Max(end, index + length);
@@ -42,16 +50,16 @@ public static partial class SecretText
         return masked.Append(text, end, text.Length - end).ToString();
     }
 
-    private static IEnumerable<(int Index, int Length)> Occurrences(string text, string secret) =>
+    private static IEnumerable<(int Index, int Length, string Mask)> Occurrences(string text, string secret) =>
         (secret.Length >= DistinctiveLength ? Regex.Matches(text, Regex.Escape(secret)) : Word().Matches(text))
-            .Where(match => match.Value == secret).Select(match => (match.Index, match.Length));
+            .Where(match => match.Value == secret).Select(match => (match.Index, match.Length, Masked));
 
     /// <summary>Each line as it is, in a URL, and as <c>set -x</c> quotes it.</summary>
     private static IEnumerable<string> Spellings(string secret) =>
         PlainText.Lines(secret).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
             .SelectMany(line => new[] { line, Uri.EscapeDataString(line), line.Replace("'", @"'\''", StringComparison.Ordinal) });
 
-    [GeneratedRegex("passw|passphrase|secret|token|credential|community|(key|(?<!by)pass|pwd?|psk|(^|[_-])pin)$", Options)]
+    [GeneratedRegex("passw|passphrase|secret|token|credential|community|(key|(?<!by)pass|pwd?|psk|(^|[_-])(pin|kg))$", Options)]
     private static partial Regex SecretName();
 
     [GeneratedRegex("(file|path|dir|script|timeout)$", Options)]

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Xml;
@@ -125,7 +124,7 @@ public static class ClusterConfigurationReader
         int documentType = exception.LineNumber == 0 ? FindDocumentType(content) : -1;
         return documentType >= 0
             ? (1 + content.AsSpan(0, documentType).Count('\n'), "a document type (<!DOCTYPE ...>) is not allowed, nothing was read; remove it")
-            : (exception.LineNumber, $"not well-formed XML, nothing was read: {WithoutPosition(exception)}");
+            : (exception.LineNumber, $"not well-formed XML, nothing was read: {XmlErrorText.Of(exception)}");
     }
 
     /// <summary>Where the document type begins, comments left aside; -1 when there is none.</summary>
@@ -144,15 +143,6 @@ public static class ClusterConfigurationReader
 
             from = end;
         }
-    }
-
-    /// <summary>The exception's own sentence; its position stands in front of it already, but the column is worth keeping.</summary>
-    private static string WithoutPosition(XmlException exception)
-    {
-        string suffix = string.Create(CultureInfo.InvariantCulture, $" Line {exception.LineNumber}, position {exception.LinePosition}.");
-        return exception.Message.EndsWith(suffix, StringComparison.Ordinal)
-            ? string.Create(CultureInfo.InvariantCulture, $"{exception.Message[..^suffix.Length]} (column {exception.LinePosition})")
-            : exception.Message;
     }
 
     private static string ClusterName(XElement root, ProblemList problems)

@@ -11,4 +11,7 @@ public sealed record ConfigProblem(ConfigSeverity Severity, string Code, int Lin
 {
     /// <summary>For a message of the catalogue: one value for each hole of its text.</summary>
     public ImmutableArray<string> Values { get; init; } = [];
+
+    /// <summary><see cref="Text"/> without the names of fence devices, for results that observers can read.</summary>
+    public string PublicText { get => field ?? Text; init; }
 }

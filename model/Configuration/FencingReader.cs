@@ -119,7 +119,7 @@ internal sealed class FencingReader
         if (agent.Contains('/', StringComparison.Ordinal))
         {
             // Agents come from the directories that the quorum service was given; a configuration names none of its own (DESIGN 6).
-            Report(ProblemCode.FenceAgentInvalid, $"device \"{name}\", whose agent \"{agent}\" is a path and not the name of a fence agent");
+            Report(ProblemCode.FenceAgentInvalid, $"device \"{name}\", whose agent is a path and not the name of a fence agent");
             return null;
         }
 

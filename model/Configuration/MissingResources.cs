@@ -46,7 +46,7 @@ internal static class MissingResources
     {
         string type = element.Name.LocalName;
         string? name = element.Text("name") ?? element.Text("ref") ?? element.Text("vmid")
-            ?? element.Attributes().FirstOrDefault(attribute => types.Find("service")?.Parameters
+            ?? element.Attributes().Where(MayBeShown).FirstOrDefault(attribute => types.Find("service")?.Parameters
                 .Any(parameter => attribute.Name == parameter.Name) != true)?.Value;
         if (string.IsNullOrWhiteSpace(name) || types.FindInAnyCase(type) is not null || MisplacedElements.HasPlace(element))
         {
@@ -77,6 +77,10 @@ internal static class MissingResources
             IsPlaceholder = true,
         };
     }
+
+    private static bool MayBeShown(XAttribute attribute) =>
+        attribute.Parent is { } element && !FenceElements.Contains(element)
+        && !SecretText.Of(attribute.Name.LocalName, attribute.Value).Any();
 
     private static bool IsLoaded(XElement element) => element.Annotation<ResourceDefinition>() is not null;
 

@@ -34,6 +34,9 @@ internal sealed class ProblemList
     private void Add(ConfigSeverity severity, string code, XObject where, string text)
     {
         _lastCodes[where] = code;
-        Add(severity, code, LineOf(where), text);
+        ConfigProblem problem = new(severity, code, LineOf(where), text);
+        _problems.Add((where as XElement ?? where.Parent) is { } element && FenceElements.Contains(element)
+            ? problem with { PublicText = FenceElements.WithoutNames(text, element) }
+            : problem);
     }
 }

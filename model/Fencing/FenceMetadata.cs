@@ -40,6 +40,8 @@ public sealed record FenceMetadata
     /// <summary>True for a reset switch, which has <c>reboot</c> but no <c>off</c>.</summary>
     public bool OnlyReboots => !Actions.Contains("off") && Actions.Contains("reboot");
 
+    internal FenceParameters Parameters { get; init; } = FenceParameters.Unknown;
+
     /// <summary>Interprets an agent's XML, or the text of a script without any. Unusable input gives <see cref="Unreadable"/>.</summary>
     public static FenceMetadata From((string? Xml, string? Script) source)
     {
@@ -72,6 +74,7 @@ public sealed record FenceMetadata
             ActionTimeouts = actions.ToImmutableDictionary(action => action.Key, action => Text(action.Value, "timeout")),
             Defaults = ByName(root.Elements("parameters").Elements("parameter"))
                 .ToImmutableDictionary(parameter => parameter.Key, parameter => Text(parameter.Value.Element("content"), "default")),
+            Parameters = FenceParameters.Of([.. root.Elements("parameters").Elements("parameter")]),
             NeedsUnfencing = Text(on, "automatic") is "1" or "true" || Text(on, "required") is "1" or "true",
             UnfencesOnTarget = Text(on, "on_target") is "1" or "true",
         };

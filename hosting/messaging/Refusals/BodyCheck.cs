@@ -81,8 +81,11 @@ internal static partial class BodyCheck
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {
-            throw new BodyRefusedException(
-                CatalogueMessage.MessageHeaderNotReceived, $"the body is not JSON, or was cut short: {failure.Message}");
+            // The parser's message quotes the body, which can be a cluster.conf with fence passwords.
+            string place = failure is JsonException { LineNumber: { } line, BytePositionInLine: { } position }
+                ? $" (line {line + 1}, byte {position + 1})"
+                : "";
+            throw new BodyRefusedException(CatalogueMessage.MessageHeaderNotReceived, $"the body is not JSON, or was cut short{place}");
         }
     }
 

@@ -15,19 +15,29 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     private const int DetailLinesMax = 3;
     private const int OutputCharactersMax = 256 * 1024;
 
-    /// <summary>What stands in the name of an option that only the agent may know: passwords, keys of clouds, the community of SNMP.</summary>
-    private static readonly string[] Secrets = ["passw", "secret", "token", "key", "community", "pin"];
-
     /// <summary>How long a killed agent's output may take to end: a child that it left may hold the pipe open.</summary>
     private static readonly TimeSpan LastWordsMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The path of an agent; null if it is not installed.</summary>
     public string? Find(string agent) => directories.Select(directory => Path.Combine(directory, agent)).FirstOrDefault(File.Exists);
 
-    /// <summary>Runs one action for a node. Cancellation kills the agent and is reported in the result, like a timeout.</summary>
-    public async Task<FenceAgentExit> RunAsync(
+    /// <summary>Runs one action for a node, and masks the value of every option in the agent's output.</summary>
+    public Task<FenceAgentExit> RunAsync(
         string agent, string action, NodeName node, IReadOnlyDictionary<string, string> options, TimeSpan timeout,
         CancellationToken cancellation)
+    {
+        return RunAsync(agent, action, node, options, MaskAll, timeout, cancellation);
+
+        string MaskAll(string output) => options.Values.Select(value => value.Trim()).Where(value => value.Length > 0)
+            .OrderByDescending(value => value.Length)
+            .Aggregate(output, (text, value) => text.Replace(value, "****", StringComparison.Ordinal));
+    }
+
+    /// <summary>Runs one action for a node. Cancellation kills the agent and is reported in the result, like a timeout.</summary>
+    /// <remarks><paramref name="mask"/> removes secrets from the output before it is shortened, so that no part of one remains.</remarks>
+    public async Task<FenceAgentExit> RunAsync(
+        string agent, string action, NodeName node, IReadOnlyDictionary<string, string> options, Func<string, string> mask,
+        TimeSpan timeout, CancellationToken cancellation)
     {
         if (Find(agent) is not { } program)
         {
@@ -41,15 +51,15 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
 
         string input = $"action={action}\n" + (options.ContainsKey("nodename") ? "" : $"nodename={node}\n")
             + string.Concat(options.Select(option => $"{option.Key}={option.Value}\n"));
-        return await TryRunAsync(new ProcessStartInfo(program), input, options, timeout, cancellation);
+        return await TryRunAsync(new ProcessStartInfo(program), input, mask, timeout, cancellation);
     }
 
     internal static async Task<FenceAgentExit> TryRunAsync(
-        ProcessStartInfo start, string input, IReadOnlyDictionary<string, string> options, TimeSpan timeout, CancellationToken cancellation)
+        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, CancellationToken cancellation)
     {
         try
         {
-            return await ExecuteAsync(start, input, options, timeout, cancellation);
+            return await ExecuteAsync(start, input, mask, timeout, cancellation);
         }
         catch (Win32Exception failure)
         {
@@ -58,7 +68,7 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     }
 
     private static async Task<FenceAgentExit> ExecuteAsync(
-        ProcessStartInfo start, string input, IReadOnlyDictionary<string, string> options, TimeSpan timeout, CancellationToken cancellation)
+        ProcessStartInfo start, string input, Func<string, string> mask, TimeSpan timeout, CancellationToken cancellation)
     {
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         // The settings of this service hold passwords of the bus and the database; an agent has no use for them.
@@ -95,7 +105,7 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
         }
 
         string printed = await EndAsync(output);
-        string detail = LastWords(await EndAsync(error), printed, options) + left;
+        string detail = LastWords(await EndAsync(error), printed, mask) + left;
         string prefix = process.ExitCode is ExitDone or ExitOff ? "" : $"exit status {process.ExitCode}{(detail.Length == 0 ? "" : ": ")}";
         return new(process.ExitCode, prefix + detail) { Output = printed };
     }
@@ -148,23 +158,8 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
     /// The last lines that say something, without secrets. Debian's agents end with the advice to ask for help; what went wrong
     /// stands before it.
     /// </summary>
-    private static string LastWords(string error, string output, IReadOnlyDictionary<string, string> options)
-    {
-        string line = Last(error) is { Length: > 0 } complaint ? complaint : Last(output);
-        foreach ((string name, string value) in options)
-        {
-            // Trimmed, because the lines are.
-            string secret = value.Trim();
-            // A SCSI key is often the node's number; masking it would garble every number in the message.
-            bool isNodeNumber = name == "key" && secret.Length <= 2;
-            if (secret.Length > 0 && !isNodeNumber && Secrets.Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase)))
-            {
-                line = line.Replace(secret, "****", StringComparison.Ordinal);
-            }
-        }
-
-        return FenceText.Plain(line, DetailLengthMax);
-    }
+    private static string LastWords(string error, string output, Func<string, string> mask) =>
+        FenceText.Plain(mask(Last(error) is { Length: > 0 } complaint ? complaint : Last(output)), DetailLengthMax);
 
     private static string Last(string text) =>
         string.Join(" / ", text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).TakeLast(DetailLinesMax));

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 
@@ -58,8 +57,7 @@ public sealed partial class FenceMetadataSource(FenceAgentRunner runner)
         foreach (string[] arguments in (string[][])[[], ["-o", "metadata"]])
         {
             FenceAgentExit exit = await FenceAgentRunner.TryRunAsync(
-                new ProcessStartInfo(program, arguments), "action=metadata\n", ImmutableDictionary<string, string>.Empty, Timeout,
-                cancellation);
+                new ProcessStartInfo(program, arguments), "action=metadata\n", static output => output, Timeout, cancellation);
             cancellation.ThrowIfCancellationRequested();
             if (exit.Code is null)
             {

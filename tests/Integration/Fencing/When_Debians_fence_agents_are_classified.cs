@@ -27,7 +27,7 @@ public sealed class When_Debians_fence_agents_are_classified
     };
 
     [DebianFenceAgentsFact]
-    public async Task The_metadata_of_every_agent_gives_its_kind_and_timeouts()
+    public async Task The_metadata_of_every_agent_gives_its_kind_timeouts_and_secrets()
     {
         using FenceSandbox sandbox = new();
         FenceMetadataSource source = new(new FenceAgentRunner([sandbox.Root]));
@@ -51,5 +51,14 @@ public sealed class When_Debians_fence_agents_are_classified
         Assert.Equal(["fence_kdump", "fence_rcd_serial"], found.Keys.Where(agent => !FenceClassifier.CanBeMonitored(found[agent])).Order());
         Assert.Equal(60, FenceTimeouts.Of(found["fence_kdump"], "off", TimeSpan.Zero).TotalSeconds);
         Assert.Equal(150 + 5 + 3, FenceTimeouts.Of(found["fence_azure_arm"], "off", TimeSpan.Zero).TotalSeconds);
+        Assert.All(found.Values, device => Assert.All(
+            device.Metadata.Defaults.Keys, option => Assert.DoesNotContain("Zq7x", Mask(device, option), StringComparison.Ordinal)));
+        string[] secrets = [.. found.Values.SelectMany(
+            device => device.Metadata.Defaults.Keys.Where(option => Mask(device, option) == "****"))];
+        Assert.Superset(new HashSet<string> { "hexadecimal_kg", "password", "apikey", "community", "token" }, secrets.ToHashSet());
+        Assert.Empty(secrets.Intersect(["ip", "username", "plug", "ping_count", "password_script", "identity_file"]));
     }
+
+    private static string Mask(FenceDevice device, string option) =>
+        FenceOutput.Mask("Zq7x", device with { Options = device.Options.Add(option, "Zq7x") }, new("n1"));
 }

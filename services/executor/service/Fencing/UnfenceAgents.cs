@@ -40,8 +40,9 @@ internal sealed class UnfenceAgents(NodeName node, FenceAgentRunner runner, Time
     private async Task<FenceAgentExit> RunAsync(FenceDevice device, string action, Func<bool> isPermitted, CancellationToken cancellation)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task<FenceAgentExit> run =
-            runner.RunAsync(device.Agent, action, node, device.Options, FenceTimeouts.Of(device, action, baseLimit), stop.Token);
+        Task<FenceAgentExit> run = runner.RunAsync(
+            device.Agent, action, node, device.Options, output => FenceOutput.Mask(output, device, node),
+            FenceTimeouts.Of(device, action, baseLimit), stop.Token);
         while (!run.IsCompleted && isPermitted())
         {
             await Task.WhenAny(run, Task.Delay(PermissionPollInterval, CancellationToken.None));

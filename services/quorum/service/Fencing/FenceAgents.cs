@@ -38,8 +38,9 @@ internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
     public async Task<(FenceOutcome Outcome, string Detail)> RunAsync(
         NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
     {
-        FenceAgentExit exit =
-            await _runner.RunAsync(device.Agent, FenceProcedure.Text(action), node, device.Options, LimitOf(device, action), cancellation);
+        FenceAgentExit exit = await _runner.RunAsync(
+            device.Agent, FenceProcedure.Text(action), node, device.Options, output => FenceOutput.Mask(output, device, node),
+            LimitOf(device, action), cancellation);
         bool isQuery = action is FenceAction.Status or FenceAction.CheckKey;
         FenceOutcome outcome = exit.Code switch
         {

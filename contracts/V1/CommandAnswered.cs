@@ -18,6 +18,12 @@ public sealed record CommandAnswered : IEvent
     /// <summary>The subject of a node command; null for a cluster command.</summary>
     public NodeName? Node { get; init; }
 
+    /// <summary>
+    /// Who gave the command; null if unknown. The quorum service does not know the token of an HTTP caller, so its results name only the
+    /// senders of bus commands.
+    /// </summary>
+    public string? Author { get; init; }
+
     public required ResultCode Result { get; init; }
 
     /// <summary><see cref="Result"/> as rgmanager's numeric code: 0 or negative.</summary>

@@ -16,4 +16,7 @@ public sealed record ServiceTransitioned : IEvent
     public required string Reason { get; init; }
 
     public required DateTimeOffset At { get; init; }
+
+    /// <summary>Who gave the command that caused it; null if unknown or if the cluster acted by itself.</summary>
+    public string? Author { get; init; }
 }

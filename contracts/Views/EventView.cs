@@ -23,7 +23,7 @@ public sealed record EventView
     /// <summary>What happened, in a sentence.</summary>
     public required string Text { get; init; }
 
-    /// <summary>The author of the command that caused the event; null if unknown or if the cluster acted by itself.</summary>
+    /// <summary>Who gave the command behind an <c>operation</c> or <c>transition</c>; null if unknown, and for other kinds.</summary>
     public string? Author { get; init; }
 
     /// <summary>The corresponding bus message; null for a gap.</summary>

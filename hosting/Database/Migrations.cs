@@ -27,6 +27,7 @@ internal static class Migrations
         {
             string statement = migrations[number]
                 .Replace("{identity}", dialect.Identity, StringComparison.Ordinal)
+                .Replace("{position}", dialect.IsPostgreSql ? "strpos" : "instr", StringComparison.Ordinal)
                 .Replace("{transaction}", dialect.TransactionId, StringComparison.Ordinal);
             await work.Connection.ExecuteAsync(statement, transaction: work.Transaction);
             await work.Connection.ExecuteAsync(

@@ -119,7 +119,9 @@ internal static class LiveConfiguration
     /// <summary>One version on one line.</summary>
     public static string Line(ConfigurationView version)
     {
-        string by = version.RequestId.Length > 0 ? $"applied by request {version.RequestId}" : "read from the scheduler's file when it started";
+        string by = version.Author is { } author ? $"applied by {author}, request {version.RequestId}"
+            : version.RequestId.Length > 0 ? $"applied by request {version.RequestId}"
+            : "read from the scheduler's file when it started";
         string mark = version.IsInForce ? "in force" : "";
         return string.Create(CultureInfo.InvariantCulture, $"{version.Version,6}  {version.Since.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {version.Digest[..12]}  {mark,-8}  {by}");
     }

@@ -28,8 +28,11 @@ internal static class OperationsText
     private static string Line(OperationView operation)
     {
         string took = operation.AnsweredAt is { } answered ? string.Create(CultureInfo.InvariantCulture, $" ({(answered - operation.RequestedAt).TotalSeconds:0.0} s)") : "";
+        string by = operation.Author is { } author ? $"  by {author}" : "";
         return string.Create(
-            CultureInfo.InvariantCulture, $"{operation.RequestedAt.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {What(operation)}: {Result(operation)}{took}  {operation.Operation}");
+            CultureInfo.InvariantCulture,
+            $"{operation.RequestedAt.ToLocalTime():yyyy-MM-dd HH:mm:ss}  {What(operation)}: {Result(operation)}{took}{by}  ")
+            + operation.Operation;
     }
 
     private static string What(OperationView operation) => operation switch

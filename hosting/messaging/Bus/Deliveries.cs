@@ -3,6 +3,7 @@ using MassTransit;
 using MassTransit.RabbitMqTransport;
 using MassTransit.Serialization;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Parked;
 using Quorate.Hosting.Replies;
 using RabbitMQ.Client;
 
@@ -23,6 +24,7 @@ internal static class Deliveries
         {
             IsExpired = IsExpired(context, message, time.GetUtcNow()),
             ReplyTo = ReplyToOf(context),
+            User = PropertiesOf(context.ReceiveContext)?.UserId is { Length: > 0 } user ? ParkedText.Plain(user, user.Length) : null,
         };
     }
 

@@ -15,5 +15,8 @@ public sealed record Delivery(Guid MessageId, DateTimeOffset? SentAt, bool IsRed
     /// </summary>
     public bool IsExpired { get; init; }
 
+    /// <summary>The property <c>user_id</c>, which the broker accepts only from that user; null if the sender did not set it.</summary>
+    public string? User { get; init; }
+
     internal ReplyAddress? ReplyTo { get; init; }
 }

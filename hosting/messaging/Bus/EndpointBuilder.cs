@@ -174,8 +174,14 @@ public sealed class EndpointBuilder
                 pipe.UseFilter(refusals);
             }
             pipe.UseFilter(new GenerateFaultFilter());
+            pipe.UseFilter(new UserIdFilter());
             pipe.UseFilter(new ErrorQueueFilter());
             pipe.UseFilter(new ErrorTransportFilter());
+        });
+        endpoint.ConfigureDeadLetter(static pipe =>
+        {
+            pipe.UseFilter(new UserIdFilter());
+            pipe.UseFilter(new DeadLetterTransportFilter());
         });
         if (_batchFilter is { } batches)
         {

@@ -27,7 +27,7 @@ internal sealed record ParkedDelivery(BasicGetResult Got, ParkedPlace Place)
     {
         (string message, string? type, string? id) = ParkedText.Unwrap(Got.Body.Span);
         string failure = Header($"{FaultPrefix}ExceptionType") ?? "";
-        string text = Header($"{FaultPrefix}Message") ?? Place.Meaning;
+        string text = WithoutQuote(Header($"{FaultPrefix}Message") ?? Place.Meaning);
         string? messageId = Got.BasicProperties.MessageId ?? id;
         return new ParkedMessageView
         {
@@ -49,6 +49,8 @@ internal sealed record ParkedDelivery(BasicGetResult Got, ParkedPlace Place)
     {
         BasicProperties before = new(Got.BasicProperties)
         {
+            // The broker refuses a message that names another user than its publisher.
+            UserId = null,
             Headers = (Got.BasicProperties.Headers ?? new Dictionary<string, object?>())
                 .Where(header => !Array.Exists(Traces, trace => header.Key.StartsWith(trace, StringComparison.Ordinal)))
                 .ToDictionary(header => header.Key, header => header.Value),
@@ -61,6 +63,10 @@ internal sealed record ParkedDelivery(BasicGetResult Got, ParkedPlace Place)
         }
         return before;
     }
+
+    /// <summary>Releases before 0.3.0 appended the JSON parser's message, which quotes the body.</summary>
+    private static string WithoutQuote(string reason) =>
+        reason.Split(" JSON, or was cut short: ", 2) is [var start, _] ? $"{start} JSON, or was cut short" : reason;
 
     private string Id(string? messageId) => ParkedText.IdOf(Place.Name, messageId ?? Convert.ToHexString(Got.Body.Span));
 

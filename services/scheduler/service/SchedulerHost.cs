@@ -128,7 +128,9 @@ public static class SchedulerHost
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
         services.AddSingleton<EventStream>();
+        services.AddHttpContextAccessor().AddSingleton<CommandAuthor>();
         services.AddSingleton<CommandIntake>();
+        services.AddSingleton<ParkedMessageAudit>();
         services.AddSingleton<QueuesApi>();
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();
         services.AddSingleton<ArbiterSights>();

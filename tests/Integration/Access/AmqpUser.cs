@@ -42,9 +42,10 @@ internal sealed class AmqpUser : IAsyncDisposable
         }
     }
 
-    public Task<bool> MayPublishAsync(string exchange, string body = "{}", string? type = null) => MayAsync(async channel =>
+    public Task<bool> MayPublishAsync(
+        string exchange, string body = "{}", string? type = null, string? user = null) => MayAsync(async channel =>
     {
-        BasicProperties properties = new() { ContentType = "application/json", MessageId = Guid.NewGuid().ToString() };
+        BasicProperties properties = new() { ContentType = "application/json", MessageId = Guid.NewGuid().ToString(), UserId = user };
         if (type is not null)
         {
             properties.Headers = new Dictionary<string, object?> { ["MT-MessageType"] = $"urn:message:Quorate.Contracts.V1:{type}" };

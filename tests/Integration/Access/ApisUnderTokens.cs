@@ -42,8 +42,11 @@ public sealed class ApisUnderTokens : IAsyncLifetime
     public Uri AddressOf(string host) => new(_hosts[host].Urls.Single());
 
     /// <summary>Every way into a host: method and path, with something for each parameter.</summary>
-    public IReadOnlyList<(string Method, string Path)> WaysInto(string host) =>
-        [.. _hosts[host].Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().SelectMany(endpoint =>
+    public IReadOnlyList<(string Method, string Path)> WaysInto(string host) => WaysInto(_hosts[host]);
+
+    /// <inheritdoc cref="WaysInto(string)"/>
+    public static IReadOnlyList<(string Method, string Path)> WaysInto(WebApplication host) =>
+        [.. host.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().SelectMany(endpoint =>
             (endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]).Select(method => (method, PathOf(endpoint.RoutePattern.RawText!))))]; // mapped by text
 
     public async Task<HttpResponseMessage> AskAsync(string host, string method, string path, string? token)

@@ -31,6 +31,7 @@ internal sealed class ClusterOfUsers : IAsyncDisposable
     private readonly BrokerWithUsers _broker;
     private readonly string _directory;
     private readonly IDatabase _database;
+    private readonly Dictionary<string, string?> _settings;
     private readonly HttpClient _http = new();
     private readonly List<string> _tokens = [];
     private WebApplication? _quorum;
@@ -39,11 +40,12 @@ internal sealed class ClusterOfUsers : IAsyncDisposable
     private IHost? _rmtab;
     private GuardProcess? _guard;
 
-    private ClusterOfUsers(BrokerWithUsers broker)
+    private ClusterOfUsers(BrokerWithUsers broker, string? database, Dictionary<string, string?> settings)
     {
+        _settings = settings;
         _broker = broker;
         _directory = Directory.CreateTempSubdirectory("quorate-users-").FullName;
-        _database = DatabaseFactory.Create($"sqlite:{_directory}/cluster.db");
+        _database = DatabaseFactory.Create(database ?? $"sqlite:{_directory}/cluster.db");
     }
 
     public Everything Log { get; } = new();
@@ -56,12 +58,23 @@ internal sealed class ClusterOfUsers : IAsyncDisposable
     /// <summary>A directory that this node may export.</summary>
     public string Exported => Directory.CreateDirectory($"{_directory}/exported").FullName;
 
-    public static async Task<ClusterOfUsers> StartAsync(BrokerWithUsers broker)
+    public static async Task<ClusterOfUsers> StartAsync(
+        BrokerWithUsers broker, string? database = null, Dictionary<string, string?>? settings = null)
     {
-        ClusterOfUsers cluster = new(broker);
+        ClusterOfUsers cluster = new(broker, database, settings ?? []);
         await cluster.StartAsync();
         return cluster;
     }
+
+    /// <summary>The scheduler and the quorum replica.</summary>
+    public IReadOnlyList<WebApplication> Servers => [_scheduler!, _quorum!];
+
+    /// <summary>A client of the scheduler with a new token.</summary>
+    public HttpClient Connect(string role, string name) => new()
+    {
+        BaseAddress = _http.BaseAddress,
+        DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", Token(role, name)) },
+    };
 
     public async Task<ServiceView> GetAsync(string service) =>
         (await _http.GetFromJsonAsync<ServiceView>($"/api/services/{service}", JsonSerializerOptions.Web))!; // an answer has a body
@@ -202,7 +215,7 @@ internal sealed class ClusterOfUsers : IAsyncDisposable
     {
         string file = $"{_directory}/bus.{user}";
         File.WriteAllText(file, _broker.AddressOf(user));
-        return new Dictionary<string, string?> { ["Quorate:BusFile"] = file, ["Quorate:BusPrefix"] = BrokerWithUsers.Prefix, ["Quorate:Replica"] = user };
+        return new(_settings) { ["Quorate:BusFile"] = file, ["Quorate:BusPrefix"] = BrokerWithUsers.Prefix, ["Quorate:Replica"] = user };
     }
 
     private void Listen(ILoggingBuilder logging) => logging.ClearProviders().SetMinimumLevel(LogLevel.Trace).AddProvider(Log);

@@ -99,7 +99,7 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
             await AssertRefusedAsync(reader, $"DELETE FROM public.{table}");
         }
 
-        foreach (string view in (string[])["services", "nodes", "transitions", "operations", "cluster"])
+        foreach (string view in (string[])["services", "nodes", "transitions", "operations", "cluster", "events", "configurations"])
         {
             await using NpgsqlCommand asked = new(
                 $"SELECT has_table_privilege('quorate.{view}', 'SELECT') AND NOT has_table_privilege('quorate.{view}', 'INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER')", reader);

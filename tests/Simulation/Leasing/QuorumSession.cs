@@ -26,6 +26,8 @@ internal sealed class QuorumSession(
 
     public bool IsExpired => false;
 
+    public string? Author => null;
+
     public Task CommitAsync(CancellationToken cancellationToken) => session.CommitAsync();
 
     public Task<TickRows> ReadTickAsync() => session.ReadAsync(work => new TickRows

@@ -33,6 +33,7 @@ internal sealed class MaintenanceAnswers(
         CommandAnswered answered = CommandAnswers.Of(request.RequestId, answer.Result, answer.Reasons) with
         {
             Command = request.IsOn ? OrderName.MaintenanceOn : OrderName.MaintenanceOff,
+            Author = request.Author,
             IsRefused = false, // it was switched, and not all nodes followed
         };
         if (await work.AnswerMaintenanceAsync(answered))

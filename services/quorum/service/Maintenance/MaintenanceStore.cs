@@ -26,8 +26,9 @@ internal sealed class MaintenanceStore(DbConnection connection, DbTransaction? t
 
     /// <summary>Keeps a request that waits for its answer.</summary>
     public Task AddAsync(MaintenanceRequest request) => connection.ExecuteAsync(
-        "INSERT INTO quorum_maintenance (request_id, is_on, change, asked_at) VALUES (@RequestId, @IsOn, @Change, @AskedAt)",
-        new { request.RequestId, IsOn = request.IsOn ? 1 : 0, request.Change, request.AskedAt }, transaction);
+        "INSERT INTO quorum_maintenance (request_id, is_on, change, asked_at, author) "
+        + "VALUES (@RequestId, @IsOn, @Change, @AskedAt, @Author)",
+        new { request.RequestId, IsOn = request.IsOn ? 1 : 0, request.Change, request.AskedAt, request.Author }, transaction);
 
     /// <summary>The requests that wait for their answers.</summary>
     public async Task<IReadOnlyList<MaintenanceRequest>> ReadOpenAsync() =>
@@ -38,7 +39,7 @@ internal sealed class MaintenanceStore(DbConnection connection, DbTransaction? t
         "UPDATE quorum_maintenance SET result = @Result, answer = @Answer WHERE request_id = @RequestId AND result IS NULL",
         new { answer.RequestId, Result = answer.Result.ToText(), Answer = JsonSerializer.Serialize(answer, JsonSerializerOptions.Web) }, transaction) == 1;
 
-    private const string Select = "SELECT request_id, is_on, change, asked_at FROM quorum_maintenance";
+    private const string Select = "SELECT request_id, is_on, change, asked_at, author FROM quorum_maintenance";
 
     private sealed class Record
     {
@@ -50,6 +51,8 @@ internal sealed class MaintenanceStore(DbConnection connection, DbTransaction? t
 
         public DateTimeOffset AskedAt { get; set; }
 
-        public MaintenanceRequest ToRequest() => new(RequestId, IsOn != 0, Change, AskedAt);
+        public string? Author { get; set; }
+
+        public MaintenanceRequest ToRequest() => new(RequestId, IsOn != 0, Change, AskedAt) { Author = Author };
     }
 }

@@ -32,7 +32,7 @@ internal sealed class SetMaintenanceConsumer(
 
         await store.SwitchAsync(message.IsOn);
         long change = (await leases.ReadStateAsync()).State.MaintenanceChange;
-        await store.AddAsync(new MaintenanceRequest(message.RequestId, message.IsOn, change, time.GetUtcNow()));
+        await store.AddAsync(new MaintenanceRequest(message.RequestId, message.IsOn, change, time.GetUtcNow()) { Author = delivery.User });
         work.OnCommitted(view.Kick);
         logger.MaintenanceOrdered(message.IsOn ? "on" : "off", message.RequestId);
     }

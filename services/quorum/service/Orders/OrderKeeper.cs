@@ -28,7 +28,8 @@ internal sealed class OrderKeeper(TimeProvider time)
 
         (ResultCode result, string reason) = await carryOut(work.Leases, state);
         (string name, NodeName? node) = OrderName.Of(order);
-        CommandAnswered answer = CommandAnswers.Of(order.RequestId, result, [reason]) with { Command = name, Node = node };
+        CommandAnswered answer =
+            CommandAnswers.Of(order.RequestId, result, [reason]) with { Command = name, Node = node, Author = work.Author };
         // A refusal to fence did nothing, and what stood in the way may be gone when it is asked for again: a scheduler does so after a failed stop (S11).
         if (order is not FenceNode || result == ResultCode.Success)
         {

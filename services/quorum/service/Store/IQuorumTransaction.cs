@@ -19,6 +19,9 @@ internal interface IQuorumTransaction
     /// <summary>True when the message that is being consumed arrived after its deadline.</summary>
     bool IsExpired { get; }
 
+    /// <summary>The broker's user who sent the message that is being consumed; null if unknown.</summary>
+    string? Author { get; }
+
     Task RefreshAsync(ActiveConfiguration configuration);
 
     Task<long> ReadDatabaseCreatedAtAsync();

@@ -21,6 +21,8 @@ internal sealed class SqlQuorumTransaction(UnitOfWork work, MessageRaiser raiser
 
     public bool IsExpired => work.Delivery is { IsExpired: true };
 
+    public string? Author => work.Delivery?.User;
+
     public Task RefreshAsync(ActiveConfiguration configuration) =>
         new ConfigurationStore(work.Connection, work.Transaction).RefreshAsync(configuration);
 

@@ -13,7 +13,8 @@ namespace Quorate.Scheduler.Service.Api;
 /// Takes a command from HTTP: the row and the bus message commit together, so an accepted command is never lost and always
 /// answered, whatever dies in between.
 /// </summary>
-internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, TimeProvider time)
+internal sealed class CommandIntake(
+    UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, CommandAuthor author, TimeProvider time)
 {
     /// <summary>
     /// Commands that may wait to be taken, in the outbox while the broker is away and in the queue; more are refused. Orders about nodes
@@ -108,6 +109,7 @@ internal sealed class CommandIntake(UnitOfWorkFactory units, IDatabase database,
     private Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct) => units.Create().RunAsync(
         async (work, token) =>
         {
+            wanted.Author = author.Of(work);
             OperationRow? stored = await AddAsync(work, wanted, token);
             if (stored?.Operation == wanted.Operation)
             {

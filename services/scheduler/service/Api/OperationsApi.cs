@@ -19,6 +19,7 @@ internal static class OperationsApi
     [
         .. ServiceCommands.Names, OrderName.Fence, OrderName.AcknowledgeFence, OrderName.Drain, OrderName.Undrain,
         OrderName.MaintenanceOn, OrderName.MaintenanceOff, OrderName.Lock, OrderName.Unlock, OrderName.AcceptArbiter, ConfigurationChange.Command,
+        ParkedMessageAudit.Replay, ParkedMessageAudit.Drop,
     ];
 
     private static readonly IReadOnlyList<string> States = [OperationRow.Accepted, OperationRow.Taken, OperationRow.Answered];

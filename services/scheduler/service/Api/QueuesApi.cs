@@ -12,7 +12,7 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>The HTTP face of the queues: what waits, what is parked, and what becomes of it. Operators have the API and nothing else.</summary>
-internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
+internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, ParkedMessageAudit audit)
 {
     public static void Map(RouteGroupBuilder api)
     {
@@ -76,12 +76,16 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units)
             });
         }
 
-        return TypedResults.Ok(await parked.ActAsync(names, message => string.IsNullOrEmpty(queue) || message.Queue == queue, isReplay: true, ct));
+        ParkedActionView outcome =
+            await parked.ActAsync(names, message => string.IsNullOrEmpty(queue) || message.Queue == queue, isReplay: true, ct);
+        await audit.RecordAsync(outcome.Done, isReplay: true);
+        return TypedResults.Ok(outcome);
     }
 
     private async Task<IResult> ActAsync(string id, bool isReplay, CancellationToken ct)
     {
         ParkedActionView outcome = await parked.ActAsync(await NamesAsync(units, ct), message => message.Id == id, isReplay, ct);
+        await audit.RecordAsync(outcome.Done, isReplay);
         return (outcome.Done.Count, outcome.Problems.Count) switch
         {
             (0, 0) => NotParked(id),

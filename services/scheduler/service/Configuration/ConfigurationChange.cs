@@ -21,7 +21,8 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// </summary>
 /// <remarks>Source: rgmanager.md 2.9; messages #5 to #8.</remarks>
 internal sealed class ConfigurationChange(
-    DecisionWriter writer, ConfigurationHolder holder, EvaluationSignals signals, TimeProvider time, ILogger<ConfigurationChange> logger)
+    DecisionWriter writer, ConfigurationHolder holder, EvaluationSignals signals, CommandAuthor author, TimeProvider time,
+    ILogger<ConfigurationChange> logger)
 {
     /// <summary>The command, as the history calls it.</summary>
     public const string Command = "apply-configuration";
@@ -54,7 +55,7 @@ internal sealed class ConfigurationChange(
             RequestId = command.RequestId,
             Operation = Guid.NewGuid().ToString("N"),
             Command = Command,
-            Node = null,
+            Author = author.Of(work),
             State = OperationRow.Accepted,
             RequestedAt = now.ToUnixTimeMilliseconds(),
         };
@@ -217,7 +218,7 @@ internal sealed class ConfigurationChange(
 
     /// <summary>A finding of the reader, with its line.</summary>
     public static string TextOf(ConfigProblem problem) =>
-        $"line {problem.Line}: {problem.Severity.ToString().ToLowerInvariant()} {problem.Code}: {problem.Text}";
+        $"line {problem.Line}: {problem.Severity.ToString().ToLowerInvariant()} {problem.Code}: {problem.PublicText}";
 
     private static ImmutableArray<string> FindingsOf(ConfigurationResult read) =>
         Bounded([.. read.Diagnostics.Select(TextOf)], FindingsMax);

@@ -105,7 +105,8 @@ internal sealed class ConfigurationLoader(
         }
         MessageDefinition definition = MessageCatalogue.Of(CatalogueMessage.ResourceTreeNotBuilt);
         logger.Catalogued(definition.Id, []);
-        string text = $"{MessageText.Format(definition, [])} (line {first.Line}: {first.Text}; quorate validate shows all {read.BrokenTrees.Count()})";
+        string text = $"{MessageText.Format(definition, [])} (line {first.Line}: {first.PublicText}; "
+            + $"quorate validate shows all {read.BrokenTrees.Count()})";
         await raiser.RaiseAsync(work, definition.Number, text, "scheduler");
     }
 

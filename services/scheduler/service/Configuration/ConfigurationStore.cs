@@ -6,7 +6,7 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <summary>Every version of <c>cluster.conf</c> that was ever in force; the newest one is. None is ever removed: what runs may run by it.</summary>
 internal static class ConfigurationStore
 {
-    private const string Columns = "digest, version, text, stored_at, request_id";
+    private const string Columns = "digest, version, text, stored_at, request_id, author";
     private const string NewestFirst = "ORDER BY version DESC, stored_at DESC";
 
     /// <summary>The one in force; null before the first.</summary>
@@ -32,15 +32,16 @@ internal static class ConfigurationStore
     /// <summary>The last versions without their texts, newest first.</summary>
     public static async Task<IReadOnlyList<StoredConfiguration>> HistoryAsync(UnitOfWork uow, int last, CancellationToken ct) =>
         [.. await uow.Connection.QueryAsync<StoredConfiguration>(new CommandDefinition(
-            $"SELECT digest, version, '' AS text, stored_at, request_id FROM scheduler_configuration {NewestFirst} LIMIT @last",
+            $"SELECT digest, version, '' AS text, stored_at, request_id, author FROM scheduler_configuration {NewestFirst} LIMIT @last",
             new { last }, uow.Transaction, cancellationToken: ct))];
 
-    /// <summary>Keeps one version; one of the same text stays as it is.</summary>
+    /// <summary>Keeps one version with the author of its command; one of the same text stays as it is.</summary>
     public static Task AddAsync(UnitOfWork uow, StoredConfiguration configuration, CancellationToken ct) =>
         uow.Connection.ExecuteAsync(new CommandDefinition(
             """
-            INSERT INTO scheduler_configuration (digest, version, text, stored_at, request_id, outline)
-            VALUES (@Digest, @Version, @Text, @StoredAt, @RequestId, @Outline)
+            INSERT INTO scheduler_configuration (digest, version, text, stored_at, request_id, outline, author)
+            VALUES (@Digest, @Version, @Text, @StoredAt, @RequestId, @Outline,
+                (SELECT author FROM scheduler_operation WHERE request_id = @RequestId))
             ON CONFLICT (digest) DO NOTHING
             """,
             configuration, uow.Transaction, cancellationToken: ct));

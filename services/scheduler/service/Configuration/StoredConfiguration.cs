@@ -17,6 +17,8 @@ internal sealed class StoredConfiguration
 
     public string RequestId { get; set; } = "";
 
+    public string? Author { get; set; }
+
     /// <summary>Written with it, and read by SQL alone: a <see cref="ConfigurationOutline"/>.</summary>
     public string? Outline { get; set; }
 
@@ -30,6 +32,7 @@ internal sealed class StoredConfiguration
         Digest = Digest,
         Since = DateTimeOffset.FromUnixTimeMilliseconds(StoredAt),
         RequestId = RequestId,
+        Author = Author,
         IsInForce = Digest == inForce,
         Text = withText ? Text : null,
     };

@@ -24,9 +24,10 @@ internal sealed class ForeignAnswerConsumer(AnswerWaiters waiters, TimeProvider 
         }
         DateTimeOffset now = time.GetUtcNow();
         Effect.Answer answer = new(message.RequestId, message.Result, message.Owner, [.. message.Reasons]) { IsRefused = message.IsRefused };
-        if (await OperationStore.AnswerAsync(work, answer, isOfQuorum: true, now, cancellationToken) is not null
-            || await OperationStore.AddAnsweredAsync(work, message, now, cancellationToken))
+        OperationRow? accepted = await OperationStore.AnswerAsync(work, answer, isOfQuorum: true, now, cancellationToken);
+        if (accepted is not null || await OperationStore.AddAnsweredAsync(work, message, now, cancellationToken))
         {
+            message = accepted is null ? message : message with { Author = accepted.Author };
             await EventStore.AppendAsync(work, now, "operation", null, message.Owner, EventText.Of(message), message, cancellationToken);
             // Whoever began to wait after the announcement, and looked before there was this row, would hear nothing.
             work.OnCommitted(() => waiters.Announce(message));

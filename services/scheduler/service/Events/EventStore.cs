@@ -108,7 +108,9 @@ internal static class EventStore
             "SELECT COUNT(*) FROM scheduler_event WHERE transaction_id = @Transaction AND id = @Id", new { position.Transaction, position.Id }, cancellationToken: ct)) > 0;
     }
 
-    private static EventView View(Row row) => new()
+    private static EventView View(Row row) => View(row, JsonSerializer.Deserialize<JsonElement>(row.Document));
+
+    private static EventView View(Row row, JsonElement details) => new()
     {
         Id = new EventPosition(row.TransactionId, row.Id).ToString(),
         At = DateTimeOffset.FromUnixTimeMilliseconds(row.At),
@@ -116,7 +118,10 @@ internal static class EventStore
         Service = row.Service is null ? null : new ServiceName(row.Service),
         Node = row.Node is null ? null : new NodeName(row.Node),
         Text = row.Text,
-        Details = JsonSerializer.Deserialize<JsonElement>(row.Document),
+        Author = details.ValueKind == JsonValueKind.Object && details.TryGetProperty("author", out JsonElement author)
+            ? author.GetString()
+            : null,
+        Details = details,
     };
 
     private sealed class Row

@@ -32,7 +32,7 @@ internal sealed class DecisionWriter(
         // The outbox sends in the order of writing, and the first operations to reach a node take its free slots.
         foreach (ServiceSaga[] some in sagas.OrderBy(saga => saga.Situation.Definition?.Priority ?? 0).Chunk(RowsPerStatementMax))
         {
-            List<HistoryEntry> entries = [.. some.SelectMany(HistoryEntry.Of)];
+            List<HistoryEntry> entries = await WithAuthorsAsync(uow, [.. some.SelectMany(HistoryEntry.Of)], ct);
             history.AddRange(entries);
             ServiceStore.Update(batch, some.Where(saga => saga.IsChanged).Select(saga => saga.Current));
             PlacementStore.Keep(batch, some);
@@ -57,6 +57,16 @@ internal sealed class DecisionWriter(
             }
         }
         uow.OnCommitted(() => history.ForEach(entry => Count(entry.Transition)));
+    }
+
+    /// <summary>Reads nothing unless a command caused a transition, so that recovery takes no further round trip.</summary>
+    private static async Task<List<HistoryEntry>> WithAuthorsAsync(UnitOfWork uow, List<HistoryEntry> entries, CancellationToken ct)
+    {
+        Dictionary<string, string> authors =
+            await OperationStore.AuthorsAsync(uow, [.. entries.Select(entry => entry.RequestId).OfType<string>().Distinct()], ct);
+        return entries.ConvertAll(entry => entry.RequestId is { } id && authors.TryGetValue(id, out string? author)
+            ? entry with { Transition = entry.Transition with { Author = author } }
+            : entry);
     }
 
     private static async Task<SqlBatch> FlushAsync(UnitOfWork uow, SqlBatch batch, CancellationToken ct) =>
@@ -127,15 +137,15 @@ internal sealed class DecisionWriter(
         Func<CommandAnswered, string> describe, CancellationToken ct)
     {
         DateTimeOffset now = time.GetUtcNow();
-        string? operation = await OperationStore.AnswerAsync(uow, answer, isOfQuorum: false, now, ct);
-        if (operation is null)
+        if (await OperationStore.AnswerAsync(uow, answer, isOfQuorum: false, now, ct) is not { } row)
         {
             return;
         }
         CommandAnswered answered = new()
         {
             RequestId = answer.RequestId,
-            Operation = operation,
+            Operation = row.Operation,
+            Author = row.Author,
             Service = service,
             Result = answer.Result,
             Code = (int)answer.Result,

@@ -11,7 +11,7 @@ namespace Quorate.Scheduler.Service.Store;
 internal static class OperationList
 {
     private const string Columns =
-        "request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at";
+        "request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at, author";
 
     /// <summary>The newest that a filter lets through.</summary>
     /// <returns>Null when there is no command with the operation of <see cref="OperationFilter.Before"/>.</returns>
@@ -82,6 +82,7 @@ internal static class OperationList
             Operation = row.Operation,
             RequestId = row.RequestId,
             Command = row.Command,
+            Author = row.Author,
             Service = string.IsNullOrEmpty(row.Service) ? null : new ServiceName(row.Service),
             Node = string.IsNullOrEmpty(row.Node) ? null : new NodeName(row.Node),
             State = row.State,

@@ -23,6 +23,9 @@ internal sealed class OperationRow
 
     public string Command { get; set; } = "";
 
+    /// <summary>Who sent the first copy of the command; null if unknown.</summary>
+    public string? Author { get; set; }
+
     public string? Node { get; set; }
 
     /// <summary>The life of the node that is meant (rule S5); null when none was named or the command is about a service.</summary>

@@ -14,15 +14,15 @@ internal static class OperationStore
 {
     private const string Columns =
         "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at, "
-        + "allows_restart";
+        + "allows_restart, author";
 
     /// <summary>Stores a command that is new; one that is known stays as it is. Returns the row as it stands.</summary>
     public static Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct) =>
         uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
             $"""
             INSERT INTO scheduler_operation
-                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart)
-            VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart)
+                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author)
+            VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author)
             ON CONFLICT (request_id) DO NOTHING;
             SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,
@@ -32,6 +32,21 @@ internal static class OperationStore
     public static Task<OperationRow?> FindAsync(UnitOfWork uow, string requestId, CancellationToken ct) =>
         uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
             $"SELECT {Columns} FROM scheduler_operation WHERE request_id = @requestId", new { requestId }, uow.Transaction, cancellationToken: ct));
+
+    /// <summary>The authors of commands by request id. Commands without an author are left out.</summary>
+    public static async Task<Dictionary<string, string>> AuthorsAsync(UnitOfWork uow, string[] requestIds, CancellationToken ct)
+    {
+        if (requestIds.Length == 0)
+        {
+            return [];
+        }
+        (string isListed, object ids) = uow.Dialect.IsPostgreSql
+            ? ("= ANY(@ids)", new { ids = requestIds })
+            : ("IN (SELECT value FROM json_each(@ids))", (object)new { ids = JsonSerializer.Serialize(requestIds) });
+        return (await uow.Connection.QueryAsync<(string, string)>(new CommandDefinition(
+            $"SELECT request_id, author FROM scheduler_operation WHERE author IS NOT NULL AND request_id {isListed}",
+            ids, uow.Transaction, cancellationToken: ct))).ToDictionary();
+    }
 
     /// <summary>False for a new command while so many of its kind (about a service, about a node) wait to be taken.</summary>
     public static async Task<bool> HasRoomAsync(UnitOfWork uow, OperationRow operation, int waitingMax, CancellationToken ct) =>
@@ -68,14 +83,14 @@ internal static class OperationStore
     /// <param name="isOfQuorum">The quorum service's answer to an order of its own: one about a service may have the same id and is none of it.</param>
     /// <param name="now">The instant.</param>
     /// <param name="ct">Ends it.</param>
-    /// <returns>The operation's id; null when it had its answer already or is not known.</returns>
-    public static Task<string?> AnswerAsync(
+    /// <returns>The operation's id and author; null when it had its answer already or is not known.</returns>
+    public static Task<OperationRow?> AnswerAsync(
         UnitOfWork uow, Effect.Answer answer, bool isOfQuorum, DateTimeOffset now, CancellationToken ct) =>
-        uow.Connection.QuerySingleOrDefaultAsync<string>(new CommandDefinition(
+        uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
             $"""
             UPDATE scheduler_operation SET state = 'answered', result = @result, is_refused = @isRefused, owner = @owner,
                 reasons = @reasons, answered_at = @now
-            WHERE request_id = @requestId AND state <> 'answered'{(isOfQuorum ? " AND service = ''" : "")} RETURNING operation
+            WHERE request_id = @requestId AND state <> 'answered'{(isOfQuorum ? " AND service = ''" : "")} RETURNING operation, author
             """,
             new
             {
@@ -93,8 +108,10 @@ internal static class OperationStore
     public static async Task<bool> AddAnsweredAsync(UnitOfWork uow, CommandAnswered answered, DateTimeOffset now, CancellationToken ct) =>
         answered is { Command: { } command, RequestId.Length: > 0 } && await uow.Connection.ExecuteAsync(new CommandDefinition(
             """
-            INSERT INTO scheduler_operation (request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at)
-            VALUES (@requestId, @operation, '', @command, @node, 'answered', @result, @isRefused, @owner, @reasons, @now, @now)
+            INSERT INTO scheduler_operation
+                (request_id, operation, service, command, node, state, result, is_refused, owner, reasons, requested_at, answered_at,
+                author)
+            VALUES (@requestId, @operation, '', @command, @node, 'answered', @result, @isRefused, @owner, @reasons, @now, @now, @author)
             ON CONFLICT DO NOTHING
             """,
             new
@@ -102,6 +119,7 @@ internal static class OperationStore
                 requestId = answered.RequestId,
                 operation = answered.Operation,
                 command,
+                author = answered.Author,
                 node = answered.Node?.Value,
                 result = answered.Result.ToString(),
                 isRefused = answered.IsRefused ? 1 : 0,
@@ -140,6 +158,7 @@ internal static class OperationStore
             RequestId = row.RequestId,
             Operation = row.Operation,
             Service = string.IsNullOrEmpty(row.Service) ? null : new ServiceName(row.Service),
+            Author = row.Author,
             Result = Enum.Parse<ResultCode>(result),
             Code = (int)Enum.Parse<ResultCode>(result),
             IsRefused = row.IsRefused != 0,

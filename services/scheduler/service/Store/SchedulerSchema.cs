@@ -173,5 +173,8 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_service ADD COLUMN verdict_version BIGINT",
         "ALTER TABLE scheduler_membership ADD COLUMN verdicts TEXT",
         "ALTER TABLE scheduler_membership ADD COLUMN verdicts_generation BIGINT",
+        ParserQuotes.Removal,
+        "ALTER TABLE scheduler_operation ADD COLUMN author TEXT",
+        "ALTER TABLE scheduler_configuration ADD COLUMN author TEXT",
     ];
 }

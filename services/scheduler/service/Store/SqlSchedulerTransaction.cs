@@ -122,7 +122,12 @@ internal sealed class SqlSchedulerTransaction(
 
     public Task<OperationRow?> FindCommandAsync(string requestId) => OperationStore.FindAsync(work, requestId, ct);
 
-    public Task<OperationRow> AddCommandAsync(OperationRow command) => OperationStore.AddAsync(work, command, ct);
+    public Task<OperationRow> AddCommandAsync(OperationRow command)
+    {
+        // A command from HTTP has its row already, which keeps the name of the token.
+        command.Author = work.Delivery?.User;
+        return OperationStore.AddAsync(work, command, ct);
+    }
 
     public Task<IReadOnlyList<OperationRow>> ReadEarlierCommandsAsync(OperationRow command, int limit) =>
         OperationStore.BeforeAsync(work, command, limit, ct);

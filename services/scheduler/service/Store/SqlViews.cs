@@ -30,7 +30,8 @@ internal static class SqlViews
     /// <summary>Gives the group its rights. Each view by name: where an administrator put the tables into the same schema, they stay closed.</summary>
     public const string GrantReader = $"""
         GRANT USAGE ON SCHEMA quorate TO {Reader};
-        GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader}
+        GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader};
+        GRANT SELECT ON quorate.events, quorate.configurations TO {Reader}
         """;
 
     /// <summary>The configuration in force.</summary>
@@ -80,28 +81,7 @@ internal static class SqlViews
                cause
         FROM scheduler_history
         """,
-        """
-        CREATE OR REPLACE VIEW quorate.operations AS
-        SELECT operation,
-               request_id,
-               command,
-               NULLIF(service, '') AS service,
-               NULLIF(node, '') AS node,
-               state,
-               lower(left(result, 1)) || substr(result, 2) AS result,
-               CASE result
-                   WHEN 'Success' THEN 0 WHEN 'Fail' THEN -1 WHEN 'Abort' THEN -2 WHEN 'NoService' THEN -4 WHEN 'Deadlock' THEN -5
-                   WHEN 'Again' THEN -6 WHEN 'Depend' THEN -7 WHEN 'Invalid' THEN -8 WHEN 'Quorum' THEN -9 WHEN 'AlreadyRunning' THEN -10
-                   WHEN 'Frozen' THEN -11 WHEN 'NoNode' THEN -12 WHEN 'FencePending' THEN -13 WHEN 'Domain' THEN -15 WHEN 'Exclusive' THEN -16
-                   WHEN 'Relocated' THEN -17 WHEN 'Permission' THEN -18 WHEN 'Warning' THEN -19
-               END AS code,
-               is_refused <> 0 AS is_refused,
-               owner,
-               ARRAY(SELECT jsonb_array_elements_text(replace(COALESCE(reasons, '[]'), '\u0000', '\ufffd')::jsonb)) AS reasons,
-               TIMESTAMPTZ 'epoch' + requested_at * INTERVAL '1 millisecond' AS requested_at,
-               TIMESTAMPTZ 'epoch' + answered_at * INTERVAL '1 millisecond' AS answered_at
-        FROM scheduler_operation
-        """,
+        Operations(more: ""),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"),
         Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
             + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems"),
@@ -116,6 +96,29 @@ internal static class SqlViews
         Services(
             more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason",
             join: Health.StoredVerdicts.Join(CurrentFreshness)),
+        Operations(more: ", author"),
+        """
+        CREATE OR REPLACE VIEW quorate.events AS
+        SELECT transaction_id || '-' || id AS id,
+               TIMESTAMPTZ 'epoch' + at * INTERVAL '1 millisecond' AS at,
+               kind,
+               service,
+               node,
+               text,
+               replace(document, '\u0000', '\ufffd')::jsonb ->> 'author' AS author,
+               replace(document, '\u0000', '\ufffd')::jsonb AS details
+        FROM scheduler_event
+        """,
+        $"""
+        CREATE OR REPLACE VIEW quorate.configurations AS
+        SELECT version,
+               digest,
+               TIMESTAMPTZ 'epoch' + stored_at * INTERVAL '1 millisecond' AS since,
+               request_id,
+               author,
+               digest = (SELECT configuration.digest FROM {InForce}) AS is_in_force
+        FROM scheduler_configuration
+        """,
     ];
 
     /// <summary>One row for each node.</summary>
@@ -134,6 +137,30 @@ internal static class SqlViews
         FROM {InForce}
         CROSS JOIN LATERAL jsonb_array_elements(configuration.outline -> 'nodes') AS node
         LEFT JOIN ({Membership} CROSS JOIN LATERAL jsonb_array_elements(membership.document -> 'nodes') AS member) ON member ->> 'name' = node ->> 'name'
+        """;
+
+    private static string Operations(string more) =>
+        $"""
+        CREATE OR REPLACE VIEW quorate.operations AS
+        SELECT operation,
+               request_id,
+               command,
+               NULLIF(service, '') AS service,
+               NULLIF(node, '') AS node,
+               state,
+               lower(left(result, 1)) || substr(result, 2) AS result,
+               CASE result
+                   WHEN 'Success' THEN 0 WHEN 'Fail' THEN -1 WHEN 'Abort' THEN -2 WHEN 'NoService' THEN -4 WHEN 'Deadlock' THEN -5
+                   WHEN 'Again' THEN -6 WHEN 'Depend' THEN -7 WHEN 'Invalid' THEN -8 WHEN 'Quorum' THEN -9 WHEN 'AlreadyRunning' THEN -10
+                   WHEN 'Frozen' THEN -11 WHEN 'NoNode' THEN -12 WHEN 'FencePending' THEN -13 WHEN 'Domain' THEN -15 WHEN 'Exclusive' THEN -16
+                   WHEN 'Relocated' THEN -17 WHEN 'Permission' THEN -18 WHEN 'Warning' THEN -19
+               END AS code,
+               is_refused <> 0 AS is_refused,
+               owner,
+               ARRAY(SELECT jsonb_array_elements_text(replace(COALESCE(reasons, '[]'), '\u0000', '\ufffd')::jsonb)) AS reasons,
+               TIMESTAMPTZ 'epoch' + requested_at * INTERVAL '1 millisecond' AS requested_at,
+               TIMESTAMPTZ 'epoch' + answered_at * INTERVAL '1 millisecond' AS answered_at{more}
+        FROM scheduler_operation
         """;
 
     private static string Cluster(string more) =>

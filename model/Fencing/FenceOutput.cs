@@ -29,8 +29,9 @@ public static partial class FenceOutput
         bool isSmallNumber = value.Length <= SmallNumberDigitsMax && value.All(char.IsAsciiDigit);
         if (parameters.Secrets.Contains(name) || SecretText.IsSecret(name))
         {
-            // A SCSI key is often the node's id. The words of a secret are masked too, which covers any other way to escape it.
-            IEnumerable<string> forms = name == "key" && isSmallNumber ? []
+            // A SCSI key, which some agents call plug or port, is often the node's id or name.
+            // The words of a secret are masked too, which covers any other way to escape it.
+            IEnumerable<string> forms = (isSmallNumber || value == node.Value) && name is "key" or "plug" or "port" ? []
                 : [.. Spellings(value), .. LongWord().Matches(value).Select(word => word.Value)];
             return forms.Distinct().SelectMany(form => Find(text, form, isWord: false)).Select(at => (at.Index, at.Length, "****"));
         }

@@ -56,7 +56,7 @@ public sealed class When_Debians_fence_agents_are_classified
         string[] secrets = [.. found.Values.SelectMany(
             device => device.Metadata.Defaults.Keys.Where(option => Mask(device, option) == "****"))];
         Assert.Superset(new HashSet<string> { "hexadecimal_kg", "password", "apikey", "community", "token" }, secrets.ToHashSet());
-        Assert.Empty(secrets.Intersect(["ip", "username", "plug", "ping_count", "password_script", "identity_file"]));
+        Assert.Empty(secrets.Intersect(["ip", "username", "ping_count", "password_script", "identity_file"]));
     }
 
     private static string Mask(FenceDevice device, string option) =>

@@ -20,6 +20,18 @@ public sealed record CommandResult
     /// <summary>The reasons for the result, including one for each node that was tried.</summary>
     public IReadOnlyList<string> Reasons { get; init; } = [];
 
+    /// <summary>The fields of the command that had no effect, as far as the cluster reports them.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    /// <summary>For a configuration: true if a new version was stored, or in a dry run would be.</summary>
+    public bool? Changed { get; init; }
+
+    /// <summary>For a configuration: the version that is active afterwards, or in a dry run would be.</summary>
+    public int? Version { get; init; }
+
+    /// <summary>For a configuration: the version that was active before.</summary>
+    public int? OldVersion { get; init; }
+
     /// <summary>True for success, for a service that was already running, and for success with a warning.</summary>
     public bool IsSuccess => Code is ResultCode.Success or ResultCode.AlreadyRunning or ResultCode.Warning;
 }

@@ -117,7 +117,8 @@ public abstract class QuorateClient(ClientOptions options) : IAsyncDisposable
             {
                 return await attempt(cancellationToken).ConfigureAwait(false);
             }
-            catch (ClusterUnavailableException failure) when (Options.Time.GetElapsedTime(failedAt ??= Options.Time.GetTimestamp()) < timeout)
+            catch (ClusterUnavailableException failure)
+                when (Options.Time.GetElapsedTime(failedAt ??= Options.Time.GetTimestamp()) < timeout)
             {
                 Options.OnRetry?.Invoke(failure);
             }
@@ -151,8 +152,9 @@ public abstract class QuorateClient(ClientOptions options) : IAsyncDisposable
                 await Task.Delay(FirstPause, Options.Time, bound.Token).ConfigureAwait(false);
             }
         }
-        catch (ClusterUnavailableException failure)
+        catch (QuorateException failure) when (failure is ClusterUnavailableException || failure.GetType() == typeof(QuorateException))
         {
+            // A response that cannot be interpreted says as little about the command as none.
             throw new OutcomeUnknownException(requestId, failure.Message, failure);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

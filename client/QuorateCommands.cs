@@ -149,5 +149,26 @@ public static class QuorateCommands
         this QuorateClient client, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
         client.ExecuteAsync(new UnlockServices { RequestId = IdOf(options) }, options?.Timeout, cancellationToken);
 
-    internal static string IdOf(CommandOptions? options) => options?.RequestId ?? Guid.NewGuid().ToString("N");
+    /// <summary>Validates a <c>cluster.conf</c> and activates it. The services follow after the result is returned.</summary>
+    public static Task<CommandResult> ApplyConfigurationAsync(
+        this QuorateClient client, string text, ApplyOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(text);
+        ApplyConfiguration command = new()
+        {
+            RequestId = IdOf(options),
+            Text = text,
+            AutoVersion = IfSet(options?.AutoVersion),
+            IfVersion = options?.IfVersion,
+            DryRun = IfSet(options?.DryRun),
+            Strict = IfSet(options?.Strict),
+            IsForced = IfSet(options?.IsForced),
+        };
+        return client.ExecuteAsync(command, options?.Timeout, cancellationToken);
+    }
+
+    /// <summary>Omits a false option, so that a plain command also suits an older scheduler.</summary>
+    private static bool? IfSet(bool? option) => option == true ? true : null;
+
+    private static string IdOf(CommandOptions? options) => options?.RequestId ?? Guid.NewGuid().ToString("N");
 }

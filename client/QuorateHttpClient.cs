@@ -13,6 +13,9 @@ public sealed class QuorateHttpClient : QuorateClient, IDisposable
     /// <summary>The position before the first event.</summary>
     private const string FirstPosition = "0-0";
 
+    /// <summary>Consecutive polls of a rollout that must show only failures, because a failure may be about to be retried.</summary>
+    private const int FailedPollsMin = 5;
+
     /// <summary>How long one request waits for a command's result. A scheduler that hangs is left after this plus the timeout.</summary>
     private static readonly TimeSpan ResultWait = TimeSpan.FromSeconds(10);
 
@@ -75,6 +78,28 @@ public sealed class QuorateHttpClient : QuorateClient, IDisposable
     /// <summary>Lists the configuration versions, newest first, without their texts.</summary>
     public Task<IReadOnlyList<ConfigurationView>> GetConfigurationHistoryAsync(CancellationToken cancellationToken = default) =>
         GetAsync("api/config/history", ClientJson.Default.IReadOnlyListConfigurationView, cancellationToken);
+
+    /// <summary>Waits until a configuration has taken effect on every service, like <c>quorate config apply --wait</c>.</summary>
+    /// <param name="applied">The result of <see cref="QuorateCommands.ApplyConfigurationAsync"/>, not of a dry run.</param>
+    /// <param name="timeout">How long to wait; by default <see cref="ClientOptions.CommandTimeout"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The final state. It is not complete if the remaining services have failed.</returns>
+    /// <exception cref="TimeoutException">The time has passed. The message names the remaining services.</exception>
+    public Task<RolloutView> WaitForRolloutAsync(
+        CommandResult applied, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        string path = ApiPath.Of("api/config/rollout", ("since", applied.Changed == true ? applied.OldVersion : null));
+        int failedPolls = 0;
+        return PollAsync(token => Transport.GetAsync(path, ClientJson.Default.RolloutView, token), Obstacle, timeout, cancellationToken);
+
+        string? Obstacle(RolloutView view)
+        {
+            failedPolls = view.Services.Count > 0 && view.Services.All(static service => service.HasFailed) ? failedPolls + 1 : 0;
+            return view.Version < applied.Version ? $"version {view.Version} is active"
+                : view.IsComplete || failedPolls >= FailedPollsMin ? null
+                : string.Join("; ", view.Services.Select(static service => $"{service.Name}: {service.Reason}").DefaultIfEmpty("pending"));
+        }
+    }
 
     /// <summary>Lists the latest events, up to 999, oldest first: those of one service, or all.</summary>
     public async Task<IReadOnlyList<EventView>> GetEventsAsync(

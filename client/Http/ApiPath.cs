@@ -17,7 +17,7 @@ internal static class ApiPath
         {
             if (value is not null)
             {
-                string text = value is bool isSet ? (isSet ? "true" : "false") : string.Create(CultureInfo.InvariantCulture, $"{value}");
+                string text = string.Create(CultureInfo.InvariantCulture, $"{value}");
                 path += $"{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}{name}={Uri.EscapeDataString(text)}";
             }
         }

@@ -24,10 +24,10 @@ internal static class ApiResponse
     }
 
     /// <summary>Reads the response to a command. A refusal is a result like any other.</summary>
-    public static CommandReply ReadReply(HttpResponseMessage response, string body, ResultCode unknown) => response.StatusCode switch
+    public static CommandReply ReadReply(HttpResponseMessage response, string body, CommandRoute route) => response.StatusCode switch
     {
         HttpStatusCode.OK or HttpStatusCode.Accepted => Read(body, ClientJson.Default.CommandReply, response),
-        HttpStatusCode.NotFound => Refusal(body, unknown),
+        HttpStatusCode.NotFound => Refusal(route.MissingReason ?? body, route.Unknown),
         HttpStatusCode.Conflict => Refusal(body, ResultCode.Fail),
         HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity or HttpStatusCode.RequestEntityTooLarge =>
             Refusal(body, ResultCode.Invalid),
@@ -38,7 +38,8 @@ internal static class ApiResponse
     public static QuorateException Failure(HttpResponseMessage response, string body)
     {
         string reason = Reason(body);
-        string message = $"{response.RequestMessage?.RequestUri} returned HTTP {(int)response.StatusCode} {response.ReasonPhrase}: {reason}";
+        string message =
+            $"{response.RequestMessage?.RequestUri} returned HTTP {(int)response.StatusCode} {response.ReasonPhrase}: {reason}";
         return response.StatusCode switch
         {
             >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests => new ClusterUnavailableException(message),

@@ -11,6 +11,7 @@ namespace Quorate.Client.Http;
 [JsonSerializable(typeof(IReadOnlyList<OperationView>))]
 [JsonSerializable(typeof(IReadOnlyList<EventView>))]
 [JsonSerializable(typeof(IReadOnlyList<ConfigurationView>))]
+[JsonSerializable(typeof(RolloutView))]
 [JsonSerializable(typeof(ApplyConfiguration))]
 [JsonSerializable(typeof(AcceptArbiter))]
 [JsonSerializable(typeof(CommandRequest))]

@@ -23,6 +23,18 @@ internal sealed record CommandReply
     /// <summary>Every reason, per node where nodes were tried.</summary>
     public IReadOnlyList<string>? Reasons { get; init; }
 
+    /// <summary>The parts of the request that the scheduler did not use; null if there were none.</summary>
+    public IReadOnlyList<string>? Ignored { get; init; }
+
+    /// <inheritdoc cref="Contracts.V1.CommandAnswered.Changed"/>
+    public bool? Changed { get; init; }
+
+    /// <inheritdoc cref="Contracts.V1.CommandAnswered.Version"/>
+    public int? Version { get; init; }
+
+    /// <inheritdoc cref="Contracts.V1.CommandAnswered.OldVersion"/>
+    public int? OldVersion { get; init; }
+
     /// <summary>The reason in a refusal that came before any operation was made, as problem details (RFC 9457) have it.</summary>
     public string? Detail { get; init; }
 
@@ -34,5 +46,9 @@ internal sealed record CommandReply
         Code = code,
         Owner = Owner,
         Reasons = Reasons ?? [],
+        Ignored = Ignored ?? [],
+        Changed = Changed,
+        Version = Version,
+        OldVersion = OldVersion,
     };
 }

@@ -10,6 +10,14 @@ namespace Quorate.Client.Http;
 /// <param name="Body">JSON in UTF-8.</param>
 internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body)
 {
+    private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>For a route that always responds with the result: how long it may take.</summary>
+    public TimeSpan? SynchronousTimeout { get; init; }
+
+    /// <summary>For a route that older schedulers lack: the reason that a 404 stands for.</summary>
+    public string? MissingReason { get; init; }
+
     public static CommandRoute Of(ServiceName service, string verb, CommandRequest request) =>
         Of($"{ApiPath.Of(service)}/{verb}", ResultCode.NoService, request);
 
@@ -36,14 +44,26 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
             UnlockServices => OfSwitch("lock", isOn: false, request),
             AcceptArbiter accept =>
                 new("api/arbiter/accept", ResultCode.Fail, JsonSerializer.SerializeToUtf8Bytes(accept, ClientJson.Default.AcceptArbiter)),
-            ApplyConfiguration apply =>
-                new("api/config", ResultCode.Invalid, JsonSerializer.SerializeToUtf8Bytes(apply, ClientJson.Default.ApplyConfiguration)),
+            ApplyConfiguration apply => OfConfiguration(apply),
             _ => throw Unsupported(command),
         };
     }
 
     private static CommandRoute Of(string path, ResultCode unknown, CommandRequest request) =>
         new(path, unknown, JsonSerializer.SerializeToUtf8Bytes(request, ClientJson.Default.CommandRequest));
+
+    /// <summary>With options, uses a route that older schedulers lack, because they would ignore the options and apply the file.</summary>
+    private static CommandRoute OfConfiguration(ApplyConfiguration command)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(command, ClientJson.Default.ApplyConfiguration);
+        CommandRoute route = new("api/config", ResultCode.Invalid, body) { SynchronousTimeout = ApplyTimeout };
+        return command is { AutoVersion: null, IfVersion: null, DryRun: null, Strict: null } ? route : route with
+        {
+            Path = "api/config/apply",
+            MissingReason = "a scheduler before 0.3.0 responded, which does not support these options; nothing was applied. "
+                + "Upgrade the schedulers",
+        };
+    }
 
     private static string VerbOf(IServiceCommand command) => command switch
     {

@@ -21,7 +21,8 @@ internal sealed class EventConnection : IAsyncDisposable
     {
         (_transport, _response, _cancellation) = (transport, response, cancellation);
         _silence = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _items = SseParser.Create(stream, static (_, data) => data.IsEmpty ? null : JsonSerializer.Deserialize(data, ClientJson.Default.EventView))
+        _items = SseParser
+            .Create(stream, static (_, data) => data.IsEmpty ? null : JsonSerializer.Deserialize(data, ClientJson.Default.EventView))
             .EnumerateAsync(_silence.Token).GetAsyncEnumerator(_silence.Token);
     }
 
@@ -37,7 +38,8 @@ internal sealed class EventConnection : IAsyncDisposable
         {
             using (response)
             {
-                throw ApiResponse.Failure(response, await ReadErrorAsync(response, transport.RequestTimeout, cancellation).ConfigureAwait(false));
+                string body = await ReadErrorAsync(response, transport.RequestTimeout, cancellation).ConfigureAwait(false);
+                throw ApiResponse.Failure(response, body);
             }
         }
 
@@ -97,8 +99,9 @@ internal sealed class EventConnection : IAsyncDisposable
         {
             return await response.Content.ReadAsStringAsync(bound.Token).ConfigureAwait(false);
         }
-        catch (Exception broken) when (broken is HttpRequestException or OperationCanceledException && !cancellation.IsCancellationRequested)
+        catch (Exception broken) when (broken is HttpRequestException or OperationCanceledException)
         {
+            cancellation.ThrowIfCancellationRequested();
             return broken.Message;
         }
     }

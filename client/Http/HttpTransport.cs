@@ -68,16 +68,21 @@ internal sealed class HttpTransport : IDisposable
     {
         using HttpResponseMessage response = await SendAsync(HttpMethod.Get, path, null, timeout, cancellation).ConfigureAwait(false);
         string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
-        return response.StatusCode == HttpStatusCode.OK ? ApiResponse.Read(body, shape, response) : throw ApiResponse.Failure(response, body);
+        return response.StatusCode == HttpStatusCode.OK
+            ? ApiResponse.Read(body, shape, response)
+            : throw ApiResponse.Failure(response, body);
     }
 
     /// <summary>Posts a command. The scheduler waits up to <paramref name="wait"/> for the result; with null, it only accepts it.</summary>
     public async Task<CommandReply> PostAsync(CommandRoute route, TimeSpan? wait, CancellationToken cancellation)
     {
-        string path = ApiPath.Of(route.Path, ("wait", wait is { } time ? Math.Round(time.TotalSeconds, 3) : null));
+        string path = route.SynchronousTimeout is null && wait is { } time
+            ? ApiPath.Of(route.Path, ("wait", Math.Round(time.TotalSeconds, 3)))
+            : route.Path;
+        TimeSpan timeout = (route.SynchronousTimeout ?? wait ?? TimeSpan.Zero) + RequestTimeout;
         using HttpResponseMessage response =
-            await SendAsync(HttpMethod.Post, path, route.Body, (wait ?? TimeSpan.Zero) + RequestTimeout, cancellation).ConfigureAwait(false);
-        return ApiResponse.ReadReply(response, await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false), route.Unknown);
+            await SendAsync(HttpMethod.Post, path, route.Body, timeout, cancellation).ConfigureAwait(false);
+        return ApiResponse.ReadReply(response, await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false), route);
     }
 
     /// <summary>Tries each address once, for <paramref name="timeout"/>.</summary>
@@ -112,7 +117,9 @@ internal sealed class HttpTransport : IDisposable
             catch (HttpRequestException unreachable)
             {
                 // For a refused certificate, the outer message only refers to the inner exception.
-                last = unreachable.HttpRequestError == HttpRequestError.SecureConnectionError ? unreachable.GetBaseException() : unreachable;
+                last = unreachable.HttpRequestError == HttpRequestError.SecureConnectionError
+                    ? unreachable.GetBaseException()
+                    : unreachable;
                 tried.Add($"{_addresses[index]} ({last.Message})");
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

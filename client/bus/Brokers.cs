@@ -25,9 +25,10 @@ internal sealed class Brokers : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(addresses);
         _timeout = options.RequestTimeout;
         // The error does not quote the address, which contains a password.
-        _factories = [.. addresses.Select(text => Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "amqp" or "amqps"
-            ? CreateFactory(address, options)
-            : throw new ArgumentException("an address is not like amqps://USER:PASSWORD@HOST:5671", nameof(addresses)))];
+        _factories = [.. addresses.Select(text =>
+            Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "amqp" or "amqps"
+                ? CreateFactory(address, options)
+                : throw new ArgumentException("an address is not like amqps://USER:PASSWORD@HOST:PORT", nameof(addresses)))];
         if (_factories.Length == 0)
         {
             throw new ArgumentException("at least one address is required", nameof(addresses));
@@ -141,7 +142,8 @@ internal sealed class Brokers : IAsyncDisposable
         }
 
         throw failures.Find(static failure => failure is AccessDeniedException) ?? new ClusterUnavailableException(
-            $"{string.Join("; ", failures.Select(static failure => failure.Message))}; check the brokers and their addresses", failures[^1]);
+            $"{string.Join("; ", failures.Select(static failure => failure.Message))}; check the brokers and their addresses",
+            failures[^1]);
     }
 
     private async Task DropAsync()

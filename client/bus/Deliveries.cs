@@ -14,7 +14,8 @@ internal sealed class Deliveries
         AsyncEventingBasicConsumer consumer = new(channel);
         consumer.ReceivedAsync += (_, message) =>
         {
-            _received.Writer.TryWrite(new Delivery(message.DeliveryTag, message.Exchange, message.BasicProperties.Type, message.Body.ToArray()));
+            _received.Writer.TryWrite(
+                new Delivery(message.DeliveryTag, message.Exchange, message.BasicProperties.Type, message.Body.ToArray()));
             return Task.CompletedTask;
         };
         consumer.UnregisteredAsync += EndAsync;
@@ -24,7 +25,9 @@ internal sealed class Deliveries
 
     /// <summary>The next message; null after the channel was closed or the queue deleted.</summary>
     public async Task<Delivery?> ReadAsync(CancellationToken cancellation) =>
-        await _received.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) && _received.Reader.TryRead(out Delivery? next) ? next : null;
+        await _received.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) && _received.Reader.TryRead(out Delivery? next)
+            ? next
+            : null;
 
     private Task EndAsync(object sender, AsyncEventArgs reason)
     {

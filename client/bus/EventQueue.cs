@@ -90,6 +90,8 @@ internal sealed class EventQueue(Brokers brokers, string prefix, string? name, T
         if (IsDurable)
         {
             arguments["x-expires"] = ExpiryMilliseconds;
+            // By default, RabbitMQ 4 drops a message that 20 subscribers in turn have prefetched and not acknowledged.
+            arguments["x-delivery-limit"] = int.MaxValue;
         }
 
         QueueDeclareOk queue = await channel.QueueDeclareAsync(
@@ -109,7 +111,8 @@ internal sealed class EventQueue(Brokers brokers, string prefix, string? name, T
         try
         {
             using var envelope = JsonDocument.Parse(delivery.Body);
-            return envelope.RootElement.GetProperty("message").Deserialize(shape) as IEvent ?? throw new JsonException("the message is null");
+            return envelope.RootElement.GetProperty("message").Deserialize(shape) as IEvent
+                ?? throw new JsonException("the message is null");
         }
         catch (Exception malformed) when (malformed is JsonException or KeyNotFoundException or InvalidOperationException)
         {

@@ -21,7 +21,7 @@ public sealed class QuorateBusClient : QuorateClient
     private readonly string _prefix;
 
     /// <summary>Creates a client. It connects at the first request.</summary>
-    /// <param name="addresses">The brokers, such as <c>amqps://operator:PASSWORD@alpha:5671</c>, in order of preference.</param>
+    /// <param name="addresses">The brokers, such as <c>amqps://operator:PASSWORD@alpha:5681</c>, in order of preference.</param>
     /// <param name="options">The bus prefix, the certificate authority and the timeouts.</param>
     /// <exception cref="ArgumentException">There is no address, or an address is malformed.</exception>
     public QuorateBusClient(IEnumerable<string> addresses, BusOptions? options = null)
@@ -104,6 +104,9 @@ public sealed class QuorateBusClient : QuorateClient
                 Code = answer.Result,
                 Owner = answer.Owner,
                 Reasons = answer.Reasons,
+                Changed = answer.Changed,
+                Version = answer.Version,
+                OldVersion = answer.OldVersion,
             };
     }
 

@@ -1,76 +1,48 @@
-#:package RabbitMQ.Client@7.1.2
-#:property ManagePackageVersionsCentrally=false
+#:project ../../client/Quorate.Client.csproj
 #:property PublishAot=false
 
-// Relocates a service, prints the answer, and waits until it runs there. It needs the .NET SDK 10 and nothing of Quorate's code.
-// usage: AMQP_URL=amqp://USER:PASSWORD@HOST dotnet run relocate.cs SERVICE NODE     (BUS_PREFIX where the cluster has one)
-using System.Text.Json;
-using System.Threading.Channels;
-using RabbitMQ.Client;
-using RabbitMQ.Client.Events;
+// Relocates a service and prints its events until it runs on the target node. Outside this repository, replace the first line
+// with "#:package Quorate.Client@VERSION".
+// usage: QUORATE_API=https://HOST:PORT[,...] QUORATE_TOKEN=TOKEN dotnet run relocate.cs SERVICE NODE
+using Quorate.Client;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
 
-if (args.Length != 2)
+if (args is not [var service, var node] || Environment.GetEnvironmentVariable("QUORATE_API") is not { } addresses)
 {
-    Console.Error.WriteLine("usage: dotnet run relocate.cs SERVICE NODE");
+    Console.Error.WriteLine("usage: QUORATE_API=https://HOST:PORT dotnet run relocate.cs SERVICE NODE");
     return 2;
 }
-string service = args[0].Contains(':') ? args[0] : $"service:{args[0]}";
-string node = args[1];
-string prefix = Environment.GetEnvironmentVariable("BUS_PREFIX") ?? "";
-const int SecondsMax = 120;
-using CancellationTokenSource patience = new(TimeSpan.FromSeconds(SecondsMax));
 
-ConnectionFactory factory = new() { Uri = new Uri(Environment.GetEnvironmentVariable("AMQP_URL") ?? "amqp://localhost") };
-await using IConnection connection = await factory.CreateConnectionAsync(patience.Token);
-await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: patience.Token);
-
-// A queue of our own for events, made with each connection; answers come back over the broker's direct reply-to.
-string queue = (await channel.QueueDeclareAsync(cancellationToken: patience.Token)).QueueName;
-await channel.QueueBindAsync(queue, $"{prefix}ServiceTransitioned", "", cancellationToken: patience.Token);
-ChannelReader<JsonElement> events = await ReadAsync(queue);
-ChannelReader<JsonElement> answers = await ReadAsync("amq.rabbitmq.reply-to");
-
-string requestId = $"relocate-{Guid.NewGuid()}";
-BasicProperties properties = new() { ContentType = "application/json", ReplyTo = "amq.rabbitmq.reply-to", CorrelationId = requestId };
-await channel.BasicPublishAsync(
-    $"{prefix}RelocateService", "", mandatory: true, properties, JsonSerializer.SerializeToUtf8Bytes(new { requestId, service, node }), patience.Token);
-
+using CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2));
 try
 {
-    JsonElement answer = await answers.ReadAsync(patience.Token);
-    Console.WriteLine(answer);
-    if (answer.GetProperty("result").GetString() != "success")
+    using QuorateHttpClient cluster = new(addresses.Split(','), new() { Token = Environment.GetEnvironmentVariable("QUORATE_TOKEN") });
+
+    // The position is read first, so that the stream includes the events of the command.
+    EventQuery events = new() { Service = service, After = await cluster.GetEventPositionAsync(timeout.Token) };
+    CommandResult result = await cluster.RelocateAsync(service, node, cancellationToken: timeout.Token);
+    if (result.Owner?.Value != node)
     {
+        Console.Error.WriteLine($"{ServiceName.Parse(service)} runs on {result.Owner}, not on {node}");
         return 1;
     }
-    if (answer.GetProperty("owner").GetString() is var owner && owner != node)
+
+    await foreach (EventView received in cluster.FollowEventsAsync(events, timeout.Token))
     {
-        Console.Error.WriteLine($"{service} runs on {owner}, not on {node}");
-        return 1;
-    }
-    await foreach (JsonElement told in events.ReadAllAsync(patience.Token))
-    {
-        if (IsStart(told.GetProperty("message")))
+        Console.WriteLine(received.Text);
+        if (received.ToMessage() is CommandAnswered answer && answer.RequestId == result.RequestId)
         {
-            Console.WriteLine($"{service} runs on {node}");
-            return 0;
+            break;
         }
     }
-}
-catch (OperationCanceledException)
-{
-    Console.Error.WriteLine($"timed out after {SecondsMax} s waiting for {service} on {node}");
-}
-return 1;
 
-bool IsStart(JsonElement transition) => transition.GetProperty("service").GetString() == service
-    && transition.GetProperty("to").GetString() == "started" && transition.GetProperty("owner").GetString() == node;
-
-async Task<ChannelReader<JsonElement>> ReadAsync(string from)
+    Console.WriteLine($"{ServiceName.Parse(service)} runs on {node}");
+    return 0;
+}
+catch (Exception failure) when (failure is QuorateException or ArgumentException or OperationCanceledException)
 {
-    Channel<JsonElement> read = Channel.CreateUnbounded<JsonElement>();
-    AsyncEventingBasicConsumer consumer = new(channel);
-    consumer.ReceivedAsync += async (_, delivered) => await read.Writer.WriteAsync(JsonSerializer.Deserialize<JsonElement>(delivered.Body.Span));
-    await channel.BasicConsumeAsync(from, autoAck: true, consumer, patience.Token);
-    return read.Reader;
+    Console.Error.WriteLine(failure.Message);
+    return 1;
 }

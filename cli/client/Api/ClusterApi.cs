@@ -65,7 +65,8 @@ internal sealed class ClusterApi : IDisposable
 
     public Task<ClusterView> GetStatusAsync(CancellationToken cancellation) => AskAsync(_client.GetStatusAsync(cancellation));
 
-    public Task<IReadOnlyList<TransitionView>?> GetHistoryAsync(ServiceName service, int last, long? before, CancellationToken cancellation) =>
+    public Task<IReadOnlyList<TransitionView>?> GetHistoryAsync(
+        ServiceName service, int last, long? before, CancellationToken cancellation) =>
         FindAsync(_client.GetHistoryAsync(service.Value, last, before, cancellation));
 
     public Task<IReadOnlyList<EventView>> GetEventsAsync(ServiceName? service, int last, CancellationToken cancellation) =>
@@ -146,18 +147,20 @@ internal sealed class ClusterApi : IDisposable
     public Task<ParkedActionView?> ReplayAllAsync(string? queue, CancellationToken cancellation) =>
         SettleAsync(ApiPath.Of("api/queues/replay", ("queue", queue)), cancellation);
 
-    /// <summary>Sends a service command. Like the other commands, it waits up to <paramref name="wait"/>, or with null not at all.</summary>
+    /// <summary>Sends a service command. Every command waits up to <paramref name="wait"/>, or with null not at all.</summary>
     public Task<CommandReply> OrderAsync(
         ServiceName service, string verb, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
         PostAsync(CommandRoute.Of(service, verb, request), wait, cancellation);
 
-    public Task<CommandReply> AcknowledgeFenceAsync(NodeName node, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
+    public Task<CommandReply> AcknowledgeFenceAsync(
+        NodeName node, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
         PostAsync(CommandRoute.Of(node, "acknowledge-fence", request), wait, cancellation);
 
     public Task<CommandReply> FenceAsync(NodeName node, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
         PostAsync(CommandRoute.Of(node, "fence", request), wait, cancellation);
 
-    public Task<CommandReply> SetDrainAsync(NodeName node, bool isOn, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
+    public Task<CommandReply> SetDrainAsync(
+        NodeName node, bool isOn, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
         PostAsync(CommandRoute.Of(node, isOn ? "drain" : "undrain", request), wait, cancellation);
 
     public Task<CommandReply> SetMaintenanceAsync(bool isOn, CommandRequest request, TimeSpan? wait, CancellationToken cancellation) =>
@@ -194,7 +197,8 @@ internal sealed class ClusterApi : IDisposable
         }
     }
 
-    internal static NoAnswerException Unexpected(HttpResponseMessage response, string body) => Translate(ApiResponse.Failure(response, body));
+    internal static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
+        Translate(ApiResponse.Failure(response, body));
 
     internal static string Said(string body) => ApiResponse.Reason(body);
 

@@ -4,8 +4,8 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Automation;
 
 /// <summary>
-/// The examples of examples/automation, in shell with amqp-tools, in Python with pika and in C#, each without a line of our code, relocate a
-/// service on a real cluster: they get the answer, and hear the event. Source: issue 5, deliverable 3.
+/// The programs of examples/automation relocate a service on a real cluster, and receive the result and the event: in shell with
+/// amqp-tools, in Python with pika, and in C# with the client library.
 /// </summary>
 [Collection(SharedLabCollection.Name)]
 [Trait("Level", "2")]

@@ -3,7 +3,7 @@ using Quorate.Client;
 
 namespace Quorate.Tests.Unit.Client;
 
-/// <summary>The schedulers "one" and "two". They respond from a script, whose last step repeats; a null step refuses the connection.</summary>
+/// <summary>The schedulers "one" and "two". The last step of their script repeats; a null step refuses the connection.</summary>
 internal sealed class Schedulers(params (HttpStatusCode Status, string Body)?[] script) : HttpMessageHandler
 {
     public List<(string Address, string Body)> Requests { get; } = [];
@@ -15,7 +15,8 @@ internal sealed class Schedulers(params (HttpStatusCode Status, string Body)?[] 
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        Requests.Add(($"{request.RequestUri?.AbsoluteUri}", request.Content is { } body ? await body.ReadAsStringAsync(cancellationToken) : ""));
+        string body = request.Content is { } content ? await content.ReadAsStringAsync(cancellationToken) : "";
+        Requests.Add(($"{request.RequestUri?.AbsoluteUri}", body));
         return script[Math.Min(Requests.Count, script.Length) - 1] is var (status, text)
             ? new HttpResponseMessage(status) { Content = new StringContent(text), RequestMessage = request }
             : throw new HttpRequestException("refused");

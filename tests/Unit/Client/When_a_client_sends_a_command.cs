@@ -10,7 +10,7 @@ namespace Quorate.Tests.Unit.Client;
 
 public sealed class When_a_client_sends_a_command
 {
-    private static readonly (HttpStatusCode, string) Done = (OK, """{"operation":"17","code":0,"owner":"n2","reasons":["started on n2"]}""");
+    private static readonly (HttpStatusCode, string) Done = (OK, """{"operation":"17","code":0,"owner":"n2"}""");
     private static readonly (HttpStatusCode, string) Running = (Accepted, """{"operation":"17"}""");
     private static readonly (HttpStatusCode, string) Outage = (ServiceUnavailable, """{"detail":"the database is unavailable"}""");
     private static readonly CommandOptions Named = new() { RequestId = "r1" };
@@ -25,7 +25,7 @@ public sealed class When_a_client_sends_a_command
         CommandResult result = await client.RelocateAsync("web", "n2");
 
         Assert.Equal(["one", "two", "one", "one"], schedulers.Hosts);
-        Assert.Equal($$"""{"node":"n2","requestId":"{{result.RequestId}}"}""", Assert.Single(schedulers.Requests.Select(sent => sent.Body).Distinct()));
+        Assert.Equal([$$"""{"node":"n2","requestId":"{{result.RequestId}}"}"""], schedulers.Requests.Select(sent => sent.Body).Distinct());
         Assert.Equal(("17", new NodeName("n2")), (result.Operation, result.Owner));
         Assert.EndsWith("the database is unavailable", Assert.Single(retries), StringComparison.Ordinal);
     }
@@ -130,16 +130,31 @@ public sealed class When_a_client_sends_a_command
     }
 
     [Fact]
+    public async Task A_dry_run_never_reaches_the_route_on_which_an_old_scheduler_would_apply_it()
+    {
+        using Schedulers schedulers = new((HttpStatusCode.NotFound, ""), Done);
+        using QuorateHttpClient client = schedulers.Connect();
+
+        var failure = await Assert.ThrowsAsync<CommandFailedException>(() => client.ApplyConfigurationAsync("x", new() { DryRun = true }));
+        await client.ApplyConfigurationAsync("x", new());
+
+        Assert.Contains("nothing was applied", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(["http://one/api/config/apply", "http://one/api/config"], schedulers.Requests.Select(sent => sent.Address));
+    }
+
+    [Fact]
     public async Task Both_transports_know_every_command_of_the_contracts()
     {
         const string Fields = """{"requestId":"r","service":"web","node":"n1","text":"<cluster/>","isOn":true,"era":1}""";
-        Type[] commands = [.. typeof(ICommand).Assembly.GetExportedTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(ICommand)))];
+        Type[] commands =
+            [.. typeof(ICommand).Assembly.GetExportedTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(ICommand)))];
         using Schedulers schedulers = new(Done);
         using QuorateHttpClient client = schedulers.Connect();
 
         foreach (Type type in commands)
         {
-            await client.ExecuteAsync(Assert.IsAssignableFrom<ICommand>(JsonSerializer.Deserialize(Fields, type, JsonSerializerOptions.Web)));
+            await client.ExecuteAsync(
+                Assert.IsAssignableFrom<ICommand>(JsonSerializer.Deserialize(Fields, type, JsonSerializerOptions.Web)));
         }
 
         Assert.Equal(commands.Length, schedulers.Requests.Select(sent => sent.Address).Distinct().Count());

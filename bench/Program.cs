@@ -8,6 +8,12 @@ if (args is ["--quick"])
     return 0;
 }
 
+if (args is ["--chains"])
+{
+    QuickRun.PrintChains();
+    return 0;
+}
+
 if (args is ["--executors", var bus, var quorumUrls, .. var nodes])
 {
     return await SimulatedNodes.RunAsync(bus, quorumUrls, nodes);

@@ -33,6 +33,21 @@ internal static class QuickRun
         Measure("rmtab, write", Repetitions, clients.Format, "characters");
     }
 
+    public static void PrintChains()
+    {
+        foreach (int length in (int[])[100, 1000, 10_000])
+        {
+            Measure($"chain of {length}, offline", 5, new DependencyChain(length).Offline);
+            Measure($"chain of {length}, colocated", 5, new DependencyChain(length, isColocated: true).Offline);
+            Measure($"chain of {length}, preview", 5, new DependencyChain(length).Preview);
+        }
+
+        foreach (int length in (int[])[30, 100])
+        {
+            Measure($"chain of {length}, ordered stop", 1, new DependencyChain(length).Disable);
+        }
+    }
+
     private static void Measure(string name, int repetitions, Func<int> work, string counted = "services")
     {
         double first = Time(work, out int count);

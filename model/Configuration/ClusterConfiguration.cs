@@ -56,6 +56,9 @@ public sealed record ClusterConfiguration
     /// <summary>The services that may have to start, stop or move because this one came to rest elsewhere, by name.</summary>
     public ImmutableArray<ServiceName> TiedTo(ServiceName name) => Lookup.Ties.GetValueOrDefault(name, []);
 
+    /// <summary>The services that name this one in a dependency of any kind, in document order.</summary>
+    public IEnumerable<ServiceDefinition> DependentsOf(ServiceName name) => Lookup.Dependents[name];
+
     /// <summary>A digest that changes only when a service's placement rules change in meaning; null if it is not configured.</summary>
     public string? PlacementRulesOf(ServiceName name) => (Lookup.Rules ??= PlacementRules.Of(this)).GetValueOrDefault(name)?.Value;
 
@@ -97,6 +100,11 @@ public sealed record ClusterConfiguration
                 : new[] { (On: pair.dependency.Target, Tied: pair.Name), (On: pair.Name, Tied: pair.dependency.Target) })
             .GroupBy(tie => tie.On)
             .ToFrozenDictionary(ties => ties.Key, ties => ties.Select(tie => tie.Tied).Distinct().Order().ToImmutableArray());
+
+        public ILookup<ServiceName, ServiceDefinition> Dependents => field ??= (
+            from service in _services
+            from target in service.Dependencies.Select(dependency => dependency.Target).Distinct()
+            select (target, service)).ToLookup(pair => pair.target, pair => pair.service);
 
         public HoldingIndex Holdings => field ??= new(_services);
 

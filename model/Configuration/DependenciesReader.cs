@@ -118,6 +118,7 @@ internal static class DependenciesReader
     private static void ReportCircles(ImmutableArray<ServiceDefinition> services, Dictionary<ServiceName, ServiceDefinition> byName, ProblemList problems)
     {
         HashSet<ServiceName> done = [];
+        HashSet<ServiceName> left = [];
         foreach (ServiceDefinition service in services)
         {
             // The way from the first to the present one, with what is still to be looked at below each.
@@ -131,9 +132,9 @@ internal static class DependenciesReader
             {
                 if (!at.Needs.TryDequeue(out ServiceName needed))
                 {
-                    way.Pop();
+                    left.Add(way.Pop().Name);
                 }
-                else if (way.Any(step => step.Name == needed))
+                else if (done.Contains(needed) && !left.Contains(needed))
                 {
                     ReportCircle([needed, .. way.TakeWhile(step => step.Name != needed).Select(step => step.Name).Reverse()], byName, problems);
                 }

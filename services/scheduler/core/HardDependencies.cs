@@ -8,6 +8,8 @@ namespace Quorate.Scheduler.Core;
 /// <remarks>A service that an edit removes or replaces keeps the dependencies that it was started with until it has stopped.</remarks>
 internal sealed class HardDependencies(ClusterConfiguration configuration, ImmutableDictionary<ServiceName, ServiceChange>? changes = null)
 {
+    private readonly Dictionary<ServiceName, TimeSpan> _timesToStop = [];
+    private readonly Dictionary<ServiceName, ServiceName[]> _directDependents = [];
     private ILookup<ServiceName, ServiceName>? _formerDependents;
 
     private ILookup<ServiceName, ServiceName> FormerDependents => _formerDependents ??= (changes ?? []).Keys.Where(IsOutgoing)
@@ -25,19 +27,23 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
     /// <summary>The stop timeouts along the longest chain of dependents; zero for a service without dependents.</summary>
     public TimeSpan TimeToStopDependents(ServiceName service)
     {
-        TimeSpan time = TimeToStopDependents(service, []);
-        return time < OperationTimeouts.ActionMax ? time : OperationTimeouts.ActionMax;
-    }
-
-    private TimeSpan TimeToStopDependents(ServiceName service, Dictionary<ServiceName, TimeSpan> known)
-    {
-        if (known.TryAdd(service, TimeSpan.Zero))
+        // Depth first, without recursion. A service that is still on the stack counts as zero, which ends a cycle.
+        Stack<(ServiceName Name, bool IsExpanded)> next = new([(service, false)]);
+        while (next.TryPop(out (ServiceName Name, bool IsExpanded) at))
         {
-            known[service] = DirectDependents(service).Select(name => StopTimeout(name) + TimeToStopDependents(name, known))
-                .DefaultIfEmpty().Max();
+            if (at.IsExpanded)
+            {
+                TimeSpan time = DirectDependents(at.Name).Select(name => StopTimeout(name) + _timesToStop[name]).DefaultIfEmpty().Max();
+                _timesToStop[at.Name] = time < OperationTimeouts.ActionMax ? time : OperationTimeouts.ActionMax;
+            }
+            else if (_timesToStop.TryAdd(at.Name, TimeSpan.Zero))
+            {
+                next.Push((at.Name, true));
+                Array.ForEach(DirectDependents(at.Name), name => next.Push((name, false)));
+            }
         }
 
-        return known[service];
+        return _timesToStop[service];
     }
 
     private TimeSpan StopTimeout(ServiceName service) =>
@@ -50,10 +56,13 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
         ((IsOutgoing(service) ? changes?[service].Before : configuration)?.FindService(service)?.Dependencies ?? [])
             .Where(dependency => dependency.Require == Requirement.Always).Select(dependency => dependency.Target);
 
-    private IEnumerable<ServiceName> DirectDependents(ServiceName service) =>
-        configuration.TiedTo(service).Where(other => DirectDependencies(other).Contains(service)).Union(FormerDependents[service]);
+    private ServiceName[] DirectDependents(ServiceName service) => _directDependents.TryGetValue(service, out ServiceName[]? known)
+        ? known
+        : _directDependents[service] =
+            [.. configuration.TiedTo(service).Where(other => DirectDependencies(other).Contains(service)).Union(FormerDependents[service])];
 
-    private static ImmutableArray<ServiceName> Reach(
+    /// <summary>All other services that <paramref name="neighbors"/> leads to, in name order.</summary>
+    public static ImmutableArray<ServiceName> Reach(
         ServiceName start, Func<ServiceName, IEnumerable<ServiceName>> neighbors, Func<ServiceName, bool>? passes)
     {
         HashSet<ServiceName> found = [];
@@ -62,7 +71,10 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
         {
             if (name != start && found.Add(name) && passes?.Invoke(name) != false)
             {
-                neighbors(name).ToList().ForEach(next.Enqueue);
+                foreach (ServiceName neighbor in neighbors(name))
+                {
+                    next.Enqueue(neighbor);
+                }
             }
         }
 

@@ -47,7 +47,7 @@ internal sealed class Arrangement
     public static Arrangement Find(ImmutableArray<Piece> pieces, IReadOnlyDictionary<ServiceName, NodeName?> fixedPlaces)
     {
         Arrangement search = new(pieces, fixedPlaces);
-        search.Place(0, default);
+        search.Search();
         return new Arrangement(pieces, fixedPlaces)
         {
             Places = search._best is { } best
@@ -57,27 +57,35 @@ internal sealed class Arrangement
         };
     }
 
-    private void Place(int index, Cost spent)
+    /// <summary>Depth first, without recursion: the depth is the number of services.</summary>
+    private void Search()
     {
-        if (index == _pieces.Length)
+        int[] tried = new int[_pieces.Length + 1];
+        Cost[] spent = new Cost[_pieces.Length + 1];
+        for (int index = 0; index >= 0;)
         {
-            (_best, _bestCost) = ([.. _places], spent);
-            return;
-        }
-
-        foreach (Choice choice in _pieces[index].Choices)
-        {
-            Cost cost = spent.Plus(choice.Cost);
-            if (++_steps > StepsMax)
+            if (index == _pieces.Length)
+            {
+                (_best, _bestCost) = ([.. _places], spent[index]);
+                index--;
+            }
+            else if (tried[index] == _pieces[index].Choices.Length)
+            {
+                tried[index--] = 0;
+            }
+            else if (++_steps > StepsMax)
             {
                 return;
             }
-
-            if ((_best is null || cost.Plus(_bounds[index + 1]).CompareTo(_bestCost) < 0) && Fits(index, choice.Node))
+            else
             {
-                _places[index] = choice.Node;
-                Place(index + 1, cost);
-                _places[index] = null;
+                Choice choice = _pieces[index].Choices[tried[index]++];
+                Cost cost = spent[index].Plus(choice.Cost);
+                if ((_best is null || cost.Plus(_bounds[index + 1]).CompareTo(_bestCost) < 0) && Fits(index, choice.Node))
+                {
+                    _places[index] = choice.Node;
+                    spent[++index] = cost;
+                }
             }
         }
     }

@@ -16,7 +16,7 @@ internal sealed class Board
     private readonly Dictionary<ServiceName, ServiceRecord> _records;
     private readonly int[] _services;
     private readonly int[] _exclusives;
-    private readonly IReadOnlyDictionary<ServiceName, List<Bond>> _bonds;
+    private readonly Dictionary<ServiceName, IReadOnlyList<Bond>> _bonds = [];
     private readonly Dictionary<ServiceName, NodeName?> _planned = [];
 
     public Board(PlacementSituation situation)
@@ -24,7 +24,6 @@ internal sealed class Board
         Situation = situation;
         Held = new(this);
         Renames = new(this);
-        _bonds = Bond.Of(situation.Configuration);
         Nodes = situation.Configuration.Nodes;
         _indexes = new(Nodes.Length);
         for (int index = 0; index < Nodes.Length; index++)
@@ -114,7 +113,8 @@ internal sealed class Board
         && !IsParked(record.Name) && !Displaced.ContainsKey(record) && BrokenBond(to.Record.Name, node) is null;
 
     /// <summary>What ties a service to others.</summary>
-    public IReadOnlyList<Bond> BondsOf(ServiceName service) => _bonds.TryGetValue(service, out List<Bond>? bonds) ? bonds : [];
+    public IReadOnlyList<Bond> BondsOf(ServiceName service) =>
+        _bonds.TryGetValue(service, out IReadOnlyList<Bond>? bonds) ? bonds : _bonds[service] = Bond.Of(Situation.Configuration, service);
 
     /// <summary>Where a service will be once all that is under way or planned is done; null for nowhere, as far as anybody knows.</summary>
     public NodeName? WillBe(ServiceRecord record) =>

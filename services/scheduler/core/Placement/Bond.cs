@@ -11,32 +11,36 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <param name="IsOwn">True where this one says it.</param>
 internal sealed record Bond(ServiceName Other, Colocation Colocate, bool ExcludesOther, bool NeedsOther, bool IsOwn)
 {
-    /// <summary>Every service's bonds; empty when no service has any. One look at each service.</summary>
-    public static IReadOnlyDictionary<ServiceName, List<Bond>> Of(ClusterConfiguration configuration)
+    /// <summary>The bonds of one service, in the document order of the services that declare them.</summary>
+    public static IReadOnlyList<Bond> Of(ClusterConfiguration configuration, ServiceName service)
     {
-        Dictionary<ServiceName, List<Bond>> all = [];
-        foreach (ServiceDefinition service in configuration.Services)
+        ServiceDefinition? own = configuration.FindService(service) is { Dependencies.IsEmpty: false } found ? found : null;
+        IEnumerable<ServiceDefinition> declaring = configuration.DependentsOf(service);
+        if (own is not null)
         {
-            foreach (ServiceDependency dependency in service.Dependencies)
+            declaring = declaring.Where(other => other.Name != service).Append(own).OrderBy(other => configuration.PositionOf(other.Name));
+        }
+
+        List<Bond>? bonds = null;
+        foreach (ServiceDefinition declarer in declaring)
+        {
+            foreach (ServiceDependency dependency in declarer.Dependencies)
             {
                 bool excludes = dependency.Require == Requirement.Never;
-                bool needs = dependency.Require is Requirement.Start or Requirement.Always;
-                Add(service.Name, new Bond(dependency.Target, dependency.Colocate, excludes, needs, IsOwn: true));
-                Add(dependency.Target, new Bond(service.Name, dependency.Colocate, excludes, NeedsOther: false, IsOwn: false));
+                if (declarer.Name == service)
+                {
+                    bool needs = dependency.Require is Requirement.Start or Requirement.Always;
+                    (bonds ??= []).Add(new Bond(dependency.Target, dependency.Colocate, excludes, needs, IsOwn: true));
+                }
+
+                if (dependency.Target == service)
+                {
+                    (bonds ??= []).Add(new Bond(declarer.Name, dependency.Colocate, excludes, NeedsOther: false, IsOwn: false));
+                }
             }
         }
 
-        return all;
-
-        void Add(ServiceName service, Bond bond)
-        {
-            if (!all.TryGetValue(service, out List<Bond>? bonds))
-            {
-                all.Add(service, bonds = []);
-            }
-
-            bonds.Add(bond);
-        }
+        return (IReadOnlyList<Bond>?)bonds ?? [];
     }
 
     /// <summary>True when both may be where they are; null is nowhere.</summary>

@@ -14,6 +14,11 @@ internal sealed class Course
     private readonly Dictionary<string, Effect.Answer> _answers = new(StringComparer.Ordinal);
     private readonly SortedSet<ServiceName> _wanted = [];
 
+    /// <summary>The plans of this round that changed a record.</summary>
+    private readonly List<ServicePlan> _applied = [];
+
+    private bool _hasNoDeferredStops;
+
     public Course(ForecastInquiry inquiry)
     {
         _inquiry = inquiry;
@@ -47,11 +52,14 @@ internal sealed class Course
         {
             ImmutableArray<PlacementEvent> wanted = _wanted.Count == 0 ? [] : [new PlacementEvent.ServicesNeedPlacement([.. _wanted])];
             _wanted.Clear();
+            _applied.Clear();
             bool hasMoved = Look([.. round == 0 ? causes : [], .. wanted, new PlacementEvent.Sweep()]);
-            if (!CarryOut() && !hasMoved)
+            if (!CarryOut(_records.Values) && !hasMoved)
             {
                 return true;
             }
+
+            StartChains();
         }
 
         return false;
@@ -139,23 +147,62 @@ internal sealed class Course
             SetAside = together.LeftOut.Aggregate(SetAside, (all, broken) => all.SetItem(broken.Key, broken.Value.Message));
         }
 
-        foreach (ServicePlan plan in plans.Values)
+        Apply(plans.Values);
+        return hasMoved || _applied.Count > 0;
+    }
+
+    private void Apply(IEnumerable<ServicePlan> plans)
+    {
+        foreach (ServicePlan plan in plans)
         {
             if (See(plan.Service, () => Lifecycle.Apply(SituationOf(plan.Service), plan)) is { IsChanged: true })
             {
-                hasMoved = true;
+                _applied.Add(plan);
                 _courses[plan.Service].Follows(plan);
             }
         }
-
-        return hasMoved;
     }
 
+    /// <summary>After a round that only started services, starts those that wait for them, link by link, without further rounds.</summary>
+    private void StartChains()
+    {
+        if (!HasOnlyStarted() || !_applied.Any(plan => _inquiry.Situation.Configuration.DependentsOf(plan.Service).Any())
+            || _records.Values.Any(record => !record.IsIdle || record.Journey is not null))
+        {
+            return;
+        }
+
+        // A service that may still run by an older configuration can hold what any other needs.
+        PlacementSituation situation = Situation;
+        if (situation.Changes.Keys.Any(name => _records[name] is not { Owner: null, Hold: null, Receiver: null, UnverifiedTarget: null }))
+        {
+            return;
+        }
+
+        ChainedStarts chain = new(situation, _records);
+        _hasNoDeferredStops = true;
+        while (HasOnlyStarted() && chain.After([.. _applied.Select(plan => plan.Service)]) is [_, ..] starts)
+        {
+            _applied.Clear();
+            Apply(starts);
+            CarryOut(starts.Select(plan => _records[plan.Service]));
+            if (_applied.Count < starts.Length)
+            {
+                break;
+            }
+        }
+
+        _hasNoDeferredStops = false;
+    }
+
+    private bool HasOnlyStarted() => _applied.All(plan => plan.Action is PlacementAction.Start or PlacementAction.TakeOver
+        && _records[plan.Service] is { State: ServiceState.Started, Journey: null, Pending: null });
+
     /// <summary>Every node that is there does as it was told.</summary>
-    private bool CarryOut()
+    private bool CarryOut(IEnumerable<ServiceRecord> records)
     {
         bool hasMoved = false;
-        foreach (ServiceRecord record in _records.Values.Where(record => !IsAside(record.Name)).ToList())
+        foreach (ServiceRecord record in records.Where(record => !IsAside(record.Name)).ToList())
         {
             // A probe finds what nobody can foresee, and stands in nobody's way.
             if (record.Pending is { AwaitsFencing: false, AwaitedDependents: null, Action: not NodeAction.Probe } order
@@ -188,6 +235,7 @@ internal sealed class Course
         Configuration = _inquiry.Situation.Configuration,
         Membership = Membership,
         Now = _inquiry.Situation.Now,
+        HasNoDeferredStops = _hasNoDeferredStops,
         Timeouts = _inquiry.Situation.Configuration.FindService(service) is { } definition ? OperationTimeouts.Of(definition.Tree) : OperationTimeouts.Default,
     };
 

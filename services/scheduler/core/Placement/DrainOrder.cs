@@ -19,7 +19,7 @@ internal static class DrainOrder
         ServiceRecord? first = configuration.TiedTo(record.Name).Select(board.Find).OfType<ServiceRecord>().FirstOrDefault(other =>
             other.Owner == owner && IsManaged(board, other) && other.FailedMigration is not { Rounds: > 0 }
             && configuration.FindService(other.Name)?.Needs.Contains(record.Name) == true
-            && !Needs(configuration, record.Name, other.Name, []) && LeavesWith(board, other) is null);
+            && !Needs(configuration, record.Name, other.Name) && LeavesWith(board, other) is null);
         return first is null ? null : $"{first.Name}, which needs this one, leaves first";
     }
 
@@ -32,13 +32,12 @@ internal static class DrainOrder
             .Select(board.Find).FirstOrDefault(other => other is { State: ServiceState.Started, Owner: { } node } && IsManaged(board, other)
                 && board.Situation.Membership.IsDrained(node) && board.Situation.Membership.IsOnline(node)
                 && configuration.FindService(other.Name) is { } definition && !Lifecycle.IsMigratory(definition)
-                && !Needs(configuration, other.Name, record.Name, []))?.Name;
+                && !Needs(configuration, other.Name, record.Name))?.Name;
     }
 
     private static bool IsManaged(Board board, ServiceRecord record) => !record.IsFrozen && !board.IsParked(record.Name);
 
     /// <summary>Of two services that need each other, neither waits.</summary>
-    private static bool Needs(ClusterConfiguration configuration, ServiceName service, ServiceName other, HashSet<ServiceName> seen) =>
-        seen.Add(service) && configuration.FindService(service) is { } definition
-        && definition.Needs.Any(needed => needed == other || Needs(configuration, needed, other, seen));
+    private static bool Needs(ClusterConfiguration configuration, ServiceName service, ServiceName other) =>
+        HardDependencies.Reach(service, name => configuration.FindService(name)?.Needs ?? [], passes: null).Contains(other);
 }

@@ -13,7 +13,7 @@ namespace Quorate.Scheduler.Core.Placement;
 /// </remarks>
 public static class Forecast
 {
-    /// <summary>Looks of the planner: one for each link of a chain of services that need each other, and there are fewer.</summary>
+    /// <summary>The most rounds of planning for the whole cluster. The starts along a chain of dependencies do not count.</summary>
     public const int RoundsMax = 500;
 
     /// <summary>Finds what would happen. Deterministic; reads nothing but the inquiry.</summary>

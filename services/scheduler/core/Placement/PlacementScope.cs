@@ -7,8 +7,6 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Finds the records that the planner needs to place given services. Of all others it needs only a count per node.</summary>
 public sealed class PlacementScope(ClusterConfiguration configuration)
 {
-    private readonly IReadOnlyDictionary<ServiceName, List<Bond>> _constraints = Bond.Of(configuration);
-
     private readonly ImmutableArray<ServiceName> _exclusive =
         [.. configuration.Services.Where(service => service.Exclusive > 0).Select(service => service.Name)];
 
@@ -24,7 +22,7 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
         {
             if (found.Add(name))
             {
-                _constraints.GetValueOrDefault(name)?.ForEach(constraint => next.Enqueue(constraint.Other));
+                Bond.Of(configuration, name).ToList().ForEach(constraint => next.Enqueue(constraint.Other));
                 configuration.Holdings.RivalsOf(name).ToList().ForEach(next.Enqueue);
             }
         }

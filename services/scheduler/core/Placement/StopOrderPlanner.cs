@@ -10,6 +10,9 @@ internal sealed class StopOrderPlanner(Board board)
 
     private MembershipView Membership => board.Situation.Membership;
 
+    /// <summary>For each service, the first by name of its hard dependencies that wait to stop.</summary>
+    private Dictionary<ServiceName, ServiceRecord> StoppingDependencies => field ??= FindStoppingDependencies();
+
     /// <summary>Adds the deferred stops, and the dependents that have to stop for them, to the services that an event concerns.</summary>
     public IEnumerable<ServiceRecord> Widen(IReadOnlyList<ServiceRecord> concerned, PlacementEvent cause)
     {
@@ -61,8 +64,7 @@ internal sealed class StopOrderPlanner(Board board)
             return ResumeInMaintenance(@case);
         }
 
-        if (Dependencies(record).FirstOrDefault(other => other.Pending is { AwaitedDependents: not null } && IsOwnerOnline(other)
-            && !board.IsParked(other.Name)) is { } stopping)
+        if (StoppingDependencies.GetValueOrDefault(record.Name) is { } stopping)
         {
             return @case.Stopped($"its dependency {stopping.Name} is about to stop") with { StoppedFor = new(stopping.Name, record.Owner) };
         }
@@ -124,6 +126,20 @@ internal sealed class StopOrderPlanner(Board board)
     private IEnumerable<ServiceRecord> Dependents(ServiceRecord record) =>
         _graph.Dependents(record.Name, IsManaged).Select(board.Find).OfType<ServiceRecord>();
 
-    private IEnumerable<ServiceRecord> Dependencies(ServiceRecord record) =>
-        _graph.Dependencies(record.Name, IsManaged).Select(board.Find).OfType<ServiceRecord>();
+    private Dictionary<ServiceName, ServiceRecord> FindStoppingDependencies()
+    {
+        Dictionary<ServiceName, ServiceRecord> found = [];
+        foreach (ServiceRecord stopping in board.Situation.Services
+            .Where(other => other.Pending is { AwaitedDependents: not null } && IsOwnerOnline(other) && !board.IsParked(other.Name))
+            .OrderBy(other => other.Name))
+        {
+            // The dependents of a service that an earlier one has reached are already there.
+            foreach (ServiceName dependent in _graph.Dependents(stopping.Name, name => IsManaged(name) && !found.ContainsKey(name)))
+            {
+                found.TryAdd(dependent, stopping);
+            }
+        }
+
+        return found;
+    }
 }

@@ -21,80 +21,79 @@ public static class WhatIf
         ClusterConfiguration configuration, ImmutableHashSet<NodeName> down, ImmutableDictionary<ServiceName, NodeName> running)
     {
         MembershipView membership = Membership(configuration, down);
-        ImmutableDictionary<ServiceName, ServiceRecord> records = configuration.Services.ToImmutableDictionary(
+        Dictionary<ServiceName, ServiceRecord> records = configuration.Services.ToDictionary(
             service => service.Name,
             service => running.TryGetValue(service.Name, out NodeName node) ? Running(service.Name, node) : ServiceRecord.New(service.Name, Now));
-        ImmutableDictionary<ServiceName, ServicePlan> plans = PlanAll(configuration, membership, records);
+        Dictionary<ServiceName, ServicePlan> plans = PlanAll(configuration, membership, new(records));
         if (!membership.IsQuorate || configuration.ResourceManager.IsDisabled)
         {
-            plans = plans.ToImmutableDictionary(plan => plan.Key, plan => WithoutPermission(plan.Value, membership, records[plan.Key]));
+            plans = plans.ToDictionary(plan => plan.Key, plan => WithoutPermission(plan.Value, membership, records[plan.Key]));
         }
 
         return new WhatIfPlan(membership.IsQuorate, [.. configuration.Services.Select(service => plans[service.Name])]);
     }
 
-    private static ImmutableDictionary<ServiceName, ServicePlan> PlanAll(
-        ClusterConfiguration configuration, MembershipView membership, ImmutableDictionary<ServiceName, ServiceRecord> records)
+    private static Dictionary<ServiceName, ServicePlan> PlanAll(
+        ClusterConfiguration configuration, MembershipView membership, Dictionary<ServiceName, ServiceRecord> records)
     {
-        PlacementPlan first = Ask(configuration, membership, records, new PlacementEvent.QuorumFormed());
-        ImmutableDictionary<ServiceName, ServicePlan> plans = first.Services.ToImmutableDictionary(plan => plan.Service);
-        records = Carried(records, first);
+        Dictionary<ServiceName, ServicePlan> plans = [];
+        ImmutableArray<ServicePlan> last = Planner.Plan(Situation(), new PlacementEvent.QuorumFormed()).Services;
+        Carry(last);
 
-        // A service that waits for another starts as soon as that one has: each round places one more link of the chain, so there
+        // A service that waits for another starts as soon as that one has. Each round places at least one more link of a chain, so there
         // are at most as many rounds as services.
-        for (int round = 0; round < configuration.Services.Length; round++)
+        for (int round = 0; round < configuration.Services.Length && plans.Values.Any(IsReady); round++)
         {
-            ImmutableArray<ServiceName> waiting =
-                [.. plans.Values.Where(plan => plan is { Action: PlacementAction.LeaveAlone, Node: null } && DependencyRuns(configuration, records, plan.Service))
-                    .Select(plan => plan.Service)];
-            if (waiting.IsEmpty)
+            if (last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
+            {
+                ChainedStarts chain = new(Situation(), records);
+                while ((last = chain.After([.. last.Where(IsPlaced).Select(plan => plan.Service)])) is [_, ..])
+                {
+                    Carry(last.Select(plan => Following(configuration, plan)));
+                }
+            }
+
+            ImmutableArray<ServiceName> waiting = [.. plans.Values.Where(IsReady).Select(plan => plan.Service)];
+            last = Planner.Plan(Situation(), new PlacementEvent.ServicesNeedPlacement(waiting)).Services;
+            if (last.All(plan => plan.Node is null))
             {
                 break;
             }
 
-            PlacementPlan next = Ask(configuration, membership, records, new PlacementEvent.ServicesNeedPlacement(waiting));
-            if (next.Services.All(plan => plan.Node is null))
-            {
-                break;
-            }
-
-            records = Carried(records, next);
-            plans = plans.SetItems(next.Services.Select(plan => KeyValuePair.Create(plan.Service, Following(configuration, plan))));
+            Carry(last.Select(plan => Following(configuration, plan)));
         }
 
         return plans;
+
+        PlacementSituation Situation() => new()
+        {
+            Configuration = configuration,
+            Membership = membership,
+            Services = [.. configuration.Services.Select(service => records[service.Name])],
+            Now = Now,
+        };
+
+        bool IsReady(ServicePlan plan) => plan is { Action: PlacementAction.LeaveAlone, Node: null }
+            && configuration.FindService(plan.Service) is { Dependencies.IsEmpty: false } definition
+            && definition.Needs.All(needed => records.GetValueOrDefault(needed) is { State: ServiceState.Started });
+
+        void Carry(IEnumerable<ServicePlan> next)
+        {
+            foreach (ServicePlan plan in next)
+            {
+                plans[plan.Service] = plan;
+                records[plan.Service] = IsPlaced(plan) ? Running(plan.Service, plan.Node.GetValueOrDefault()) : records[plan.Service];
+            }
+        }
     }
+
+    private static bool IsPlaced(ServicePlan plan) =>
+        plan is { Action: PlacementAction.Start or PlacementAction.TakeOver or PlacementAction.Relocate, Node: not null };
 
     private static ServicePlan Following(ClusterConfiguration configuration, ServicePlan plan) =>
         plan.Node is null || configuration.FindService(plan.Service)?.Needs.ToArray() is not { Length: > 0 } needs
             ? plan
             : plan with { Reason = $"{plan.Reason}, once {string.Join(", ", needs)} {(needs.Length == 1 ? "is" : "are")} started" };
-
-    private static bool DependencyRuns(
-        ClusterConfiguration configuration, ImmutableDictionary<ServiceName, ServiceRecord> records, ServiceName service) =>
-        configuration.FindService(service) is { Dependencies.IsEmpty: false } definition
-        && definition.Needs.All(needed => records.GetValueOrDefault(needed) is { State: ServiceState.Started });
-
-    private static PlacementPlan Ask(
-        ClusterConfiguration configuration,
-        MembershipView membership,
-        ImmutableDictionary<ServiceName, ServiceRecord> records,
-        PlacementEvent cause) => Planner.Plan(
-            new PlacementSituation
-            {
-                Configuration = configuration,
-                Membership = membership,
-                Services = [.. configuration.Services.Select(service => records[service.Name])],
-                Now = Now,
-            },
-            cause);
-
-    /// <summary>The records as they will be once a plan was carried out.</summary>
-    private static ImmutableDictionary<ServiceName, ServiceRecord> Carried(
-        ImmutableDictionary<ServiceName, ServiceRecord> records, PlacementPlan plan) =>
-        records.SetItems(plan.Services.Where(service => service.Action is PlacementAction.Start or PlacementAction.TakeOver or PlacementAction.Relocate)
-            .Where(service => service.Node is not null)
-            .Select(service => KeyValuePair.Create(service.Service, Running(service.Service, service.Node.GetValueOrDefault()))));
 
     /// <summary>Without quorum nothing starts, and a node that is still there stops what it runs (#1, #69).</summary>
     private static ServicePlan WithoutPermission(ServicePlan plan, MembershipView membership, ServiceRecord record) =>

@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Plans the next links of dependency chains for a simulation, at a cost that does not grow with the cluster.</summary>
+/// <remarks>
+/// A chain starts one link at a time, so planning the whole cluster for each link takes quadratic time. Here the planner sees only the
+/// services that have become ready, and around them, fixed in place, those that can keep them off a node. If all can start that way, the
+/// full plan would be the same, because it moves a running service only to let another start. Otherwise the caller plans in full.
+/// </remarks>
+internal sealed class ChainedStarts
+{
+    private readonly PlacementSituation _situation;
+    private readonly IReadOnlyDictionary<ServiceName, ServiceRecord> _records;
+    private readonly Dictionary<NodeName, int> _load;
+    private readonly List<ServiceName> _exclusive;
+
+    /// <param name="situation">The whole cluster, in which nothing else is in progress.</param>
+    /// <param name="records">The caller's records, which it updates after each plan.</param>
+    public ChainedStarts(PlacementSituation situation, IReadOnlyDictionary<ServiceName, ServiceRecord> records)
+    {
+        (_situation, _records) = (situation, records);
+        Board board = new(situation);
+        _load = Enumerable.Range(0, board.Nodes.Length).ToDictionary(index => board.Nodes[index].Name, board.ServicesOn);
+        _exclusive = [.. situation.Services.Where(board.MayRun).Select(record => record.Name).Where(IsExclusive)];
+    }
+
+    private ClusterConfiguration Configuration => _situation.Configuration;
+
+    /// <summary>The starts that follow those of these services; empty if there are none, or if they need a full plan.</summary>
+    public ImmutableArray<ServicePlan> After(IReadOnlyCollection<ServiceName> started)
+    {
+        if (started.Any(name => Bond.Of(Configuration, name).Any(bond => bond.ExcludesOther)))
+        {
+            return [];
+        }
+
+        ImmutableArray<ServiceName> ready = [.. started.SelectMany(Configuration.DependentsOf).DistinctBy(service => service.Name)
+            .Where(IsReady).Select(service => service.Name)];
+        if (ready.IsEmpty || ready.Any(name => _records[name] is not { Hold: null, Receiver: null, Journey: null, Pending: null }))
+        {
+            return [];
+        }
+
+        PlacementPlan plan = SturdyPlanner.Plan(Around(ready), new PlacementEvent.ServicesNeedPlacement(ready));
+        if (plan.Services.Length != ready.Length || plan.Services.Any(service => service.Action != PlacementAction.Start))
+        {
+            return [];
+        }
+
+        foreach (ServicePlan start in plan.Services)
+        {
+            _load[start.Node.GetValueOrDefault()]++;
+        }
+
+        _exclusive.AddRange(ready.Where(IsExclusive));
+        return plan.Services;
+    }
+
+    private bool IsExclusive(ServiceName name) => Configuration.FindService(name) is { Exclusive: > 0 };
+
+    private bool IsReady(ServiceDefinition service) =>
+        _records.GetValueOrDefault(service.Name) is { Owner: null, IsFrozen: false, AwaitsOperator: false } record
+        && record.State is not (ServiceState.Disabled or ServiceState.Failed) && (record.WasEvaluated || service.IsAutostart)
+        && !_situation.Parked.Contains(service.Name)
+        && service.Needs.All(needed => _records.GetValueOrDefault(needed) is { State: ServiceState.Started });
+
+    private PlacementSituation Around(ImmutableArray<ServiceName> ready)
+    {
+        ImmutableHashSet<ServiceName> neighbors = [.. ready
+            .SelectMany(name => Bond.Of(Configuration, name).Select(bond => bond.Other).Concat(Configuration.Holdings.RivalsOf(name)))
+            .Concat(_exclusive).Except(ready).Where(_records.ContainsKey)];
+        PlacementSituation near = _situation with
+        {
+            Services = [.. ready.Concat(neighbors.Order()).Select(name => _records[name])],
+            Parked = neighbors,
+            OtherLoad = [],
+            Changes = ready.Where(_situation.Changes.ContainsKey).ToImmutableDictionary(name => name, name => _situation.Changes[name]),
+        };
+        Board board = new(near);
+        return near with
+        {
+            OtherLoad = [.. board.Nodes.Select((node, index) => new NodeLoad(node.Name, null, _load[node.Name] - board.ServicesOn(index)))],
+        };
+    }
+}

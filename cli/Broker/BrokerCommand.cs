@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Cli.Files;
 using Quorate.Contracts;
 using Quorate.Hosting.Access;
@@ -22,11 +24,13 @@ internal static class BrokerCommand
             "users",
             "Create or update the broker's users and permissions. Generated passwords are written only to files; existing ones are kept.");
         options.AddTo(users);
-        users.SetAction((parsed, cancellation) => RunAsync(parsed, options, cancellation));
+        Option<bool> json = new("--json") { Description = "Print the list of users as JSON. With --print, it goes to standard error." };
+        users.Options.Add(json);
+        users.SetAction((parsed, cancellation) => RunAsync(parsed, options, parsed.GetValue(json), cancellation));
         return users;
     }
 
-    private static async Task<int> RunAsync(ParseResult parsed, BrokerOptions options, CancellationToken cancellation)
+    private static async Task<int> RunAsync(ParseResult parsed, BrokerOptions options, bool asJson, CancellationToken cancellation)
     {
         NodeName[] nodes = [];
         if (parsed.GetValue(options.Configuration) is { } file)
@@ -56,7 +60,7 @@ internal static class BrokerCommand
             BrokerUser[] users = [.. permissions.Select(permission => secrets.Keep(permission, rotated.Contains(permission.User)))];
             byte[] definitions = BrokerDefinitions.Of(users, VirtualHostOf(broker), parsed.GetValue(options.Prefix) ?? "");
             await DeliverAsync(parsed, options, definitions, cancellation);
-            await TellAsync(users, parsed.GetValue(options.Print) ? Console.Error : Console.Out);
+            await TellAsync(users, asJson, parsed.GetValue(options.Print) ? Console.Error : Console.Out);
             return ExitCode.Done;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
@@ -83,8 +87,15 @@ internal static class BrokerCommand
         }
     }
 
-    private static async Task TellAsync(IReadOnlyList<BrokerUser> users, TextWriter writer)
+    private static async Task TellAsync(IReadOnlyList<BrokerUser> users, bool asJson, TextWriter writer)
     {
+        if (asJson)
+        {
+            await writer.WriteLineAsync(JsonOutput.Text(JsonOutput.Array(users.Select(user =>
+                new JsonObject { ["user"] = user.Grant.User, ["file"] = user.File, ["status"] = user.WhatBecame }))));
+            return;
+        }
+
         foreach (BrokerUser user in users)
         {
             await writer.WriteLineAsync($"{user.Grant.User}: {user.File} ({user.WhatBecame})");

@@ -23,11 +23,14 @@ internal static class InitCommand
                 : await BeginAsync(options, parsed, steps, cancellation);
             await (parsed.GetValue(adopt) ? AdoptOption.ApplyAsync(steps) : Task.CompletedTask);
             await new MachineSetup(role.Node, role, steps, cancellation).RunAsync(isJoining: false);
+            steps.Result["node"] = role.Node;
             if (!steps.IsDryRun)
             {
+                string token = NodeCommand.IssueToken(NodeCommand.TokenSecondsDefault).ToString();
+                steps.Result["token"] = token;
                 Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
                 string join = parsed.GetValue(adopt) ? "quorate join --adopt" : "quorate join";
-                Console.WriteLine($"  {join} {NodeCommand.IssueToken(NodeCommand.TokenSecondsDefault)}");
+                Console.WriteLine($"  {join} {token}");
             }
         });
     }

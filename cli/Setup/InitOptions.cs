@@ -143,7 +143,8 @@ internal sealed class InitOptions
             throw new SetupException($"{file} already defines the cluster; omit --nodes and --name, or move the file away");
         }
 
-        ConfigurationResult result = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
+        ConfigurationResult result =
+            UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), active: null);
         Preflight.Require(result.Problems.Where(problem => problem.Severity == ConfigSeverity.Error)
             .Select(problem => ConfigurationFile.Format(file ?? "cluster.conf", problem)));
         return (text, result.Configuration ?? throw new SetupException($"{file} defines no cluster"));

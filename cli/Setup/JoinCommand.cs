@@ -21,6 +21,7 @@ internal static class JoinCommand
                 : await BeginAsync(token, parsed.GetValue(node) ?? Environment.MachineName, parsed.GetValue(adopt), steps, cancellation);
             await (parsed.GetValue(adopt) ? AdoptOption.ApplyAsync(steps) : Task.CompletedTask);
             await new MachineSetup(role.Node, role, steps, cancellation).RunAsync(isJoining: true);
+            steps.Result["node"] = role.Node;
         });
     }
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Quorate.Cli.Display;
 using Quorate.Cli.Repair;
 
 namespace Quorate.Cli.Setup;
@@ -35,9 +37,12 @@ internal static class NodeCommand
         {
             Description = "How long the token is valid.", HelpName = "SECONDS", DefaultValueFactory = _ => TokenSecondsDefault,
         };
-        Command command = new("token", "Print a token for quorate join. Run it on a server.") { ttl };
+        Option<bool> json = JsonOutput.Option();
+        Command command = new("token", "Print a token for quorate join. Run it on a server.") { ttl, json };
         command.SetAction((parsed, _) => SetupSteps.ReportAsync(() => parsed.GetValue(ttl) is >= 1 and <= TokenSecondsMax and var seconds
-            ? Console.Out.WriteLineAsync(IssueToken(seconds).ToString())
+            ? Console.Out.WriteLineAsync(parsed.GetValue(json)
+                ? JsonOutput.Text(new JsonObject { ["token"] = IssueToken(seconds).ToString(), ["ttlSeconds"] = seconds })
+                : IssueToken(seconds).ToString())
             : throw new SetupException($"--ttl must be 1 to {TokenSecondsMax} seconds")));
         return command;
     }

@@ -1,30 +1,50 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
+using Quorate.Cli.Display;
 
 namespace Quorate.Cli.Setup;
 
 /// <summary>Prints each step of a setup command and, except in a dry run, executes it.</summary>
 internal sealed class SetupSteps(bool isDryRun)
 {
-    private bool _hasBegun;
+    private readonly List<string> _steps = [];
 
     public bool IsDryRun => isDryRun;
 
-    /// <summary>Gives a command its action and --dry-run. Only one such command changes a machine at a time.</summary>
+    /// <summary>The fields that a command adds to its <c>--json</c> output.</summary>
+    public JsonObject Result { get; } = [];
+
+    /// <summary>Gives a command its action, --dry-run and --json. Only one such command changes a machine at a time.</summary>
     public static Command Define(Command command, Func<ParseResult, SetupSteps, CancellationToken, Task> action)
     {
         Option<bool> dryRun = new("--dry-run") { Description = "Run the checks and list the steps, but change nothing." };
+        Option<bool> json = new("--json") { Description = "Print the result as JSON, and the progress to standard error." };
         command.Options.Add(dryRun);
+        command.Options.Add(json);
         command.SetAction(async (parsed, cancellation) =>
         {
             SetupSteps steps = new(parsed.GetValue(dryRun));
-            int code = await ReportAsync(async () =>
-            {
-                await using FileStream? held = steps.IsDryRun ? null : await MachineStore.LockAsync("command", cancellation);
-                await action(parsed, steps, cancellation);
-            });
-            if (code != ExitCode.Done && steps._hasBegun)
+            TextWriter output = Console.Out;
+            Console.SetOut(parsed.GetValue(json) ? Console.Error : output);
+            int code = await ReportAsync(
+                async () =>
+                {
+                    await using FileStream? held = steps.IsDryRun ? null : await MachineStore.LockAsync("command", cancellation);
+                    await action(parsed, steps, cancellation);
+                },
+                error => steps.Result["error"] = error);
+            if (code != ExitCode.Done && steps is { IsDryRun: false, _steps.Count: > 0 })
             {
                 await Console.Error.WriteLineAsync("Run the same command again to continue.");
+            }
+
+            Console.SetOut(output);
+            if (parsed.GetValue(json))
+            {
+                steps.Result["succeeded"] = code == ExitCode.Done;
+                steps.Result["dryRun"] = steps.IsDryRun;
+                steps.Result["steps"] = JsonOutput.Array(steps._steps);
+                await output.WriteLineAsync(JsonOutput.Text(steps.Result));
             }
 
             return code;
@@ -33,7 +53,7 @@ internal sealed class SetupSteps(bool isDryRun)
     }
 
     /// <summary>Runs an action that needs root, and turns its failure into a message and an exit status.</summary>
-    public static async Task<int> ReportAsync(Func<Task> action)
+    public static async Task<int> ReportAsync(Func<Task> action, Action<string>? onFailure = null)
     {
         try
         {
@@ -42,7 +62,9 @@ internal sealed class SetupSteps(bool isDryRun)
         }
         catch (Exception failure) when (SetupException.IsExpected(failure) || failure is OperationCanceledException)
         {
-            await Console.Error.WriteLineAsync($"quorate: {(SetupException.IsExpected(failure) ? failure.Message : "interrupted")}");
+            string error = SetupException.IsExpected(failure) ? failure.Message : "interrupted";
+            onFailure?.Invoke(error);
+            await Console.Error.WriteLineAsync($"quorate: {error}");
             return ExitCode.Refused;
         }
     }
@@ -52,7 +74,7 @@ internal sealed class SetupSteps(bool isDryRun)
     public Task RunAsync(string description, Func<Task> step)
     {
         Console.WriteLine(isDryRun ? $"would {description}" : $"- {description}");
-        _hasBegun = !isDryRun;
+        _steps.Add(description);
         return isDryRun ? Task.CompletedTask : step();
     }
 }

@@ -108,6 +108,7 @@ internal static class CommandLine
             HelpName = "FILE",
             Recursive = true,
         };
+        args = ApplyCommand.WithDefaultWait(args);
         RootCommand root = Build(args, tokenFile, admin);
         // A service may be called "@web": arguments are taken as they are, never as the name of a file of arguments.
         ParseResult parsed = root.Parse(args.Length == 0 ? ["--help"] : args, new ParserConfiguration { ResponseFileTokenReplacer = null });

@@ -397,6 +397,9 @@ public enum CatalogueMessage
     /// <summary>#1065: Two services hold the same thing, or one within the other.</summary>
     HoldingShared = 1065,
 
+    /// <summary>#1066: A name is too long or contains a control character.</summary>
+    NameUnusable = 1066,
+
     /// <summary>#1080: A device in an unfence section cannot be used as written.</summary>
     UnfenceInvalid = 1080,
 

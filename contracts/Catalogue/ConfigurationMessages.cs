@@ -277,6 +277,12 @@ internal static class ConfigurationMessages
             "Give each service its own, or merge the services. Services that share a device, an address or a guest never start "
             + "on different nodes."),
 
+        new(CatalogueMessage.NameUnusable, Warning, Configuration,
+            "a name is too long or contains a control character", [],
+            "A name has at most 255 characters, a node name 128, and no control characters. A new name that breaks this rule is an "
+            + "error. One that is already active still loads, but commands cannot address it.",
+            "Rename it with `quorate config edit`. The limit for a service includes its type, as in service:web."),
+
         new(CatalogueMessage.HeuristicUnusable, Warning, Configuration,
             "a quorumd heuristic cannot work as configured", [],
             "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",

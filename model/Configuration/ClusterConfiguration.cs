@@ -41,6 +41,9 @@ public sealed record ClusterConfiguration
     /// <summary>Every resource once: the shared ones in document order, then the inline ones in the order the trees were built.</summary>
     public ImmutableArray<ResourceDefinition> Resources { get; init; } = [];
 
+    /// <summary>The names that are too long or contain control characters.</summary>
+    public ImmutableArray<UnusableName> UnusableNames { get; init; } = [];
+
     /// <summary>The configuration without the services of unknown type, which have no resources to list or compare.</summary>
     public ClusterConfiguration WithoutPlaceholders() => this with { Services = Services.RemoveAll(service => service.IsPlaceholder) };
 

@@ -15,7 +15,7 @@ namespace Quorate.Model.Configuration;
 /// </remarks>
 public static class ClusterConfigurationReader
 {
-    /// <summary>A longer text is refused: 2,000 services need a fiftieth of this.</summary>
+    /// <summary>The bound of the parser, also for stored texts. New ones have <see cref="ConfigurationLimits.TextLengthMax"/>.</summary>
     public const int CharactersMax = 64 * 1024 * 1024;
 
     /// <summary>Reads one configuration: as much as is sound, with every finding at once.</summary>
@@ -40,6 +40,13 @@ public static class ClusterConfigurationReader
         }
 
         ClusterConfiguration configuration = Read(root, Digest(text), types, problems);
+        configuration = configuration with { UnusableNames = [.. UnusableName.In(root, configuration)] };
+        // An invalid character in any attribute already has a warning.
+        foreach (UnusableName name in configuration.UnusableNames.Where(name => !name.Name.Contains('\uFFFD')))
+        {
+            problems.Add(ConfigSeverity.Warning, ProblemCode.UnusableName, name.Line, name.Text);
+        }
+
         SharedHoldingCheck.Check(configuration, problems);
         var ineffective = problems.InLineOrder().ToLookup(problem => problem.Code == ProblemCode.IneffectiveAttribute);
         return new(configuration, [.. ineffective[false]])

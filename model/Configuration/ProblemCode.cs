@@ -65,6 +65,7 @@ public static class ProblemCode
     public const string IneffectiveAttribute = "Q1063";
     public const string BadValue = "Q1064";
     public const string SharedHolding = "Q1065";
+    public const string UnusableName = "Q1066";
     public const string HeuristicUnusable = "Q1085";
 
     public const string ResourceNotInstalled = "Q1090";

@@ -8,6 +8,9 @@ namespace Quorate.Model.Editing;
 /// <summary>Finds the problems that an edit introduces, so that old warnings do not block unrelated edits.</summary>
 public static class EditFindings
 {
+    /// <summary>The reason of a strict apply that was refused.</summary>
+    public const string StrictRefusal = "the configuration has warnings and was not applied; correct them, or omit --strict";
+
     /// <summary>The OCF agents of the resources that are new or changed.</summary>
     public static IEnumerable<string> ChangedAgents(ConfigurationResult before, ConfigurationResult after)
     {
@@ -20,11 +23,15 @@ public static class EditFindings
     public static IEnumerable<ConfigProblem> Between(ConfigurationResult before, ConfigurationResult after, IReadOnlyList<AgentView> agents)
     {
         HashSet<string> known = [.. All(before, agents).Select(WithoutLines)];
-        return All(after, agents).Where(problem => problem.Severity == ConfigSeverity.Error || !known.Contains(WithoutLines(problem)));
+        return All(UnusableName.RefuseNew(after, before.Configuration), agents)
+            .Where(problem => problem.Severity == ConfigSeverity.Error || !known.Contains(WithoutLines(problem)));
     }
 
     /// <summary>True for a warning about the whole cluster, which can first appear when a correct service is added.</summary>
     public static bool IsAdvice(ConfigProblem problem) => problem.Code is ProblemCode.NoFenceDevice or ProblemCode.TwoNodesNeedEachOther;
+
+    /// <summary>True for a finding that refuses a strict apply: all but advice, and a node that did not respond.</summary>
+    public static bool RefusesStrictly(ConfigProblem problem) => !IsAdvice(problem) && problem.Code != ProblemCode.ResourceNotChecked;
 
     private static string WithoutLines(ConfigProblem problem) =>
         string.Concat(problem.Text.Split("line ").SelectMany(part => part.SkipWhile(char.IsAsciiDigit)));

@@ -64,7 +64,8 @@ internal static class ArbiterCommand
 
             TimeSpan? wait = waiting.Wait(parsed);
             AcceptArbiter request = new() { Era = era, RequestId = waiting.RequestId(parsed) };
-            return Outcome.Of("arbiter accept", await api.AcceptArbiterAsync(request, wait, cancellation), wait).Print();
+            CommandReply reply = await api.AcceptArbiterAsync(request, wait, cancellation);
+            return Outcome.Of("arbiter accept", reply, wait).Print(waiting.IsJson(parsed));
         });
         return accept;
     }

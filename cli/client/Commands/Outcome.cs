@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
@@ -11,6 +12,9 @@ namespace Quorate.Cli.Commands;
 /// <param name="Lines">What to print: the outcome first, then every reason.</param>
 internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
 {
+    /// <summary>The response that it was read from.</summary>
+    public CommandReply Reply { get; init; } = new();
+
     /// <summary>Reads an answer.</summary>
     /// <param name="what">What was asked, such as <c>enable service:web</c>.</param>
     /// <param name="reply">What came back.</param>
@@ -19,6 +23,26 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
     /// "Already running" counts as done, as clusvcadm(8) had it: what was wanted is so. "Done with a warning" does too.
     /// </remarks>
     public static Outcome Of(string what, CommandReply reply, TimeSpan? wait)
+    {
+        Outcome outcome = OfResult(what, reply, wait) with { Reply = reply };
+        return reply.Ignored is { Count: > 0 } ignored
+            ? outcome with { Lines = [.. outcome.Lines, $"  warning: the scheduler ignored {string.Join(", ", ignored)}"] }
+            : outcome;
+    }
+
+    /// <summary>Prints the response as JSON, or else as <see cref="Print()"/> does, and returns the exit status.</summary>
+    public int Print(bool asJson)
+    {
+        if (!asJson)
+        {
+            return Print();
+        }
+
+        Console.WriteLine(JsonSerializer.Serialize(Reply, ApiJson.Default.CommandReply));
+        return ExitCode;
+    }
+
+    private static Outcome OfResult(string what, CommandReply reply, TimeSpan? wait)
     {
         if (reply.Result is not { } result)
         {

@@ -83,7 +83,7 @@ internal static class ServiceCommands
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
-            return Outcome.Of($"{(asked == "stop-hold" ? "stop --hold" : asked)} {name}", reply, wait).Print();
+            return Outcome.Of($"{(asked == "stop-hold" ? "stop --hold" : asked)} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
         return command;
     }

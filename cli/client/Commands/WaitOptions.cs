@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Quorate.Cli.Display;
 
 namespace Quorate.Cli.Commands;
 
-/// <summary>How long a command waits for its outcome, and the key that makes it safe to repeat.</summary>
+/// <summary>How long a command waits for its outcome, how it prints it, and the key that makes it safe to repeat.</summary>
 internal sealed class WaitOptions
 {
     private const int WaitSecondsDefault = 60;
@@ -26,13 +27,18 @@ internal sealed class WaitOptions
         HelpName = "ID",
     };
 
-    /// <summary>Adds the three options to a command.</summary>
+    private readonly Option<bool> _json = JsonOutput.Option();
+
+    /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
         command.Options.Add(_wait);
         command.Options.Add(_noWait);
         command.Options.Add(_requestId);
+        command.Options.Add(_json);
     }
+
+    public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
 
     /// <summary>The time to wait; null for none.</summary>
     public TimeSpan? Wait(ParseResult parsed) => parsed.GetValue(_noWait) ? null : TimeSpan.FromSeconds(parsed.GetValue(_wait));

@@ -19,7 +19,8 @@ internal static class ConfigCommand
     /// <summary>Makes the command with its subcommands.</summary>
     public static Command Create() => new("config", "Show, edit, compare, apply or roll back the configuration.")
     {
-        LiveConfiguration.Apply(), LiveConfiguration.Show(), LiveConfiguration.History(), Diff(), EditorCommand.Create(), RollbackCommand.Create(),
+        ApplyCommand.Create(), LiveConfiguration.Show(), LiveConfiguration.History(), Diff(), EditorCommand.Create(),
+        RollbackCommand.Create(),
     };
 
     /// <summary>Compares two files and prints what lies between them.</summary>

@@ -2,72 +2,13 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Quorate.Cli.Api;
-using Quorate.Cli.Commands;
-using Quorate.Cli.Files;
-using Quorate.Cli.Validate;
-using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
-using Quorate.Model.Configuration;
-using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Config;
 
-/// <summary>The configuration of a running cluster: apply, show, history.</summary>
+/// <summary>The configuration of a running cluster: show and history.</summary>
 internal static class LiveConfiguration
 {
-    /// <summary><c>quorate config apply FILE</c>.</summary>
-    public static Command Apply()
-    {
-        Argument<string> file = new("FILE")
-        {
-            Description = "The new cluster.conf. Its config_version must be higher than the active one.",
-        };
-        Option<string?> requestId = new("--request-id")
-        {
-            Description = "Idempotency key: a repeated request with the same key runs only once.",
-        };
-        Option<bool> force = new("--force") { Description = "Do not check added and changed resources on the nodes." };
-        Option<bool> json = Json("the result");
-        Command apply = new("apply",
-            "Validate and apply a cluster.conf. Services may restart or move; preview with quorate config diff FILE.")
-        {
-            file, requestId, force, json,
-        };
-        apply.SetAction(async (parsed, cancellation) =>
-        {
-            string path = parsed.GetRequiredValue(file);
-            if (ConfigurationFile.ReadText(path, Console.Error) is not { } text)
-            {
-                return ExitCode.Refused;
-            }
-
-            // The scheduler reports all other findings, but it may run where no agents are installed.
-            ConfigurationResult read = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
-            foreach (ConfigProblem problem in await new InstalledAgents().CheckAsync(read, cancellation))
-            {
-                await Console.Error.WriteLineAsync(ConfigurationFile.Format(path, problem));
-            }
-
-            using ClusterApi api = ClusterApi.FromEnvironment();
-            ApplyConfiguration request = new()
-            {
-                RequestId = parsed.GetValue(requestId) ?? Guid.NewGuid().ToString("N"),
-                Text = text,
-                IsForced = parsed.GetValue(force),
-            };
-            CommandReply reply = await api.ApplyConfigurationAsync(request, cancellation);
-            Outcome outcome = Outcome.Of($"config apply {path}", reply, wait: null);
-            if (!parsed.GetValue(json))
-            {
-                return outcome.Print();
-            }
-
-            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(reply, ApiJson.Default.CommandReply));
-            return outcome.ExitCode;
-        });
-        return apply;
-    }
-
     /// <summary><c>quorate config show</c>.</summary>
     public static Command Show()
     {

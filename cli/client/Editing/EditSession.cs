@@ -24,7 +24,8 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
     /// <summary>The file that the operator edits; null if line numbers would refer to a text that nobody sees.</summary>
     public string? EditedFile { get; init; }
 
-    public int Refuse(string reason, ResultCode code = ResultCode.Invalid) => Report(new() { Code = (int)code, Reasons = [reason] });
+    public int Refuse(string reason, ResultCode code = ResultCode.Invalid) =>
+        Report(new() { Code = (int)code, Reasons = [reason], Changed = false });
 
     /// <summary>True once another version is active, after which no retry of this edit can succeed.</summary>
     public async Task<bool> IsOutdatedAsync(CancellationToken cancellation) =>
@@ -34,11 +35,17 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
     {
         if (!IsDryRun && ConfigurationVersion.IsOnlyDifference(Text, edited))
         {
-            return Report(new() { Code = 0, Reasons = [$"No change: version {Version} remains active."] });
+            string reason = $"No change: version {Version} remains active.";
+            return Report(new() { Code = 0, Reasons = [reason], Changed = false, Version = Version, OldVersion = Version });
         }
 
         // Numbered here as well, because a scheduler of release 0.1.0 ignores the base version.
         edited = ConfigurationVersion.Set(edited, Version + 1L);
+        if (edited.Length > ConfigurationLimits.TextLengthMax)
+        {
+            return Refuse(ConfigurationLimits.TooLarge);
+        }
+
         ConfigurationResult before = ClusterConfigurationReader.Read(Text, ResourceTypeCatalog.BuiltIn);
         ConfigurationResult after = ClusterConfigurationReader.Read(edited, ResourceTypeCatalog.BuiltIn);
         if (await CheckAsync(before, after, cancellation) is { } refusal)

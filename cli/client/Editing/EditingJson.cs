@@ -8,5 +8,6 @@ namespace Quorate.Cli.Editing;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, WriteIndented = true)]
 [JsonSerializable(typeof(ConfigurationEditRequest))]
 [JsonSerializable(typeof(ConfigurationPreview))]
+[JsonSerializable(typeof(RolloutView))]
 [JsonSerializable(typeof(AgentsView))]
 internal sealed partial class EditingJson : JsonSerializerContext;

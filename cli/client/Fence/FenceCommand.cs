@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
@@ -54,18 +55,25 @@ internal static class FenceCommand
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(order(api, name, request, wait, cancellation), $"fencing {name}");
-            return Outcome.Of($"{words} {name}", reply, wait).Print();
+            return Outcome.Of($"{words} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
     }
 
     private static Command Log()
     {
         Argument<string?> node = new("NODE") { Description = "Show only attempts to fence this node.", Arity = ArgumentArity.ZeroOrOne };
-        Command log = new("log", "Show fence agent calls and their results.") { node };
+        Option<bool> json = JsonOutput.Option();
+        Command log = new("log", "Show fence agent calls and their results.") { node, json };
         log.SetAction(async (parsed, cancellation) =>
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
             IReadOnlyList<FenceAttempted> attempts = await api.GetFencingAsync(parsed.GetValue(node), cancellation);
+            if (parsed.GetValue(json))
+            {
+                await Console.Out.WriteLineAsync(JsonSerializer.Serialize(attempts, ApiJson.Default.IReadOnlyListFenceAttempted));
+                return ExitCode.Done;
+            }
+
             foreach (FenceAttempted attempt in attempts)
             {
                 await Console.Out.WriteLineAsync(FenceLog.Line(attempt));

@@ -8,17 +8,20 @@ namespace Quorate.Cli.Files;
 /// <summary>Reads a configuration from a file: the one way for every command, so that all of them say the same about a bad one.</summary>
 internal static class ConfigurationFile
 {
+    /// <summary>The longest text in UTF-32, with a byte order mark.</summary>
+    private const int BytesMax = 4 * (ConfigurationLimits.TextLengthMax + 1);
+
     /// <summary>Reads and resolves one file.</summary>
-    /// <param name="path">The file; it may be a pipe.</param>
+    /// <param name="path">The file; it may be a pipe, or <c>-</c> for standard input.</param>
     /// <param name="types">The resource types it may use.</param>
-    /// <param name="error">Gets one line when the file cannot be read, or is larger than <see cref="ClusterConfigurationReader.CharactersMax"/> bytes.</param>
+    /// <param name="error">Gets one line when the file cannot be read, or exceeds <see cref="ConfigurationLimits"/>.</param>
     /// <param name="result">What was read, with its findings; they are not printed here.</param>
     /// <returns>False when it cannot be read.</returns>
     public static bool TryRead(string path, ResourceTypeCatalog types, TextWriter error, [NotNullWhen(true)] out ConfigurationResult? result)
     {
         try
         {
-            result = ConfigurationText.Decode(ReadBytes(path), out string text) is { } problem
+            result = Decode(path, out string text) is { } problem
                 ? new(null, [problem])
                 : ClusterConfigurationReader.Read(text, types);
             return true;
@@ -36,7 +39,7 @@ internal static class ConfigurationFile
     {
         try
         {
-            if (ConfigurationText.Decode(ReadBytes(path), out string text) is not { } problem)
+            if (Decode(path, out string text) is not { } problem)
             {
                 return text;
             }
@@ -76,24 +79,31 @@ internal static class ConfigurationFile
         return string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
     }
 
+    private static ConfigProblem? Decode(string path, out string text)
+    {
+        ConfigProblem? problem = ConfigurationText.Decode(ReadBytes(path), out text);
+        return text.Length > ConfigurationLimits.TextLengthMax ? throw new IOException(ConfigurationLimits.TooLarge) : problem;
+    }
+
     // Read to a bound rather than by its length: a device or a pipe has none.
     private static byte[] ReadBytes(string path)
     {
-        if (Directory.Exists(path))
+        if (path != "-" && Directory.Exists(path))
         {
             throw new IOException("it is a directory");
         }
 
-        using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        using Stream file =
+            path == "-" ? Console.OpenStandardInput() : new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         using MemoryStream content = new();
         byte[] buffer = new byte[64 * 1024];
         int read;
         while ((read = file.Read(buffer)) > 0)
         {
             content.Write(buffer, 0, read);
-            if (content.Length > ClusterConfigurationReader.CharactersMax)
+            if (content.Length > BytesMax)
             {
-                throw new IOException($"it is larger than {ClusterConfigurationReader.CharactersMax / (1024 * 1024)} MiB");
+                throw new IOException(ConfigurationLimits.TooLarge);
             }
         }
 

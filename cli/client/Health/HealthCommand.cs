@@ -28,8 +28,12 @@ internal static class HealthCommand
             HelpName = "http://HOST:PORT",
             Arity = ArgumentArity.ZeroOrOne,
         };
+        Option<bool> json = Display.JsonOutput.Option();
         Command health = new("health",
-            "Check whether a daemon (quorum, scheduler, executor, rmtab) is ready. Exit: 0 ready, 1 not ready, 3 no response.") { address };
+            "Check whether a daemon (quorum, scheduler, executor, rmtab) is ready. Exit: 0 ready, 1 not ready, 3 no response.")
+        {
+            address, json,
+        };
         health.Validators.Add(typed =>
         {
             if (typed.GetValue(address) is { } given && !IsAddress(given))
@@ -38,13 +42,14 @@ internal static class HealthCommand
                     + "for the health of a service, run quorate wait SERVICE --timeout 0");
             }
         });
-        health.SetAction((parsed, cancellation) => AskAsync(parsed.GetValue(address) ?? AddressDefault, cancellation));
+        health.SetAction((parsed, cancellation) =>
+            AskAsync(parsed.GetValue(address) ?? AddressDefault, parsed.GetValue(json), cancellation));
         return health;
     }
 
     private static bool IsAddress(string text) => Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https";
 
-    private static async Task<int> AskAsync(string address, CancellationToken cancellation)
+    private static async Task<int> AskAsync(string address, bool asJson, CancellationToken cancellation)
     {
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false }) { Timeout = AnswerTimeout };
         try
@@ -55,7 +60,9 @@ internal static class HealthCommand
                 throw new NoAnswerException($"{address} returned HTTP {(int)response.StatusCode}; check that it is a Quorate daemon");
             }
 
-            await Console.Out.WriteLineAsync(TextOf(await response.Content.ReadAsStringAsync(cancellation)));
+            string body = await response.Content.ReadAsStringAsync(cancellation);
+            string text = TextOf(body);
+            await Console.Out.WriteLineAsync(asJson ? body : text);
             return response.IsSuccessStatusCode ? ExitCode.Done : ExitCode.Refused;
         }
         catch (HttpRequestException unreachable)

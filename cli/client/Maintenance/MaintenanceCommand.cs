@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
@@ -20,9 +19,8 @@ internal static class MaintenanceCommand
 
     private static Command Switch(string word, string description)
     {
-        Option<bool> json = new("--json") { Description = "Print the result as JSON." };
         WaitOptions waiting = new();
-        Command command = new(word, description) { json };
+        Command command = new(word, description);
         waiting.AddTo(command);
         command.SetAction(async (parsed, cancellation) =>
         {
@@ -31,14 +29,7 @@ internal static class MaintenanceCommand
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(
                 api.SetMaintenanceAsync(word == "on", request, wait, cancellation), "waiting for all nodes to confirm");
-            Outcome outcome = Outcome.Of($"maintenance {word}", reply, wait);
-            if (!parsed.GetValue(json))
-            {
-                return outcome.Print();
-            }
-
-            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(reply, ApiJson.Default.CommandReply));
-            return outcome.ExitCode;
+            return Outcome.Of($"maintenance {word}", reply, wait).Print(waiting.IsJson(parsed));
         });
         return command;
     }

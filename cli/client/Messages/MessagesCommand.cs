@@ -38,7 +38,8 @@ internal static partial class MessagesCommand
     public static Command Explain()
     {
         Argument<string> number = new("NUMBER") { Description = "The number after '#', such as 33 or '#33'." };
-        Command explain = new("explain", "Show the cause and remedy of a numbered message.") { number };
+        Option<bool> json = new("--json") { Description = "Print the entries of quorate messages --json that have this number." };
+        Command explain = new("explain", "Show the cause and remedy of a numbered message.") { number, json };
         explain.SetAction(async (parsed, cancellation) =>
         {
             string typed = parsed.GetRequiredValue(number);
@@ -46,6 +47,12 @@ internal static partial class MessagesCommand
             {
                 await Console.Error.WriteLineAsync($"quorate: {Unknown(typed)}");
                 return ExitCode.Refused;
+            }
+
+            if (parsed.GetValue(json))
+            {
+                await Console.Out.WriteLineAsync(Json(found));
+                return ExitCode.Done;
             }
 
             await Console.Out.WriteLineAsync(string.Join(Environment.NewLine + Environment.NewLine, found.Select(message => Text(message, Columns()))));

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
@@ -61,35 +63,48 @@ internal static class DrainCommands
             ClusterView? before = isOn && wait is not null ? await api.GetClusterAsync(cancellation) : null;
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
-            return isOn && wait is { } patience && reply.Result == ResultCode.Success
-                ? await UntilEmptyAsync(api, name, before, outcome, began, patience, cancellation)
-                : outcome.Print();
+            bool isJson = waiting.IsJson(parsed);
+            if (!isOn || wait is not { } patience || reply.Result != ResultCode.Success)
+            {
+                return outcome.Print(isJson);
+            }
+
+            if (!isJson)
+            {
+                outcome.Print();
+            }
+
+            ClusterView cluster = await UntilEmptyAsync(api, name, before, began, patience, cancellation);
+            (int code, string text) = ResultOf(cluster, name);
+            await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
+                .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, cluster, name) : text);
+            return code;
         });
         return command;
     }
 
-    private static async Task<int> UntilEmptyAsync(
-        ClusterApi api, NodeName node, ClusterView? before, Outcome accepted, long began, TimeSpan patience, CancellationToken cancellation)
+    private static (int Code, string Text) ResultOf(ClusterView cluster, NodeName node) => (On(cluster, node), HeldOn(cluster, node)) switch
     {
-        accepted.Print();
+        ({ Count: > 0 } left, _) =>
+            (StuckOn(cluster, node, before: null).Count > 0 ? ExitCode.Refused : ExitCode.NoAnswer, $"still on {node}: {Named(left)}"),
+        (_, { Count: > 0 } held) => (ExitCode.Refused, $"may still run on {node}: {Named(held)}; stop it there manually, then run "
+            + $"quorate disable SERVICE (or disable SERVICE --confirm-stopped {node})"),
+        _ => (ExitCode.Done, $"{node} runs no services"),
+    };
+
+    /// <summary>The response, with the services that run or may still run on the node in <c>remaining</c>.</summary>
+    private static string Json(CommandReply reply, ClusterView cluster, NodeName node)
+    {
+        JsonNode result = JsonSerializer.SerializeToNode(reply, ApiJson.Default.CommandReply) ?? new JsonObject();
+        result["remaining"] = JsonOutput.Array(On(cluster, node).Concat(HeldOn(cluster, node)).Select(service => service.Name.Value));
+        return JsonOutput.Text(result);
+    }
+
+    private static async Task<ClusterView> UntilEmptyAsync(
+        ClusterApi api, NodeName node, ClusterView? before, long began, TimeSpan patience, CancellationToken cancellation)
+    {
         IReadOnlyList<ServiceView> left = [];
-        ClusterView cluster = await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
-        if (left.Count > 0)
-        {
-            await Console.Error.WriteLineAsync($"still on {node}: {Named(left)}");
-            return StuckOn(cluster, node, before: null).Count > 0 ? ExitCode.Refused : ExitCode.NoAnswer;
-        }
-
-        if (HeldOn(cluster, node) is { Count: > 0 } held)
-        {
-            await Console.Error.WriteLineAsync(
-                $"may still run on {node}: {Named(held)}; stop it there manually, then run quorate disable "
-                + $"SERVICE (or disable SERVICE --confirm-stopped {node})");
-            return ExitCode.Refused;
-        }
-
-        await Console.Out.WriteLineAsync($"{node} runs no services");
-        return ExitCode.Done;
+        return await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
 
         async Task<ClusterView> PollAsync()
         {

@@ -24,7 +24,7 @@ internal static class LockCommands
             TimeSpan? wait = waiting.Wait(parsed);
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed) };
             using ClusterApi api = ClusterApi.FromEnvironment();
-            return Outcome.Of(word, await api.SetLockAsync(isOn, request, wait, cancellation), wait).Print();
+            return Outcome.Of(word, await api.SetLockAsync(isOn, request, wait, cancellation), wait).Print(waiting.IsJson(parsed));
         });
         return command;
     }

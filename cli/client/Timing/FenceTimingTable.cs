@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorate.Cli.Display;
 using Quorate.Hosting.Fencing;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
@@ -8,15 +10,10 @@ namespace Quorate.Cli.Timing;
 /// <summary>The part of <c>quorate timing</c> that shows how long each fence device may take.</summary>
 internal static class FenceTimingTable
 {
-    public static async Task PrintAsync(
-        ClusterConfiguration configuration, IReadOnlyList<string> directories, TimeSpan baseLimit, TextWriter output,
-        CancellationToken cancellation)
+    public static async Task<List<Row>> ReadAsync(
+        ClusterConfiguration configuration, IReadOnlyList<string> directories, TimeSpan baseLimit, CancellationToken cancellation)
     {
-        if (configuration.Nodes.Any(node => node.HasFenceDevice))
-        {
-            await output.WriteLineAsync("At worst, to switch a fence device off (delay, fence timeout and the agent's own timeouts)");
-        }
-
+        List<Row> rows = [];
         FenceMetadataSource source = new(new FenceAgentRunner(directories));
         foreach (ClusterNode node in configuration.Nodes)
         {
@@ -26,12 +23,42 @@ internal static class FenceTimingTable
                 FenceMetadata metadata = FenceMetadata.From(await source.ReadAsync(configured.Agent, cancellation));
                 FenceDevice device = FenceClassifier.Classify(configured, metadata);
                 TimeSpan total = device.Delay + FenceTimeouts.Of(device, "off", baseLimit);
-                string note = metadata.IsDeclared ? "" : $"; defaults of {device.Agent} not included: no metadata on this machine";
-                await output.WriteLineAsync(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{total.TotalMilliseconds,9:0} ms  {node.Name}, method {method}, device {device.Name} "
-                    + $"(delay {device.Delay.TotalSeconds} s){note}"));
+                rows.Add(new Row(node.Name.Value, method, device, total, metadata.IsDeclared));
             }
         }
+
+        return rows;
     }
+
+    public static async Task PrintAsync(
+        ClusterConfiguration configuration, IReadOnlyList<string> directories, TimeSpan baseLimit, TextWriter output,
+        CancellationToken cancellation)
+    {
+        if (configuration.Nodes.Any(node => node.HasFenceDevice))
+        {
+            await output.WriteLineAsync("At worst, to switch a fence device off (delay, fence timeout and the agent's own timeouts)");
+        }
+
+        foreach (Row row in await ReadAsync(configuration, directories, baseLimit, cancellation))
+        {
+            string note = row.HasMetadata ? "" : $"; defaults of {row.Device.Agent} not included: no metadata on this machine";
+            await output.WriteLineAsync(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{row.Total.TotalMilliseconds,9:0} ms  {row.Node}, method {row.Method}, device {row.Device.Name} "
+                + $"(delay {row.Device.Delay.TotalSeconds} s){note}"));
+        }
+    }
+
+    public static JsonArray Json(IEnumerable<Row> rows) => JsonOutput.Array(rows.Select(row => new JsonObject
+    {
+        ["node"] = row.Node,
+        ["method"] = row.Method,
+        ["device"] = row.Device.Name,
+        ["delayMilliseconds"] = (long)row.Device.Delay.TotalMilliseconds,
+        ["totalMilliseconds"] = (long)row.Total.TotalMilliseconds,
+        ["hasMetadata"] = row.HasMetadata,
+    }));
+
+    /// <summary>The longest time to switch one device off.</summary>
+    internal sealed record Row(string Node, string Method, FenceDevice Device, TimeSpan Total, bool HasMetadata);
 }

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json.Nodes;
 
+using Quorate.Cli.Display;
 using Quorate.Cli.Files;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
@@ -32,21 +34,36 @@ internal static class TimingCommand
             Description = "The nodes' watchdog timeout, in seconds. Default: no watchdog.",
             HelpName = "S",
         };
-        Command command = new("timing", "Show the cluster's timeouts and worst-case failover times.") { file, ttl, stopDeadline, watchdog };
+        Option<bool> json = JsonOutput.Option();
+        Command command = new("timing", "Show the cluster's timeouts and worst-case failover times.")
+        {
+            file, ttl, stopDeadline, watchdog, json,
+        };
         FenceTimingOptions fencing = new(command);
         command.SetAction(async (parsed, cancellation) =>
         {
             ClusterConfiguration? configuration =
                 ConfigurationFile.ReadUsable(parsed.GetRequiredValue(file), ResourceTypeCatalog.BuiltIn, Console.Error);
-            int code = Show(
-                configuration, parsed.GetValue(ttl), Console.Out, Console.Error, parsed.GetValue(stopDeadline), parsed.GetValue(watchdog));
-            if (code == ExitCode.Done && configuration is not null)
+            TextWriter output = parsed.GetValue(json) ? TextWriter.Null : Console.Out;
+            if (configuration is null || Show(configuration, parsed.GetValue(ttl), output, Console.Error,
+                parsed.GetValue(stopDeadline), parsed.GetValue(watchdog)) is not { } times)
             {
-                await FenceTimingTable.PrintAsync(
-                    configuration, fencing.Directories(parsed), fencing.Timeout(parsed), Console.Out, cancellation);
+                return ExitCode.Refused;
             }
 
-            return code;
+            if (parsed.GetValue(json))
+            {
+                times["fenceDevices"] = FenceTimingTable.Json(
+                    await FenceTimingTable.ReadAsync(configuration, fencing.Directories(parsed), fencing.Timeout(parsed), cancellation));
+                await Console.Out.WriteLineAsync(JsonOutput.Text(times));
+            }
+            else
+            {
+                await FenceTimingTable.PrintAsync(
+                    configuration, fencing.Directories(parsed), fencing.Timeout(parsed), output, cancellation);
+            }
+
+            return ExitCode.Done;
         });
         return command;
     }
@@ -54,16 +71,13 @@ internal static class TimingCommand
     /// <summary>Prints the times, or every contradiction.</summary>
     /// <returns>The exit code: refused when the times contradict each other or the file cannot be used.</returns>
     public static int Run(string file, int? ttl, TextWriter output, TextWriter error, int? stopDeadline = null, int? watchdogSeconds = null)
-        => Show(ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, error), ttl, output, error, stopDeadline, watchdogSeconds);
+        => ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, error) is { } configuration
+            && Show(configuration, ttl, output, error, stopDeadline, watchdogSeconds) is not null ? ExitCode.Done : ExitCode.Refused;
 
-    private static int Show(
-        ClusterConfiguration? configuration, int? ttl, TextWriter output, TextWriter error, int? stopDeadline, int? watchdogSeconds)
+    /// <summary>Prints the times and returns them; null if they contradict each other.</summary>
+    private static JsonObject? Show(
+        ClusterConfiguration configuration, int? ttl, TextWriter output, TextWriter error, int? stopDeadline, int? watchdogSeconds)
     {
-        if (configuration is null)
-        {
-            return ExitCode.Refused;
-        }
-
         QuorumTiming timing = QuorumTiming.For(QuorumTiming.ChooseTtl(ttl, configuration.Quorum.Token));
         timing = timing with { StopDeadline = stopDeadline is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : QuorumTiming.GuardStopDeadline };
         TimeSpan watchdog = TimeSpan.FromSeconds(watchdogSeconds ?? 0);
@@ -74,76 +88,84 @@ internal static class TimingCommand
             error.WriteLine($"quorate: {problem}");
         }
 
-        if (!problems.IsEmpty)
-        {
-            return ExitCode.Refused;
-        }
-
-        Print(timing, watchdog, configuration, output);
-        return ExitCode.Done;
+        return problems.IsEmpty ? Print(timing, watchdog, configuration, output) : null;
     }
 
-    private static void Print(QuorumTiming timing, TimeSpan watchdog, ClusterConfiguration configuration, TextWriter output)
+    private static JsonObject Print(QuorumTiming timing, TimeSpan watchdog, ClusterConfiguration configuration, TextWriter output)
+    {
+        double drift = timing.Margin / (timing.Ttl + timing.StopDeadline + watchdog);
+        JsonObject times = new() { ["clockDriftLimit"] = drift };
+        bool hasDevices = configuration.Nodes.Any(node => node.HasFenceDevice);
+        output.WriteLine("Settings");
+        Line("ttl", "lease (ttl)", timing.Ttl);
+        Line("heartbeat", "heartbeat", timing.HeartbeatInterval);
+        Line("margin", "margin", timing.Margin);
+        Line("stopDeadline", "stop deadline", timing.StopDeadline);
+        if (watchdog > TimeSpan.Zero)
+        {
+            Line("watchdog", "watchdog", watchdog);
+        }
+
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{drift,9:0.0 %}     limit of clock rate drift between machines"));
+        Line("detectionInterval", "failure detection interval", timing.TickInterval);
+        Line("busGrace", "grace period for a bus outage", timing.BusGrace);
+        if (hasDevices)
+        {
+            Line("postFailDelay", "post_fail_delay", configuration.Fencing.PostFailDelay);
+            Line("postJoinDelay", "post_join_delay", configuration.Fencing.PostJoinDelay);
+        }
+
+        PrintWorstCases(timing, watchdog, configuration, output, Line);
+        return times;
+
+        void Line(string name, string what, TimeSpan time)
+        {
+            times[$"{name}Milliseconds"] = (long)Math.Round(time.TotalMilliseconds);
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds,9:0} ms  {what}"));
+        }
+    }
+
+    private static void PrintWorstCases(
+        QuorumTiming timing, TimeSpan watchdog, ClusterConfiguration configuration, TextWriter output,
+        Action<string, string, TimeSpan> line)
     {
         WorstCase worst = WorstCase.Of(timing, configuration.Fencing, watchdog);
         bool hasDevices = configuration.Nodes.Any(node => node.HasFenceDevice);
-        output.WriteLine("Settings");
-        Line("lease (ttl)", timing.Ttl);
-        Line("heartbeat", timing.HeartbeatInterval);
-        Line("margin", timing.Margin);
-        Line("stop deadline", timing.StopDeadline);
-        if (watchdog > TimeSpan.Zero)
-        {
-            Line("watchdog", watchdog);
-        }
-
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{timing.Margin / (timing.Ttl + timing.StopDeadline + watchdog),9:0.0 %}     limit of clock rate drift between machines"));
-        Line("failure detection interval", timing.TickInterval);
-        Line("grace period for a bus outage", timing.BusGrace);
-        if (hasDevices)
-        {
-            Line("post_fail_delay", configuration.Fencing.PostFailDelay);
-            Line("post_join_delay", configuration.Fencing.PostJoinDelay);
-        }
-
         output.WriteLine("At worst, after a node died");
-        Line("it is declared lost", worst.Lost);
+        line("lost", "it is declared lost", worst.Lost);
         // Where a node can be cut off, its guard alone is not believed (rule S7).
         bool timeFences = watchdog > TimeSpan.Zero || !configuration.Nodes.All(node => node.HasFenceDevice) || configuration.Nodes.IsEmpty;
         if (timeFences)
         {
             string which = hasDevices && watchdog == TimeSpan.Zero ? "without a fence device: " : "";
-            Line(
+            line("selfFenced",
                 $"{which}self-fencing by its guard {(watchdog > TimeSpan.Zero ? "or watchdog " : "")}is complete; "
                 + $"its services start elsewhere", worst.FencedByTime);
         }
 
         if (hasDevices)
         {
-            Line("its first fence agent runs; its services start elsewhere once fencing is confirmed", worst.FencingBegins);
-            Line(
+            line("fencingBegins",
+                "its first fence agent runs; its services start elsewhere once fencing is confirmed", worst.FencingBegins);
+            line("fencingBeginsAfterFailedCheck",
                 "the same if the device has failed the last check of every replica",
                 worst.FencingBegins + FenceDeferral.DelayAfterFailure(timing) + timing.TickInterval);
         }
 
         output.WriteLine("At worst, after a node lost its network connection");
-        Line("it begins to stop its services", worst.StopBegins);
+        line("stopBegins", "it begins to stop its services", worst.StopBegins);
         output.WriteLine("At worst, after the database returns, for a node that failed during the outage (failsafe)");
         TimeSpan delay = WorstCase.DelayAfterOutage(timing);
         if (timeFences)
         {
-            Line("takeover by self-fencing: its services start elsewhere", worst.FencedByTime + delay);
+            line("selfFencedAfterOutage", "takeover by self-fencing: its services start elsewhere", worst.FencedByTime + delay);
         }
 
         if (hasDevices)
         {
             // post_join_delay counts again, like every wait that an outage interrupts.
             TimeSpan begins = new[] { worst.FencingBegins, configuration.Fencing.PostJoinDelay }.Max();
-            Line("takeover by fence device: fencing begins", begins + delay);
+            line("fencingBeginsAfterOutage", "takeover by fence device: fencing begins", begins + delay);
         }
-
-        void Line(string what, TimeSpan time) => output.WriteLine(
-            string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds,9:0} ms  {what}"));
     }
 }

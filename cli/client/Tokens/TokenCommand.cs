@@ -1,5 +1,7 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 
+using Quorate.Cli.Display;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
 
@@ -33,7 +35,11 @@ internal static class TokenCommand
             HelpName = "FILE",
             DefaultValueFactory = _ => FileDefault,
         };
-        Command make = new("new", "Create and print a token. Only its hash is stored, so it cannot be shown again.") { role, name, file };
+        Option<bool> json = JsonOutput.Option();
+        Command make = new("new", "Create and print a token. Only its hash is stored, so it cannot be shown again.")
+        {
+            role, name, file, json,
+        };
         make.Validators.Add(typed =>
         {
             if (typed.GetValue(role) is { } typedRole && !ApiRole.All.Contains(typedRole))
@@ -46,12 +52,13 @@ internal static class TokenCommand
                 typed.AddError("--name takes 1 to 64 letters, digits and - _ . @");
             }
         });
-        make.SetAction((parsed, cancellation) =>
-            MakeAsync(parsed.GetRequiredValue(role), parsed.GetRequiredValue(name), parsed.GetRequiredValue(file), cancellation));
+        make.SetAction((parsed, cancellation) => MakeAsync(
+            parsed.GetRequiredValue(role), parsed.GetRequiredValue(name), parsed.GetRequiredValue(file), parsed.GetValue(json),
+            cancellation));
         return make;
     }
 
-    private static async Task<int> MakeAsync(string role, string name, string file, CancellationToken cancellation)
+    private static async Task<int> MakeAsync(string role, string name, string file, bool asJson, CancellationToken cancellation)
     {
         string secret = AccessToken.NewSecret();
         AccessToken token = new(role, name, AccessToken.HashOf(secret));
@@ -74,7 +81,8 @@ internal static class TokenCommand
             return ExitCode.Refused;
         }
 
-        await Console.Out.WriteLineAsync(secret);
+        await Console.Out.WriteLineAsync(
+            asJson ? JsonOutput.Text(new JsonObject { ["token"] = secret, ["name"] = name, ["role"] = role, ["file"] = file }) : secret);
         return ExitCode.Done;
     }
 

@@ -125,6 +125,7 @@ public static class SchedulerHost
         services.AddSingleton<IWarningSource, NodeWarnings>();
         services.AddSingleton<IWarningSource, FlappingWarnings>();
         services.AddSingleton<IWarningSource, JoinWarnings>();
+        services.AddSingleton<IWarningSource, NameWarnings>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
         services.AddSingleton<EventStream>();

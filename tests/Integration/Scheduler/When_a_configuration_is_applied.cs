@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Http.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
@@ -40,6 +41,22 @@ public abstract class When_a_configuration_is_applied(RealEngines? servers) : A_
         Assert.Equal((2, text, "my-id", true), (inForce.Version, inForce.Text, inForce.RequestId, inForce.IsInForce));
         await Eventually.HoldsAsync("the whole cluster is told", () => published.Any(message => message.Text == text && message.Digest == inForce.Digest));
         Assert.Equal(ServiceState.Uninitialized, (await Cluster.GetAsync("idle")).State);
+    }
+
+    [Fact]
+    public async Task Of_concurrent_applies_one_meets_a_condition_and_each_automatic_version_is_unique()
+    {
+        await StartAsync(Web);
+        string[] texts = [.. "abcd".Select(name => Configurations.Text(1, $"<service name='{name}' autostart='0'/>"))];
+
+        Reply[] conditional =
+            await Task.WhenAll(texts.Select(text => Cluster.First.ApplyJsonAsync(new { text, autoVersion = true, ifVersion = 1 })));
+        Reply[] automatic = await Task.WhenAll(texts.Select(text =>
+            Cluster.First.ApplyJsonAsync(new { text = text.Replace("'0'", "'no'", StringComparison.Ordinal), autoVersion = true })));
+
+        Assert.Equal([-6, -6, -6, 0], conditional.Select(reply => reply.Code).Order());
+        Assert.Equal([3, 4, 5, 6], automatic.Select(reply => reply.Body.GetProperty("version").GetInt32()).Order());
+        Assert.Equal(6, (await Cluster.First.Http.GetFromJsonAsync<RolloutView>("/api/config/rollout"))?.Version);
     }
 
     [Fact]

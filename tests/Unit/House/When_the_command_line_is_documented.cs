@@ -31,6 +31,22 @@ public sealed class When_the_command_line_is_documented
         Assert.True(page == File.ReadAllText(file), "docs/cli-reference.md is out of date; run this test with QUORATE_REWRITE=1");
     }
 
+    /// <summary>The demo is interactive. rgmanager's tools keep their output; only rg_test is parsed as a command.</summary>
+    [Fact]
+    public void Every_command_that_prints_a_result_has_json()
+    {
+        IEnumerable<string> without = CommandLine.Subcommands.Concat(Admin().Subcommands).SelectMany(entry => WithoutJson(entry.Create()));
+
+        Assert.Equal(["demo", "rg_test"], without.Order(StringComparer.Ordinal));
+    }
+
+    /// <summary>Hidden commands are run by systemd units.</summary>
+    private static IEnumerable<string> WithoutJson(Command command) => command.Hidden ? [] :
+    [
+        .. command.Action is null || command.Options.Any(option => option.Name == "--json") ? [] : new[] { command.Name },
+        .. command.Subcommands.SelectMany(WithoutJson).Select(child => $"{command.Name} {child}"),
+    ];
+
     /// <summary>The table of the managed program, which is a local function of its entry point.</summary>
     private static AdminCommands Admin() => (AdminCommands)typeof(DemoCommand).Assembly.EntryPoint!.DeclaringType!
         .GetMethods(BindingFlags.Static | BindingFlags.NonPublic).Single(method => method.ReturnType == typeof(AdminCommands))

@@ -13,6 +13,13 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
     private static readonly Dictionary<string, string> Parameters = new(StringComparer.Ordinal)
     {
         ["accept"] = "The values of health that give status 200; ok,degraded by default. May be repeated or comma-separated.",
+        ["allowsRestart"] = "true restarts a guest on another node if its migration fails.",
+        ["autoVersion"] = "true ignores the file's config_version. Changed content gets the next version, and unchanged content none.",
+        ["baseVersion"] = "The version that was edited. The file becomes the next one, unless another version is active.",
+        ["dryRun"] = "true returns the result without storing anything.",
+        ["ifVersion"] = "Refuse the command with code -6 unless this version is active.",
+        ["incarnation"] = "The node's incarnation, from GET /api/nodes. The current one by default.",
+        ["strict"] = "true refuses a file that has warnings.",
         ["after"] = "Only events after this event id. Equivalent to the Last-Event-ID header.",
         ["before"] = "Only rows older than this id. The Link header with rel=\"next\" gives the next page.",
         ["command"] = "The service command, such as enable or relocate.",
@@ -30,6 +37,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["state"] = "Only entries in this state. May be repeated or comma-separated.",
         ["version"] = "The config_version of an earlier configuration; the active one by default.",
         ["wait"] = "Seconds to wait for the result, at most 600. If omitted, the response is 202 and the command runs asynchronously.",
+        ["GET api/config/rollout since"] = "The version before the change. By default, the one before the active version.",
         ["GET api/operations command"] = "Only these commands. May be repeated or comma-separated.",
         ["GET api/operations state"] = "accepted, taken or answered. May be repeated or comma-separated.",
         ["GET api/operations before"] = "Only commands older than this operation id. The Link header gives the next page.",
@@ -46,6 +54,10 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["POST api/queues/{id}/drop id"] = "The id of the parked message, from GET /api/queues.",
         ["POST api/queues/{id}/replay id"] = "The id of the parked message, from GET /api/queues.",
     };
+
+    /// <summary>The description of a command's option.</summary>
+    public static string? OfOption(string name) =>
+        name == "node" ? "The target node of enable, relocate, migrate or confirm-stopped." : Parameters.GetValueOrDefault(name);
 
     /// <inheritdoc/>
     public Task TransformAsync(OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)

@@ -23,6 +23,10 @@ internal static class ApiInput
     public const string CommandRules =
         "fields must be unique, contractVersion must be 1 if present, and expiresAt is allowed only on the bus";
 
+    /// <summary>For a <c>requestId</c> that cannot be stored.</summary>
+    public static readonly string RequestIdExpected =
+        $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character";
+
     /// <summary>How every body is read: of two fields of one name the bus would take neither.</summary>
     public static readonly JsonSerializerOptions Reading = new(JsonSerializerOptions.Web) { AllowDuplicateProperties = false };
 
@@ -70,6 +74,24 @@ internal static class ApiInput
 
     /// <summary>One of them.</summary>
     public static string WordOf<T>(T value) where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
+
+    /// <summary>A command's options from its body and its query; or null, and the reason.</summary>
+    public static async Task<(CommandRequest? Request, string Fault)> ReadCommandAsync(HttpRequest http, CancellationToken ct)
+    {
+        if (await ReadBodyAsync(http, ct) is not { } body)
+        {
+            return (null, BodyExpected);
+        }
+        QueryOptions query = new(http.Query);
+        CommandRequest request = body with
+        {
+            Node = query.Text("node", body.Node),
+            RequestId = query.Text("requestId", body.RequestId),
+            Incarnation = query.Text("incarnation", body.Incarnation),
+            AllowsRestart = query.Flag("allowsRestart", body.AllowsRestart),
+        };
+        return query.Fault is null && IsUsable(request) ? (request, "") : (null, query.Fault ?? RequestIdExpected);
+    }
 
     /// <summary>The body of a command; null when it cannot be used.</summary>
     public static async Task<CommandRequest?> ReadBodyAsync(HttpRequest http, CancellationToken ct)

@@ -16,7 +16,8 @@ internal static class ArbiterApi
             .WithSummary("Whether the database lost committed data, as reported by each quorum replica.");
         api.MapPost("/arbiter/accept", PostAcceptAsync)
             .WithSummary("Accept a database that lost committed data. A new era begins, and every node rejoins.")
-            .AnswersCommand().HasBody<ArbiterRequest>("The era, as GET /api/arbiter shows it.");
+            .AnswersCommand().HasBody<ArbiterRequest>("The era, as GET /api/arbiter shows it.")
+            .Uses(new RequestFields("wait", "era requestId"));
     }
 
     private static async Task<IResult> PostAcceptAsync(HttpRequest http, CommandIntake intake, CancellationToken ct, string? wait = null)

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
@@ -23,21 +22,26 @@ internal static class ConfigurationApi
         api.MapGet("/config", GetAsync).WithSummary("The active configuration with its text; ?version=N for an earlier one.")
             .RequireAuthorization(ApiRole.Operator);
         api.MapGet("/config/history", GetHistoryAsync).WithSummary("All applied configurations, newest first; ?last=N.");
-        api.MapPost("/config", PostAsync)
-            .WithSummary("Apply a cluster.conf synchronously. The body is the file (?requestId=ID, ?isForced=true), "
-                + "or JSON {\"requestId\", \"text\", \"isForced\"}.")
-            .AnswersCommand().HasBody<ConfigurationRequest>("The file itself, or this JSON object.");
+        MapApply(api, "/config", "Apply a cluster.conf synchronously. The body is the file, or JSON with the file in \"text\".");
+        MapApply(api, "/config/apply", "The same as POST /api/config. A scheduler before 0.3.0, which would ignore dryRun, ifVersion, "
+            + "autoVersion and strict, returns 404 here.");
+        RolloutApi.Map(api);
         ConfigurationPreviewApi.Map(api);
         AgentsApi.Map(api);
     }
 
     /// <summary>Why a command cannot be one; null where it can.</summary>
     public static string? FaultOf(ApplyConfiguration command) =>
-        !CommandIntake.IsUsable(command.RequestId) ? $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character"
+        !CommandIntake.IsUsable(command.RequestId) ? ApiInput.RequestIdExpected
         : string.IsNullOrWhiteSpace(command.Text) ? "text must be a whole cluster.conf"
-        : command.Text.Length > ConfigurationChange.TextLengthMax ? $"the file is longer than {ConfigurationChange.TextLengthMax} characters"
+        : command.Text.Length > ConfigurationLimits.TextLengthMax ? ConfigurationLimits.TooLarge
         : command.Text.Contains('\0', StringComparison.Ordinal) ? "the file contains a NUL character"
         : null;
+
+    private static void MapApply(RouteGroupBuilder api, string path, string summary) => api.MapPost(path, PostAsync)
+        .WithSummary(summary).AnswersCommand()
+        .HasBody<ConfigurationRequest>("The file itself, or this JSON object. An option may be in the object or in the query.")
+        .Uses(new RequestFields(ConfigurationRequest.Options, $"text {ConfigurationRequest.Options}") { HoldsConfiguration = true });
 
     private static async Task<Results<Ok<ConfigurationView>, NotFound<ProblemDetails>, BadRequest<ProblemDetails>>> GetAsync(
         UnitOfWorkFactory units, CancellationToken ct, string? version = null)
@@ -75,60 +79,30 @@ internal static class ConfigurationApi
     }
 
     private static async Task<IResult> PostAsync(
-        HttpRequest http, UnitOfWorkFactory units, EditPreview preview, ConfigurationChange change, CancellationToken ct,
-        string? requestId = null, string? isForced = null)
+        HttpRequest http, UnitOfWorkFactory units, EditPreview preview, ConfigurationChange change, CancellationToken ct)
     {
-        if (await ReadAsync(http, requestId, ct) is not { } command)
+        QueryOptions query = new(http.Query);
+        if ((await ConfigurationRequest.ReadAsync(http, ct))?.ToCommand(query) is not { } command)
         {
             return ApiInput.BadRequest("the body must be a cluster.conf, or JSON such as {\"requestId\": \"my-id\", \"text\": \"<cluster ...>\"}; "
                 + ApiInput.CommandRules);
         }
-        if (FaultOf(command) is { } fault)
+        if ((query.Fault ?? FaultOf(command)) is { } fault)
         {
             return ApiInput.BadRequest(fault);
         }
-        bool asksNodes = command.IsForced != true && isForced != "true";
-        EditReview review = await preview.RunAsync(command.Text, command.BaseVersion, asksNodes, ct);
+        EditReview review = await preview.RunAsync(command, ct);
+        if (command.DryRun == true)
+        {
+            return Respond(await units.Create().RunAsync((work, token) => change.DryRunAsync(work, command, review, token), ct));
+        }
         (OperationRow row, _) = await units.Create().RunAsync((work, token) => change.ApplyAsync(work, command, review, token), ct);
         return row.Command != ConfigurationChange.Command
             ? TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(row)]))
-            : OperationStore.AnswerIn(row) switch
-            {
-                { IsRefused: true } refused => TypedResults.Conflict(CommandResponse.From(refused)),
-                { } answer => TypedResults.Ok(CommandResponse.From(answer)),
-                null => throw new InvariantViolation($"request {command.RequestId} was executed but has no result"),
-            };
+            : Respond(ApplyOutcome.AddTo(OperationStore.AnswerIn(row)
+                ?? throw new InvariantViolation($"request {command.RequestId} was executed but has no result")));
     }
 
-    private static async Task<ApplyConfiguration?> ReadAsync(HttpRequest http, string? requestId, CancellationToken ct)
-    {
-        try
-        {
-            if (http.HasJsonContentType())
-            {
-                ConfigurationRequest? body = await JsonSerializer.DeserializeAsync<ConfigurationRequest>(http.Body, ApiInput.Reading, ct);
-                return body is { Text: { } given, ExpiresAt: null } && ApiInput.IsOurVersion(body.ContractVersion)
-                    ? new ApplyConfiguration
-                    {
-                        RequestId = body.RequestId ?? requestId ?? CommandIntake.NewRequestId(),
-                        Text = given,
-                        BaseVersion = body.BaseVersion,
-                        IsForced = body.IsForced,
-                    }
-                    : null;
-            }
-            using MemoryStream content = new();
-            await http.Body.CopyToAsync(content, ct);
-            string text = ConfigurationText.DecodeLeniently(content.ToArray());
-            return new ApplyConfiguration { RequestId = requestId ?? CommandIntake.NewRequestId(), Text = text };
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
-
-    private sealed record ConfigurationRequest(
-        string? RequestId, string? Text, DateTimeOffset? ExpiresAt = null, decimal? ContractVersion = null, int? BaseVersion = null,
-        bool? IsForced = null);
+    private static IResult Respond(CommandAnswered answer) =>
+        answer.IsRefused ? TypedResults.Conflict(CommandResponse.From(answer)) : TypedResults.Ok(CommandResponse.From(answer));
 }

@@ -17,22 +17,23 @@ internal static class NodesApi
     {
         api.MapPost("/nodes/{name}/acknowledge-fence", PostAcknowledgeFenceAsync)
             .WithSummary("Confirm that a lost node is powered off. Check first: if it is still running, shared data can be corrupted.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation"));
         api.MapPost("/nodes/{name}/fence", PostFenceAsync)
             .WithSummary("Fence a node with its fence devices. Success means that fencing was accepted, not that it has completed.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation"));
         api.MapPost("/maintenance/{state}", PostMaintenanceAsync)
             .WithSummary("Turn maintenance mode on or off. Completes when every online node has confirmed the change.")
-            .AnswersCommand().HasBody<CommandRequest>("Optional.");
+            .AnswersCommand().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
         api.MapPost("/lock/{state}", PostLockAsync)
             .WithSummary("Lock (on) or unlock (off) the cluster. No service starts while the cluster is locked.")
-            .AnswersCommand().HasBody<CommandRequest>("Optional.");
+            .AnswersCommand().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
         api.MapPost("/nodes/{name}/drain", PostDrainAsync)
             .WithSummary("Move all services off a node, and start none there until it is undrained.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional. A guest whose migration fails stays, unless allowsRestart is true.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional. A guest whose migration fails stays, unless allowsRestart is true.")
+            .Uses(RequestFields.OfCommand("allowsRestart"));
         api.MapPost("/nodes/{name}/undrain", PostUndrainAsync)
             .WithSummary("Let a drained node run services again.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
         api.MapGet("/fencing", GetFencingAsync)
             .WithSummary("Fencing attempts and their results, oldest first; ?node=NAME for one node, ?last=N for the last N.");
     }
@@ -73,9 +74,10 @@ internal static class NodesApi
         {
             return ApiInput.BadRequest(ApiInput.WaitExpected);
         }
-        if (await ApiInput.ReadBodyAsync(http, ct) is not { } body)
+        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        if (body is null)
         {
-            return ApiInput.BadRequest(ApiInput.BodyExpected);
+            return ApiInput.BadRequest(fault);
         }
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
         if (await send(requestId, state == "on", ct) is not { } stored)
@@ -123,9 +125,10 @@ internal static class NodesApi
         {
             return ApiInput.BadRequest(ApiInput.WaitExpected);
         }
-        if (await ApiInput.ReadBodyAsync(http, ct) is not { } body)
+        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        if (body is null)
         {
-            return ApiInput.BadRequest(ApiInput.BodyExpected);
+            return ApiInput.BadRequest(fault);
         }
         if (body.Incarnation is { Length: > 0 } life && !CommandIntake.IsUsable(life))
         {

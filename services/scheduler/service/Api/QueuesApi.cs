@@ -28,15 +28,15 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
             .Produces<ParkedMessageView>().ProducesProblem(StatusCodes.Status404NotFound);
         api.MapPost("/queues/{id}/replay", (string id, QueuesApi queues, CancellationToken ct) => AnswerAsync(
                 () => queues.ActAsync(id, isReplay: true, ct)))
-            .WithSummary("Replay a parked message to its original queue, with the same message id.")
+            .WithSummary("Replay a parked message to its original queue, with the same message id.").Uses(new RequestFields("", ""))
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound).Produces<ParkedActionView>(StatusCodes.Status409Conflict);
         api.MapPost("/queues/{id}/drop", (string id, QueuesApi queues, CancellationToken ct) => AnswerAsync(
                 () => queues.ActAsync(id, isReplay: false, ct)))
-            .WithSummary("Delete a parked message permanently.")
+            .WithSummary("Delete a parked message permanently.").Uses(new RequestFields("", ""))
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound).Produces<ParkedActionView>(StatusCodes.Status409Conflict);
         api.MapPost("/queues/replay", (QueuesApi queues, CancellationToken ct, string? queue = null) => AnswerAsync(
                 () => queues.ReplayAllAsync(queue, ct)))
-            .WithSummary("Replay all parked messages; ?queue=NAME for those of one queue.")
+            .WithSummary("Replay all parked messages; ?queue=NAME for those of one queue.").Uses(new RequestFields("queue", ""))
             .Produces<ParkedActionView>().ProducesProblem(StatusCodes.Status404NotFound);
     }
 

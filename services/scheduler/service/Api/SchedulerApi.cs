@@ -36,7 +36,7 @@ internal static class SchedulerApi
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
             .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, "
                 + "confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.");
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields);
         OperationsApi.Map(api);
         SimulateApi.Map(api);
         PreviewApi.Map(api);
@@ -157,9 +157,15 @@ internal static class SchedulerApi
         {
             return ApiInput.BadRequest(ApiInput.WaitExpected);
         }
-        if (await ApiInput.ReadBodyAsync(http, ct) is not { } body)
+        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        if (body is null)
         {
-            return ApiInput.BadRequest(ApiInput.BodyExpected);
+            return ApiInput.BadRequest(fault);
+        }
+        if (Model.Configuration.ConfigurationLimits.FaultOfName(service.Value) is { } unusable)
+        {
+            return TypedResults.Conflict(CommandResponse.Refused(
+                ResultCode.Invalid, [$"the name of the service {unusable}; rename it with quorate config edit"]));
         }
         if (body.Node is { Length: > 0 } node && queries.FindNode(new NodeName(node)) is null)
         {

@@ -22,6 +22,13 @@ internal static class ServiceCommands
 
     public static readonly IReadOnlyList<string> Names = [Enable, Disable, Stop, StopHold, Restart, Relocate, Migrate, Freeze, Unfreeze, Convalesce, ConfirmStopped, Unpark];
 
+    /// <summary>What the route of these commands uses.</summary>
+    public static readonly RequestFields Fields = RequestFields.OfCommand("node") with
+    {
+        IsInapplicable = (http, name) =>
+            name == "node" && http.RouteValues["command"] is not (Enable or Relocate or Migrate or ConfirmStopped),
+    };
+
     public static bool IsKnown(string command) => Names.Contains(command, StringComparer.Ordinal);
 
     /// <summary>The bus message of a command. <paramref name="command"/> must be a known one.</summary>

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
-using Quorate.Scheduler.Service.Configuration;
+using Quorate.Model.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -20,6 +20,7 @@ internal static class SimulateApi
     public static void Map(RouteGroupBuilder api) => api.MapPost("/simulate", PostAsync)
         .WithSummary("Simulate node failures, service commands or a new configuration. Changes nothing.")
         .HasBody<SimulationRequest>("The scenario. All fields are optional and can be combined.")
+        .Uses(new RequestFields("", "down enable disable relocate configuration") { HoldsConfiguration = true })
         // It is posted for its body alone, and reads.
         .RequireAuthorization(ApiRole.Observer);
 
@@ -30,9 +31,9 @@ internal static class SimulateApi
         {
             return ApiInput.BadRequest(BodyExpected);
         }
-        if (request.Configuration is { Length: > ConfigurationChange.TextLengthMax })
+        if (request.Configuration is { Length: > ConfigurationLimits.TextLengthMax })
         {
-            return ApiInput.BadRequest($"the configuration is longer than {ConfigurationChange.TextLengthMax} characters");
+            return ApiInput.BadRequest(ConfigurationLimits.TooLarge);
         }
         (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request, ct);
         return view is not null ? TypedResults.Ok(view)

@@ -27,9 +27,6 @@ internal sealed class ConfigurationChange(
     /// <summary>The command, as the history calls it.</summary>
     public const string Command = "apply-configuration";
 
-    /// <summary>The longest file, in characters.</summary>
-    public const int TextLengthMax = 4 * 1024 * 1024;
-
     /// <summary>How many changes an answer lists; <c>quorate config diff</c> shows all.</summary>
     private const int ReasonsMax = 50;
 
@@ -48,8 +45,6 @@ internal sealed class ConfigurationChange(
         // First of all: a copy that comes meanwhile waits here, and then finds the answer.
         await ConfigurationStore.TakeTurnAsync(work, ct);
         DateTimeOffset now = time.GetUtcNow();
-        command = command with { Text = Numbered(command.Text, command.BaseVersion) };
-        ConfigurationResult read = ClusterConfigurationReader.Read(command.Text, ResourceTypeCatalog.BuiltIn);
         OperationRow wanted = new()
         {
             RequestId = command.RequestId,
@@ -64,7 +59,17 @@ internal sealed class ConfigurationChange(
         {
             return (stored, IsRepeated: true);
         }
-        (ResultCode result, ImmutableArray<string> reasons) = await DecideAsync(work, read, command, review, now, ct);
+        (ResultCode result, ImmutableArray<string> reasons, NewVersion? next) = await DecideAsync(work, command, review, ct);
+        if (next is (var offered, var text))
+        {
+            await StoreAsync(work, offered, text, command.RequestId, now, ct);
+            await AddServicesAsync(work, offered, now, ct);
+            work.OnCommitted(() =>
+            {
+                holder.Replace(offered);
+                signals.NeedSweep();
+            });
+        }
         logger.ConfigurationApplied(command.RequestId, result, reasons[0]);
         bool isRefused = result != ResultCode.Success;
         await writer.AnswerConfigurationAsync(
@@ -72,10 +77,32 @@ internal sealed class ConfigurationChange(
         return (await OperationStore.ReadAsync(work.Connection, command.RequestId, ct) ?? stored, IsRepeated: false);
     }
 
+    /// <summary>The result that <see cref="ApplyAsync"/> would have now. Stores nothing, not even the request id.</summary>
+    public async Task<CommandAnswered> DryRunAsync(UnitOfWork work, ApplyConfiguration command, EditReview? review, CancellationToken ct)
+    {
+        (ResultCode result, ImmutableArray<string> reasons, _) = await DecideAsync(work, command, review, ct);
+        return ApplyOutcome.AddTo(new CommandAnswered
+        {
+            RequestId = command.RequestId,
+            Operation = "",
+            Result = result,
+            Code = (int)result,
+            IsRefused = result != ResultCode.Success,
+            Reasons = reasons,
+        });
+    }
+
     /// <summary>The text as it would be stored. An edit gets the version after its base.</summary>
-    public static string Numbered(string text, int? baseVersion) => baseVersion is { } edited
-        ? ConfigurationVersion.Set(ConfigurationText.Normalize(text), edited + 1L)
-        : ConfigurationText.Normalize(text);
+    public static async Task<string> NumberedAsync(
+        UnitOfWork work, ApplyConfiguration command, ClusterConfiguration current, CancellationToken ct)
+    {
+        // A quorum replica that was started with a newer file accepts only a version above its own.
+        int? before = command.AutoVersion == true
+            ? Math.Max(current.Version, (await MembershipStore.NewestAsync(work, ct))?.ConfigurationVersion ?? 0)
+            : command.BaseVersion;
+        string text = ConfigurationText.Normalize(command.Text);
+        return before is { } version ? ConfigurationVersion.Set(text, version + 1L) : text;
+    }
 
     /// <summary>Every service of a configuration has a row; those that were there stay as they are.</summary>
     public static async Task AddServicesAsync(UnitOfWork work, ClusterConfiguration configuration, DateTimeOffset now, CancellationToken ct)
@@ -116,48 +143,68 @@ internal sealed class ConfigurationChange(
     public static async Task<string?> ObjectionAsync(UnitOfWork work, ClusterConfiguration current, ConfigurationResult read, CancellationToken ct) =>
         read.Configuration is not { } offered ? "the file defines no cluster"
         : read.Problems.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error) is { } error ? $"it has errors, the first in {TextOf(error)}"
+        : UnusableName.NewIn(offered, current).FirstOrDefault() is { } name ? $"line {name.Line}: {name.Text}"
         : await ObjectionAsync(work, current, offered, ct);
 
-    private async Task<(ResultCode Result, ImmutableArray<string> Reasons)> DecideAsync(
-        UnitOfWork work, ConfigurationResult read, ApplyConfiguration command, EditReview? review, DateTimeOffset now, CancellationToken ct)
+    private async Task<(ResultCode Result, ImmutableArray<string> Reasons, NewVersion? Next)> DecideAsync(
+        UnitOfWork work, ApplyConfiguration command, EditReview? review, CancellationToken ct)
     {
+        StoredConfiguration? newest = await ConfigurationStore.NewestAsync(work, ct);
+        ClusterConfiguration current = newest?.Digest == holder.Current.Digest ? holder.Current : newest?.Read() ?? holder.Current;
+        if (command.IfVersion is { } expected && expected != current.Version)
+        {
+            return (ResultCode.Again, [$"concurrent change: version {current.Version} is active, not {expected}"], null);
+        }
+        string text = await NumberedAsync(work, command, current, ct);
+        ConfigurationResult read = UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), current);
         if (read.Configuration is not { } offered || read.Problems.Any(problem => problem.Severity == ConfigSeverity.Error))
         {
             return (ResultCode.Invalid, [
-                "the configuration has errors and was not applied; check it with quorate validate FILE", .. FindingsOf(read)]);
+                "the configuration has errors and was not applied; check it with quorate validate FILE", .. FindingsOf(read)], null);
         }
-        StoredConfiguration? newest = await ConfigurationStore.NewestAsync(work, ct);
-        ClusterConfiguration current = newest?.Digest == holder.Current.Digest ? holder.Current : newest?.Read() ?? holder.Current;
-        if (offered.Digest == current.Digest
-            || (command.BaseVersion is not null && ConfigurationVersion.IsOnlyDifference(command.Text, newest?.Text ?? "")))
+        string[] nodeFindings = [.. Bounded([.. (review?.NodeFindings ?? []).Select(TextOf)], ReasonsMax)];
+        if (command.Strict == true && read.Diagnostics.Concat(review?.NodeFindings ?? []).Any(EditFindings.RefusesStrictly))
         {
-            return (ResultCode.Success, [$"version {current.Version} is already active"]);
+            return (ResultCode.Invalid, [EditFindings.StrictRefusal, .. nodeFindings, .. FindingsOf(read)], null);
+        }
+        if (Unchanged(command, new NewVersion(offered, text), new NewVersion(current, newest?.Text ?? "")) is { } unchanged)
+        {
+            return (ResultCode.Success, unchanged, null);
         }
         if (ConflictOf(command.BaseVersion, current) is { } conflict)
         {
-            return (ResultCode.Again, [conflict]);
+            return (ResultCode.Again, [conflict], null);
         }
         if (await ObjectionAsync(work, current, offered, ct) is { } objection)
         {
-            return (ResultCode.Invalid, [objection]);
+            return (ResultCode.Invalid, [objection], null);
         }
-        string[] nodeFindings = [.. Bounded([.. (review?.NodeFindings ?? []).Select(TextOf)], ReasonsMax)];
         if (review?.View.ForceReason is { } doubt)
         {
-            return (ResultCode.Invalid, [$"{doubt}; correct it, or use --force (isForced in the API)", .. nodeFindings]);
+            return (ResultCode.Invalid, [$"{doubt}; correct it, or use --force (isForced in the API)", .. nodeFindings], null);
         }
-        await StoreAsync(work, offered, command.Text, command.RequestId, now, ct);
-        await AddServicesAsync(work, offered, now, ct);
-        work.OnCommitted(() =>
-        {
-            holder.Replace(offered);
-            signals.NeedSweep();
-        });
-        string applied = $"version {offered.Version} is active, replacing version {current.Version}";
+        string outcome = ApplyOutcome.Replaced(offered.Version, current.Version, command.DryRun == true);
         SimulationView? future =
             review is { View.IsUnchanged: false } && review.BaseDigest == current.Digest ? review.View.Simulation : null;
         IEnumerable<string> changes = future?.Changes ?? ChangesOf(current, offered, outcomes: null);
-        return (ResultCode.Success, [.. Bounded([applied, .. changes], ReasonsMax), .. nodeFindings, .. FindingsOf(read)]);
+        return (ResultCode.Success, [.. Bounded([outcome, .. changes], ReasonsMax), .. nodeFindings, .. FindingsOf(read)],
+            new NewVersion(offered, text));
+    }
+
+    /// <summary>The reasons of a command that needs no new version; otherwise null. A raised version number always makes one.</summary>
+    private static ImmutableArray<string>? Unchanged(ApplyConfiguration command, NewVersion offered, NewVersion active)
+    {
+        string outcome = ApplyOutcome.Kept(active.Configuration.Version);
+        bool contentDecides = command.AutoVersion == true || offered.Configuration.Version <= active.Configuration.Version;
+        if (offered.Configuration.Digest == active.Configuration.Digest
+            || ((contentDecides || command.BaseVersion is not null) && ConfigurationVersion.IsOnlyDifference(offered.Text, active.Text)))
+        {
+            return [outcome];
+        }
+        // An edit may be meant to change a comment.
+        return contentDecides && command.BaseVersion is null && ConfigurationVersion.HaveSameContent(offered.Text, active.Text)
+            ? [outcome, "the file differs only in comments or layout, and was not stored"]
+            : null;
     }
 
     /// <summary>The refusal of an edit whose base version is not active; otherwise null.</summary>
@@ -225,4 +272,6 @@ internal sealed class ConfigurationChange(
 
     private static ImmutableArray<string> Bounded(ImmutableArray<string> lines, int most) =>
         lines.Length <= most ? lines : [.. lines.Take(most - 1), $"and {lines.Length - most + 1} more"];
+
+    private sealed record NewVersion(ClusterConfiguration Configuration, string Text);
 }

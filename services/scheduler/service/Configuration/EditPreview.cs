@@ -21,21 +21,20 @@ internal sealed class EditPreview(
     private static readonly TimeSpan NodeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Reviews an edit. Changes nothing.</summary>
-    /// <param name="text">The whole file.</param>
-    /// <param name="baseVersion">The version that was edited; null if the text has its own <c>config_version</c>.</param>
-    /// <param name="asksNodes">False to skip the installation check.</param>
+    /// <param name="command">The command that would apply it. If it is forced, the nodes are not asked.</param>
     /// <param name="ct">Ends it.</param>
-    public async Task<EditReview> RunAsync(string text, int? baseVersion, bool asksNodes, CancellationToken ct)
+    public async Task<EditReview> RunAsync(ApplyConfiguration command, CancellationToken ct)
     {
-        text = ConfigurationChange.Numbered(text, baseVersion);
-        ConfigurationResult read = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
-        (ClusterConfiguration current, ConfigurationPreview preview) = await units.Create().RunAsync(
+        (ClusterConfiguration current, string text) = await units.Create().RunAsync(
             async (work, token) =>
             {
                 ClusterConfiguration active = await loader.InForceAsync(work, token);
-                return (active, await ValidateAsync(work, active, text, baseVersion, read, token));
+                return (active, await ConfigurationChange.NumberedAsync(work, command, active, token));
             },
             ct);
+        ConfigurationResult read = UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), current);
+        ConfigurationPreview preview =
+            await units.Create().RunAsync((work, token) => ValidateAsync(work, current, text, command.BaseVersion, read, token), ct);
         if (preview.Refusal is not null || read.Configuration is not { } offered)
         {
             return new EditReview(preview, current.Digest, []);
@@ -43,7 +42,7 @@ internal sealed class EditPreview(
 
         SimulationView? future = (await simulation.RunAsync(new(null, null, null, null, null), preview.IsUnchanged ? null : read, ct)).View;
         EditCheck check = new(current, offered, future?.Services ?? []);
-        (NodeName, NodeInspection?)[] responses = asksNodes ? await AskAsync(check, text, ct) : [];
+        (NodeName, NodeInspection?)[] responses = command.IsForced == true ? [] : await AskAsync(check, text, ct);
         ConfigProblem[] found = [.. check.Findings(responses)];
         preview = preview with
         {

@@ -17,7 +17,7 @@ internal sealed class ApplyConfigurationConsumer(EditPreview preview, Configurat
     {
         if (ConfigurationApi.FaultOf(message) is null && !delivery.IsExpired)
         {
-            _review = await preview.RunAsync(message.Text, message.BaseVersion, asksNodes: message.IsForced != true, cancellationToken);
+            _review = await preview.RunAsync(message, cancellationToken);
         }
     }
 
@@ -33,6 +33,11 @@ internal sealed class ApplyConfigurationConsumer(EditPreview preview, Configurat
             await work.Outbox.PublishAsync(Refusal.Expired(message, null), CommandIntake.Cluster);
             return;
         }
+        if (message.DryRun == true)
+        {
+            await work.Outbox.PublishAsync(await change.DryRunAsync(work, message, _review, cancellationToken), CommandIntake.Cluster);
+            return;
+        }
         (OperationRow row, bool isRepeated) = await change.ApplyAsync(work, message, _review, cancellationToken);
         if (row.Command != ConfigurationChange.Command)
         {
@@ -41,7 +46,7 @@ internal sealed class ApplyConfigurationConsumer(EditPreview preview, Configurat
         else if (isRepeated && OperationStore.AnswerIn(row) is { } answer)
         {
             // Whoever sends it again waits for the answer again.
-            await work.Outbox.PublishAsync(answer, CommandIntake.Cluster);
+            await work.Outbox.PublishAsync(ApplyOutcome.AddTo(answer), CommandIntake.Cluster);
         }
     }
 
@@ -60,5 +65,6 @@ internal sealed class ApplyConfigurationConsumer(EditPreview preview, Configurat
         Code = (int)Contracts.ResultCode.Invalid,
         IsRefused = true,
         Reasons = [reason],
+        Changed = false,
     };
 }

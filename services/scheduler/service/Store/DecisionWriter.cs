@@ -130,11 +130,11 @@ internal sealed class DecisionWriter(
 
     /// <summary>Stores and announces the result of a configuration change.</summary>
     public Task AnswerConfigurationAsync(UnitOfWork uow, Effect.Answer answer, CancellationToken ct) =>
-        AnswerAsync(uow, null, OperationRow.Cluster, answer, EventText.OfConfigurationChange, ct);
+        AnswerAsync(uow, null, OperationRow.Cluster, answer, EventText.OfConfigurationChange, ct, Configuration.ApplyOutcome.AddTo);
 
     private async Task AnswerAsync(
         UnitOfWork uow, ServiceName? service, string orderingKey, Effect.Answer answer,
-        Func<CommandAnswered, string> describe, CancellationToken ct)
+        Func<CommandAnswered, string> describe, CancellationToken ct, Func<CommandAnswered, CommandAnswered>? complete = null)
     {
         DateTimeOffset now = time.GetUtcNow();
         if (await OperationStore.AnswerAsync(uow, answer, isOfQuorum: false, now, ct) is not { } row)
@@ -153,6 +153,7 @@ internal sealed class DecisionWriter(
             Owner = answer.Owner,
             Reasons = answer.Reasons,
         };
+        answered = complete?.Invoke(answered) ?? answered;
         await EventStore.AppendAsync(uow, now, "operation", service, answer.Owner, describe(answered), answered, ct);
         await uow.Outbox.PublishAsync(answered, orderingKey);
         uow.OnCommitted(() => waiters.Announce(answered));

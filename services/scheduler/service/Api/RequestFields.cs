@@ -1,0 +1,49 @@
+using System.Text.Json;
+using Quorate.Model;
+
+namespace Quorate.Scheduler.Service.Api;
+
+/// <summary>The names that a route uses in a request, separated by spaces. Letter case does not matter.</summary>
+/// <param name="Query">The query parameters.</param>
+/// <param name="Body">The fields of a JSON body.</param>
+internal sealed record RequestFields(string Query, string Body)
+{
+    private const int NamedMax = 50;
+    private const int NameLengthMax = 100;
+
+    /// <summary>True if the body may contain a <c>cluster.conf</c>, and is therefore large.</summary>
+    public bool HoldsConfiguration { get; init; }
+
+    /// <summary>Says whether this request has no use for a listed name, such as <c>node</c> in <c>freeze</c>.</summary>
+    public Func<HttpRequest, string, bool> IsInapplicable { get; init; } = static (_, _) => false;
+
+    /// <summary>A command that can wait for its result, and takes these options in the query or the body.</summary>
+    public static RequestFields OfCommand(string options = "") => new($"wait requestId {options}", $"requestId {options}");
+
+    /// <summary>The names in a request that have no effect, in the order given. A field that is null counts as absent.</summary>
+    public string[] IgnoredIn(HttpRequest http, Stream body) =>
+    [
+        .. http.Query.Keys.Where(name => !Uses(Query, http, name))
+            .Concat(FieldsOf(body).Where(name => !Uses($"{Body} contractVersion", http, name)))
+            .Select(name => PlainText.Shorten(PlainText.Line(name), NameLengthMax)).Distinct().Take(NamedMax),
+    ];
+
+    private static List<string> FieldsOf(Stream body)
+    {
+        try
+        {
+            using JsonDocument document = JsonDocument.Parse(body);
+            return [.. document.RootElement.EnumerateObject()
+                .Where(field => field.Value.ValueKind != JsonValueKind.Null).Select(field => field.Name)];
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            // The body is empty, a cluster.conf, or something that the handler refuses.
+            return [];
+        }
+    }
+
+    private bool Uses(string names, HttpRequest http, string name) =>
+        Array.Find(names.Split(' '), known => known.Length > 0 && known.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } used
+        && !IsInapplicable(http, used);
+}

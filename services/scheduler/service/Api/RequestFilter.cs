@@ -1,0 +1,101 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.OpenApi;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Service.Api;
+
+/// <summary>Bounds the body of a POST route, and adds <c>ignored</c> to its response.</summary>
+internal static class RequestFilter
+{
+    /// <summary>The longest configuration with every character escaped as in JSON, and room for the other fields.</summary>
+    private const int ConfigurationBytesMax = (6 * ConfigurationLimits.TextLengthMax) + CommandBytesMax;
+
+    private const int CommandBytesMax = 1024 * 1024;
+
+    /// <summary>A longer body is discarded up to this size, because most clients read no response until they have sent it all.</summary>
+    private const long DiscardedBytesMax = 1024L * 1024 * 1024;
+
+    private const int ChunkBytes = 16 * 1024;
+
+    /// <summary>Declares the names that a route uses, also for the API's description.</summary>
+    public static RouteHandlerBuilder Uses(this RouteHandlerBuilder route, RequestFields fields) => route
+        .AddEndpointFilter((context, next) => InvokeAsync(fields, context, next))
+        .ProducesProblem(StatusCodes.Status413PayloadTooLarge)
+        .AddOpenApiOperationTransformer((operation, _, _) =>
+        {
+            IList<IOpenApiParameter> parameters = operation.Parameters ??= [];
+            foreach (string name in fields.Query.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+                .Except(parameters.Select(known => known.Name ?? "")).ToList())
+            {
+                parameters.Add(new OpenApiParameter
+                {
+                    Name = name,
+                    In = ParameterLocation.Query,
+                    Description = ApiDescription.OfOption(name),
+                    Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+                });
+            }
+            return Task.CompletedTask;
+        });
+
+    private static async ValueTask<object?> InvokeAsync(
+        RequestFields fields, EndpointFilterInvocationContext context, EndpointFilterDelegate next)
+    {
+        HttpRequest http = context.HttpContext.Request;
+        using MemoryStream body = new();
+        if (!await TryReadAsync(http, body, fields.HoldsConfiguration ? ConfigurationBytesMax : CommandBytesMax))
+        {
+            return TypedResults.Problem(
+                fields.HoldsConfiguration ? ConfigurationLimits.TooLarge : "the body is too large: the limit for a command is 1 MiB",
+                statusCode: StatusCodes.Status413PayloadTooLarge, title: "request too large");
+        }
+        body.Position = 0;
+        string[] ignored = fields.IgnoredIn(http, body);
+        body.Position = 0;
+        http.Body = body;
+        object? result = await next(context);
+        return ignored.Length == 0 ? result : WithIgnored(http.HttpContext, result, ignored);
+    }
+
+    private static async Task<bool> TryReadAsync(HttpRequest http, MemoryStream body, int bytesMax)
+    {
+        if (http.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
+        {
+            limit.MaxRequestBodySize = DiscardedBytesMax;
+        }
+        byte[] chunk = new byte[ChunkBytes];
+        long total = 0;
+        try
+        {
+            for (int read; (read = await http.Body.ReadAsync(chunk, http.HttpContext.RequestAborted)) > 0;)
+            {
+                total += read;
+                await body.WriteAsync(chunk.AsMemory(0, total <= bytesMax ? read : 0));
+            }
+        }
+        catch (BadHttpRequestException failure) when (failure.StatusCode == StatusCodes.Status413PayloadTooLarge)
+        {
+            return false;
+        }
+        return total <= bytesMax;
+    }
+
+    private static object? WithIgnored(HttpContext context, object? result, string[] ignored)
+    {
+        object? inner = result is INestedHttpResult nested ? nested.Result : result;
+        if (inner is not (IValueHttpResult { Value: { } value } and IStatusCodeHttpResult { StatusCode: var status })
+            || JsonSerializer.SerializeToNode(value, JsonSerializerOptions.Web) is not JsonObject response)
+        {
+            return result;
+        }
+        if (inner is Accepted<OperationAccepted> accepted)
+        {
+            context.Response.Headers.Location = accepted.Location;
+        }
+        response["ignored"] = JsonSerializer.SerializeToNode(ignored);
+        return TypedResults.Json(response, statusCode: status);
+    }
+}

@@ -1053,6 +1053,7 @@ components:
           service: service:web
           command: command in words
           node: n2
+          author: author in words
           result: success
           code: 0
           isRefused: false
@@ -1397,6 +1398,7 @@ components:
             service: service:web
             command: command in words
             node: n2
+            author: author in words
             result: success
             code: 0
             isRefused: false
@@ -1628,6 +1630,7 @@ components:
             epoch: 7
             reason: started on n2 (best)
             at: 2026-01-31T12:00:00+00:00
+            author: author in words
   schemas:
     AcceptArbiter:
       type: object
@@ -2270,6 +2273,11 @@ components:
           - "null"
           minLength: 1
           description: The subject of a node command; null for a cluster command.
+        author:
+          type:
+          - string
+          - "null"
+          description: Who gave the command; null if unknown. The quorum service does not know the token of an HTTP caller, so its results name only the senders of bus commands.
         result:
           enum:
           - success
@@ -3858,6 +3866,11 @@ components:
         at:
           type: string
           format: date-time
+        author:
+          type:
+          - string
+          - "null"
+          description: Who gave the command that caused it; null if unknown or if the cluster acted by itself.
       required:
       - service
       - from

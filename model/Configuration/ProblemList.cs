@@ -22,6 +22,11 @@ internal sealed class ProblemList
 
     public void Add(ConfigSeverity severity, string code, int line, string text) => _problems.Add(new(severity, code, line, text));
 
+    /// <summary>Adds a finding about an element. If that configures fencing, its public text omits the names.</summary>
+    public void Add(ConfigProblem problem, XElement? about) => _problems.Add(about is not null && FenceElements.Contains(about)
+        ? problem with { PublicText = FenceElements.WithoutNames(problem.Text, about) }
+        : problem);
+
     /// <summary>All findings by line; those of one line in the order they were found.</summary>
     public ImmutableArray<ConfigProblem> InLineOrder() => [.. _problems.OrderBy(problem => problem.Line)];
 
@@ -34,9 +39,6 @@ internal sealed class ProblemList
     private void Add(ConfigSeverity severity, string code, XObject where, string text)
     {
         _lastCodes[where] = code;
-        ConfigProblem problem = new(severity, code, LineOf(where), text);
-        _problems.Add((where as XElement ?? where.Parent) is { } element && FenceElements.Contains(element)
-            ? problem with { PublicText = FenceElements.WithoutNames(text, element) }
-            : problem);
+        Add(new(severity, code, LineOf(where), text), where as XElement ?? where.Parent);
     }
 }

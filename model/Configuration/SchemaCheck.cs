@@ -44,8 +44,8 @@ internal static class SchemaCheck
         foreach (XText text in element.Nodes().OfType<XText>().Where(text => !string.IsNullOrWhiteSpace(text.Value)))
         {
             int line = ProblemList.LineOf(text) + text.Value.TakeWhile(char.IsWhiteSpace).Count(letter => letter == '\n');
-            problems.Add(
-                ConfigSeverity.Warning, ProblemCode.NotYetUsed, line, $"text in {element.Label()} is ignored; check for a mistyped tag");
+            string finding = $"text in {element.Label()} is ignored; check for a mistyped tag";
+            problems.Add(new(ConfigSeverity.Warning, ProblemCode.NotYetUsed, line, finding), element);
         }
 
         foreach (XAttribute attribute in element.Attributes().Where(attribute => attribute.Value.Contains('\uFFFD')))

@@ -73,7 +73,7 @@ public sealed class When_a_file_has_fence_secrets
     [InlineData("<a b=\"c\"d\"/>", "a tag is malformed")]
     [InlineData("<a b=\"c", "a value has no closing quotation mark")]
     [InlineData("<a b=\"1\" b=\"2\"/>", "the same attribute twice")]
-    [InlineData("<a>", "the file ends inside an element")]
+    [InlineData("<cluster>", "the file ends inside an element")]
     [InlineData("<a/><b/>", "a second root element")]
     [InlineData("<a><!-- a -- b --></a>", "a comment contains --")]
     [InlineData("text", "text outside the root element")]

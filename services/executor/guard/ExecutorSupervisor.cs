@@ -8,12 +8,6 @@ namespace Quorate.Executor.Guard;
 /// <summary>Keeps one executor running as a child: started again after a crash with the same incarnation, with a growing pause.</summary>
 internal sealed class ExecutorSupervisor(Guard guard, Func<ExecutorChild> start, IContainment containment, BootClock clock, Log log)
 {
-    private static readonly TimeSpan BackOffMin = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan BackOffMax = TimeSpan.FromSeconds(5);
-
-    /// <summary>An executor that lived this long is started again without a long pause.</summary>
-    private static readonly TimeSpan HealthyLife = TimeSpan.FromSeconds(10);
-
     /// <summary>How long an executor that serves no incarnation any more may take to exit by itself.</summary>
     private static readonly TimeSpan ExitTimeMax = TimeSpan.FromSeconds(2);
 
@@ -35,7 +29,7 @@ internal sealed class ExecutorSupervisor(Guard guard, Func<ExecutorChild> start,
     /// <summary>Starts executors until the guard has left.</summary>
     public async Task KeepAsync()
     {
-        TimeSpan backOff = BackOffMin;
+        RestartPause pause = default;
         while (true)
         {
             await guard.UntilExecutorIsNeededAsync();
@@ -52,11 +46,9 @@ internal sealed class ExecutorSupervisor(Guard guard, Func<ExecutorChild> start,
                 return;
             }
 
-            bool wasHealthy = clock.Now - started > HealthyLife.TotalMilliseconds;
-            backOff = wasHealthy ? BackOffMin : backOff;
-            log.ExecutorGone(how, backOff);
-            await clock.WaitAsync(guard.Left, backOff);
-            backOff = backOff * 2 < BackOffMax ? backOff * 2 : BackOffMax;
+            pause = pause.AfterExit(TimeSpan.FromMilliseconds(clock.Now - started));
+            log.ExecutorGone(how, pause.Length);
+            await clock.WaitAsync(guard.Left, pause.Length);
         }
     }
 

@@ -187,7 +187,8 @@ public sealed class BusConnection : IAsyncDisposable
         catch (BusUnavailableException failure) when (IsRabbitMq)
         {
             string reason = $"cannot publish: {failure.Message}";
-            if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began))
+            _supervisor.BackOff.Failed();
+            if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began, _supervisor.BackOff.FailureTime))
             {
                 session.Fail(reason);
             }

@@ -26,9 +26,6 @@ internal sealed class BusSupervisor : IAsyncDisposable
     /// <summary>The same in a cluster, where nothing is sent before. Binding waits until the brokers have noticed a lost one.</summary>
     private static readonly TimeSpan ClusterBindWait = TimeSpan.FromSeconds(4);
 
-    /// <summary>The least time between two sessions that are replaced after a single failed send.</summary>
-    private static readonly TimeSpan RenewalInterval = TimeSpan.FromMinutes(1);
-
     private readonly QuorateOptions _options;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
@@ -40,7 +37,6 @@ internal sealed class BusSupervisor : IAsyncDisposable
     private volatile BusSession? _session;
     private volatile bool _isBinding;
     private OutageLog _outage;
-    private long? _renewedAt;
 
     public BusSupervisor(QuorateOptions options, ILoggerFactory loggers)
     {
@@ -56,6 +52,8 @@ internal sealed class BusSupervisor : IAsyncDisposable
     }
 
     public BrokerNodes Brokers { get; }
+
+    public SessionBackOff BackOff { get; } = new(TimeProvider.System);
 
     public ReceiveObservable Observers { get; } = new();
 
@@ -97,11 +95,10 @@ internal sealed class BusSupervisor : IAsyncDisposable
     {
         lock (_lock)
         {
-            if (!IsCluster || !session.IsUsable || (_renewedAt is { } at && TimeProvider.System.GetElapsedTime(at) < RenewalInterval))
+            if (!IsCluster || !session.IsUsable || !BackOff.TryRenew())
             {
                 return false;
             }
-            _renewedAt = TimeProvider.System.GetTimestamp();
             Brokers.Repeat();
         }
         session.Fail(reason);
@@ -139,6 +136,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
             {
                 // Every failure is retried: nothing else would reconnect this process.
                 string reason = failure.GetBaseException().Message;
+                BackOff.Failed();
                 Detach(reason);
                 _outage.Failed(reason).BrokerConnectFailed(reason);
             }
@@ -164,6 +162,7 @@ internal sealed class BusSupervisor : IAsyncDisposable
 
         string reason = await session.Failure.WaitAsync(cancellationToken);
         _logger.BrokerConnectionLost(broker.HostName, broker.Port, reason);
+        BackOff.Replaced();
         Brokers.ReturnFrom(broker);
         Detach(reason);
         await session.AbortAsync();

@@ -64,9 +64,9 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
         }
         foreach (WatchedEndpoint endpoint in silent)
         {
-            if (endpoint.Silence is not { } silence)
+            if (endpoint.Silence is not { } silence || silence <= SilenceMax)
             {
-                continue; // It came back meanwhile.
+                continue; // It came back meanwhile, or moved to a new connection.
             }
             try
             {

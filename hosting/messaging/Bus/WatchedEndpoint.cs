@@ -62,6 +62,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     {
         lock (_lock)
         {
+            Volatile.Write(ref _silentSince, _time.GetTimestamp());
             (_handle, _fault, _isReady) = (null, reason, false);
         }
     }

@@ -141,11 +141,12 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
 
         time.Advance(TimeSpan.FromSeconds(90));
 
-        Assert.False(health.Failed(beforePause));
-        Assert.False(health.Failed(beforePause));
-        Assert.True(health.Failed(time.GetTimestamp()));
+        TimeSpan limit = new SessionBackOff(time).FailureTime;
+        Assert.False(health.Failed(beforePause, limit));
+        Assert.False(health.Failed(beforePause, limit));
+        Assert.True(health.Failed(time.GetTimestamp(), limit));
         health.Responded();
-        Assert.False(health.Failed(time.GetTimestamp()));
+        Assert.False(health.Failed(time.GetTimestamp(), limit));
     }
 
     private async Task<LampHost> StartAsync(string bus, string nodes = "", ILoggerProvider? logs = null) => await LampHost.StartAsync(

@@ -18,12 +18,13 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     private static readonly TimeSpan LoadingTimeMax = TimeSpan.FromMinutes(4);
 
     private readonly Dictionary<string, BrokerProbe> _probes = [];
-    private readonly Stopwatch _outage = new();
+    private readonly RepairClock _clock = new();
     private readonly Stopwatch _sinceInspection = new();
     private BrokerInspection? _inspection;
     private string _inspectedFor = "";
     private BrokerFormation _formation = new(0, "");
     private int _formations;
+    private TimeSpan? _outageSince;
     private EngineProcess? _firstStart;
 
     public EngineUnit Unit => EngineUnit.Broker;
@@ -54,19 +55,13 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
             ClusterVersion =
                 servers.Where((_, index) => index > 0 && states[index] == BrokerState.Works).Max(peer => Probe(peer).Version?.Major),
         };
-        if (situation.IsOutage)
-        {
-            _outage.Start();
-        }
-        else
-        {
-            _outage.Reset();
-            _formations = situation.IsLoading ? _formations : 0;
-        }
+        TimeSpan now = _clock.Read();
+        _outageSince = situation.IsOutage ? _outageSince ?? now : null;
+        _formations = situation.IsOutage || situation.IsLoading ? _formations : 0;
 
         if (situation.Diagnose().Problem is not null || _inspection?.Running < servers.Length)
         {
-            await FollowFormationAsync(mayChange && situation.NeedsFormation(_outage.Elapsed, _formations), servers);
+            await FollowFormationAsync(mayChange && situation.NeedsFormation(now - (_outageSince ?? now), _formations), servers);
         }
 
         return (situation with { IsSuperseded = _formation.Number > OwnFormation }).Diagnose() with { Occasion = _formation.Number };
@@ -87,7 +82,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         }
         finally
         {
-            _outage.Reset();
+            _outageSince = null;
         }
     }
 

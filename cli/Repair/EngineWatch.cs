@@ -8,7 +8,7 @@ internal sealed class EngineWatch(IEngineRepair engine, string node, Cancellatio
 {
     private static readonly TimeSpan ReplacedDataKeptFor = TimeSpan.FromHours(1);
 
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly RepairClock _clock = new();
     private readonly Stopwatch _working = Stopwatch.StartNew();
     private Escalation _escalation = new();
     private bool _wasDown;
@@ -29,8 +29,9 @@ internal sealed class EngineWatch(IEngineRepair engine, string node, Cancellatio
         // The state of the unit is read only after a failed check, so the first one applies no remedy.
         bool mayRepair = mayChange && _wasDown && !MachineStore.IsLocked(EngineUnit.Lock);
         _wasDown = diagnosis.Problem is not null;
+        TimeSpan now = _clock.Read();
         Report(isStoppedByHand ? new("is stopped") { Advice = $"Run on {node}: systemctl start {Unit.Name}" } : diagnosis);
-        (_escalation, Remedy remedy) = _escalation.Decide(mayRepair ? diagnosis : diagnosis with { First = Remedy.None }, _clock.Elapsed);
+        (_escalation, Remedy remedy) = _escalation.Decide(mayRepair ? diagnosis : diagnosis with { First = Remedy.None }, now);
         if (_wasDown)
         {
             _working.Restart();
@@ -66,7 +67,9 @@ internal sealed class EngineWatch(IEngineRepair engine, string node, Cancellatio
         string journal = $"journalctl -u quorate-repair -u {Unit.Name}";
         ServerProblem? problem = diagnosis.Problem is null ? null : new(
             Unit.Kind, ServerProblem.Down, $"{Unit.Title} on {node} {diagnosis.Problem}",
-            diagnosis.Advice ?? (diagnosis.First == Remedy.None
+            diagnosis.Advice ?? (_clock.IsDiskOverloaded
+                ? $"The disks of {node} are overloaded, so repairs wait longer. Reduce their load, or move {Unit.Directory} to another disk"
+                : diagnosis.First == Remedy.None
                 ? $"If this lasts, check the other servers and the network, and run on {node}: {journal}"
                 : $"Quorate repairs this. If it lasts, run on {node}: {journal}"));
         if (problem?.Text != _problem?.Text)

@@ -10,6 +10,8 @@ RELEASES = ("bookworm", "trixie")
 
 def machine_image(release: str) -> str:
     base, image = f"debian:{release}-slim", f"quorate-test-machine:{release}"
+    if attempt("docker", "info").returncode != 0:
+        raise Failure("Docker does not respond; start it")
     if attempt("docker", "image", "inspect", base).returncode != 0 and attempt("docker", "pull", base).returncode != 0:
         _bootstrap(release, base)
     say(f"building {image}")

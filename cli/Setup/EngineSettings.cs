@@ -34,7 +34,9 @@ internal sealed class EngineSettings(TimeSpan lease)
     private readonly int _milliseconds = (int)Math.Clamp(lease.TotalMilliseconds, LeaseMillisecondsMin, LeaseMillisecondsMax);
 
     /// <summary>Lines for etcd's environment.</summary>
-    public string Etcd => $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true";
+    /// <remarks>etcd keeps its log in memory until a snapshot, by default for 100,000 entries.</remarks>
+    public string Etcd =>
+        $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true\nETCD_SNAPSHOT_COUNT=10000";
 
     /// <summary>A line for rabbitmq.conf. RabbitMQ 3.10 declares no queue until the tick has found a silent broker.</summary>
     public string BrokerTick => $"net_ticktime = {Scale(3)}";

@@ -21,6 +21,27 @@ public sealed class ApiClient(HttpContext viewer, RequestDelegate pipeline)
         return (await ReadAsync<TRequest>(viewer.Request.Body), response);
     }
 
+    /// <summary>Posts a value as JSON to a route that changes nothing.</summary>
+    internal async Task<T> PostAsync<T>(string path, object body)
+    {
+        using MemoryStream json = new(JsonSerializer.SerializeToUtf8Bytes(body, JsonSerializerOptions.Web));
+        return await SendAsync<T>(HttpMethods.Post, path, json);
+    }
+
+    /// <summary>Reads the body of the viewer's request.</summary>
+    internal async Task<T> ReadRequestAsync<T>()
+    {
+        try
+        {
+            return await JsonSerializer.DeserializeAsync<T>(viewer.Request.Body, JsonSerializerOptions.Web, viewer.RequestAborted)
+                ?? throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw new ApiException(StatusCodes.Status400BadRequest, "The request does not hold the form's fields as JSON.");
+        }
+    }
+
     private async Task<T> SendAsync<T>(string method, string path, Stream body)
     {
         if (path.Contains("%00", StringComparison.Ordinal))

@@ -6,9 +6,21 @@ namespace Quorate.Scheduler.Dashboard;
 /// <summary>The commands that the dashboard offers. The API decides whether they are accepted.</summary>
 internal static class Commands
 {
+    public const string ConfirmStopped = "confirm-stopped";
+    public const string Unpark = "unpark";
+    public const string DrainRestarting = "drain-restarting";
+    public const string SimulateLoss = "simulate-loss";
+    public const string Replay = "replay";
+    public const string Drop = "drop";
+
     public static IEnumerable<string> For(ServiceView service) => service.State switch
     {
+        _ when service.Flags.Contains("parked") => [Unpark],
         _ when service.Flags.Contains("frozen") => ["unfreeze"],
+        ServiceState.Failed when service.Flags.Contains("held") => ["disable", ConfirmStopped],
+        ServiceState.Disabled or ServiceState.Stopped when service.Flags.Contains("held") => ["enable", "disable", ConfirmStopped],
+        ServiceState.Stopping or ServiceState.Recoverable
+            when service.Reason.StartsWith("waiting for the stop", StringComparison.Ordinal) => ["disable", ConfirmStopped],
         ServiceState.Started => new[] { "convalesce", "migrate", "relocate", "restart", "freeze", "disable" }.Where(command =>
             (command != "migrate" || service.Name.Type == "vm") && (command != "convalesce" || service.Flags.Contains("partial"))),
         ServiceState.Disabled => ["enable", "freeze"],
@@ -24,35 +36,92 @@ internal static class Commands
         _ => [node.IsDrained ? OrderName.Undrain : OrderName.Drain],
     };
 
-    public static bool IsDestructive(string command) => command is "disable" or OrderName.Fence or OrderName.AcknowledgeFence;
+    /// <summary>The node where a service runs, or where it may still run after an unverified stop.</summary>
+    public static NodeName? HostOf(ServiceView service) => service.Owner ?? (service.Flags.Contains("held") ? service.LastOwner : null);
+
+    public static bool IsOfService(string command) => command is "enable" or "disable" or "stop" or "stop-hold" or "restart" or "relocate"
+        or "migrate" or "freeze" or "unfreeze" or "convalesce" or ConfirmStopped or Unpark;
+
+    public static bool IsOfNode(string command) =>
+        command is OrderName.Drain or DrainRestarting or OrderName.Undrain or OrderName.Fence or OrderName.AcknowledgeFence or SimulateLoss;
+
+    public static bool IsDestructive(string command) =>
+        command is "disable" or "stop" or "stop-hold" or OrderName.Fence or DrainRestarting || AssertionOf(new(command)) is not null;
+
+    /// <summary>The command as <c>GET /api/preview</c> names it; null if that route does not simulate it.</summary>
+    public static string? PreviewOf(string command) => command switch
+    {
+        Unpark or Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
+        DrainRestarting => OrderName.Drain,
+        _ => command,
+    };
+
+    /// <summary>The fact that the cluster cannot check and takes from the operator; null if the command relies on none.</summary>
+    public static string? AssertionOf(CommandCall call) => call.Command switch
+    {
+        OrderName.AcknowledgeFence => $"I have checked that {call.Node} is powered off, or cut off from all shared storage and addresses.",
+        ConfirmStopped => $"I have checked that no process, mount or address of {call.Service} is active on {call.Node}.",
+        Unpark => $"I have checked that {call.Service} runs on no node other than the owner that the cluster shows.",
+        OrderName.AcceptArbiter => "I accept the permanent loss of the missing commits, and have checked that no node runs a service "
+            + "that this database does not know.",
+        Drop => $"The message {call.Id} is obsolete, and I accept that it is never processed.",
+        _ => null,
+    };
 
     public static (string Label, string Effect) Describe(string command) => command switch
     {
         "enable" => ("Enable", "Starts the service and keeps it running."),
         "disable" => ("Disable", "Stops the service until it is enabled again."),
+        "stop" => ("Stop", "Stops the service until a node joins or leaves."),
+        "stop-hold" => ("Stop and hold", "Stops the service until it is enabled, even if a node joins or leaves."),
         "restart" => ("Restart", "Stops the service and starts it on the same node."),
         "relocate" => ("Relocate", "Stops the service and starts it on another node."),
         "migrate" => ("Migrate", "Moves the virtual machine while it runs."),
         "freeze" => ("Freeze", "Suspends recovery. The service is not started, stopped or moved."),
         "unfreeze" => ("Unfreeze", "Resumes recovery."),
         "convalesce" => ("Convalesce", "Starts the failed non-critical resources."),
+        ConfirmStopped => ("Confirm stopped", "Lets other nodes start the service although its stop was not verified. "
+            + "If it is still running, a second instance can corrupt shared data."),
+        Unpark => ("Unpark", "Resumes management of a quarantined service. If it runs on a node that is not its owner, it can run twice."),
         OrderName.Drain => ("Drain", "Moves all services off the node, and starts none there."),
+        DrainRestarting => ("Drain with restart", "Moves all services off the node. A guest that cannot migrate is restarted elsewhere."),
         OrderName.Undrain => ("Undrain", "Lets the node run services again."),
         OrderName.Fence => ("Fence", "Cuts the node's power or storage at once. Its services are not stopped cleanly."),
-        OrderName.AcknowledgeFence => (
-            "Confirm off", "Confirms that the node is powered off. Check first: if it is still running, shared data can be corrupted."),
+        OrderName.AcknowledgeFence => ("Confirm off", "Starts the node's services elsewhere without fencing it. "
+            + "If the node is still running, shared data can be corrupted."),
+        SimulateLoss => ("Simulate failure", "Shows where the services would run after the node is lost and fenced. Changes nothing."),
         OrderName.MaintenanceOn => ("Start maintenance", "Services keep running. Nothing is recovered, moved or fenced automatically."),
         OrderName.MaintenanceOff => ("End maintenance", "Resumes failure detection, fencing and recovery."),
+        OrderName.Lock => ("Lock", "Prevents all service starts, including recovery and failover."),
         OrderName.Unlock => ("Unlock", "Lets the cluster start services again."),
+        OrderName.AcceptArbiter => ("Accept database", "Resumes with a database that lost committed data. Every node must rejoin or be "
+            + "fenced, and you must repeat the lost commands. If you can restore a complete database, do that instead."),
+        Replay => ("Replay", "Returns the parked message to its queue. Completed work is not repeated."),
+        Drop => ("Drop", "Deletes the parked message permanently."),
         _ => (command, ""),
     };
 
-    public static string PathOf(string command, ServiceName? service, string? node) => command switch
+    /// <summary>The route below <c>/api/</c> that executes the command.</summary>
+    public static string PathOf(CommandCall call) => call.Command switch
     {
         OrderName.MaintenanceOn => "maintenance/on",
         OrderName.MaintenanceOff => "maintenance/off",
+        OrderName.Lock => "lock/on",
         OrderName.Unlock => "lock/off",
-        _ when service is { } name => $"{Links.ServiceApi(name)}/{command}",
-        _ => $"nodes/{Uri.EscapeDataString(node ?? "")}/{command}",
+        OrderName.AcceptArbiter => "arbiter/accept",
+        Replay or Drop => $"queues/{Uri.EscapeDataString(call.Id ?? "")}/{call.Command}",
+        _ when call.Service is { } name => $"{Links.ServiceApi(name)}/{call.Command}",
+        _ => $"nodes/{Uri.EscapeDataString(call.Node ?? "")}/{PreviewOf(call.Command)}",
     };
+}
+
+/// <summary>A command with its arguments. The dialog asks for a missing service or node.</summary>
+/// <param name="Command">One of <see cref="Commands"/>.</param>
+/// <param name="Service">The subject of a service command.</param>
+/// <param name="Node">The subject of a node command, or the node that a service command names.</param>
+/// <param name="Id">A parked message.</param>
+internal sealed record CommandCall(string Command, ServiceName? Service = null, string? Node = null, string? Id = null)
+{
+    /// <summary>The query of the command's dialog.</summary>
+    public string Query => Links.Query(("command", Command), ("service", Service), ("node", Node), ("id", Id));
 }

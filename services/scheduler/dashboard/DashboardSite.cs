@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Dashboard.Adding;
 using Quorate.Scheduler.Dashboard.Previews;
 
 namespace Quorate.Scheduler.Dashboard;
@@ -34,6 +35,13 @@ public static class DashboardSite
             ("GET", [_, "pages", var page]) => SendFragmentAsync<Layout>(context, api, page),
             ("GET", [_, "previews", "command"]) => SendFragmentAsync<CommandDialog>(context, api, page: null),
             ("POST", [_, "previews", "configuration"]) => SendFragmentAsync<ConfigurationReview>(context, api, page: null),
+            ("POST", [_, "previews", "text"]) => SendFragmentAsync<ResultText>(context, api, page: null),
+            ("GET", [_, "previews", "doctor"]) => SendFragmentAsync<DoctorReport>(context, api, page: null),
+            ("GET", [_, "previews", "queues"]) => SendFragmentAsync<QueueReport>(context, api, page: null),
+            ("GET", [_, "previews", "agents"]) => SendFragmentAsync<AgentReport>(context, api, page: null),
+            ("GET", [_, "previews", "service"]) => SendFragmentAsync<ServiceForm>(context, api, page: null),
+            ("GET", [_, "previews", "resource"]) => SendFragmentAsync<ResourceForm>(context, api, page: null),
+            ("POST", [_, "previews", "service"]) => SendFragmentAsync<ServiceReview>(context, api, page: null),
             _ => SendProblemAsync(context, StatusCodes.Status404NotFound, "The dashboard has no such page."),
         };
     }
@@ -86,9 +94,16 @@ public static class DashboardSite
     private static async Task<string> RenderAsync<T>(IServiceProvider services, Visit visit) where T : View
     {
         await using HtmlRenderer renderer = new(services, services.GetRequiredService<ILoggerFactory>());
-        Dictionary<string, object?> parameters = new() { [nameof(View.Visit)] = visit };
-        return await renderer.Dispatcher.InvokeAsync(
-            async () => (await renderer.RenderComponentAsync<T>(ParameterView.FromDictionary(parameters))).ToHtmlString());
+        RenderFragment view = builder =>
+        {
+            builder.OpenComponent<T>(0);
+            builder.AddComponentParameter(1, nameof(View.Visit), visit);
+            builder.CloseComponent();
+        };
+        // The visit also cascades, for the parts that link names and commands in a text.
+        Dictionary<string, object?> parameters = new() { ["Value"] = visit, ["IsFixed"] = true, ["ChildContent"] = view };
+        return await renderer.Dispatcher.InvokeAsync(async () =>
+            (await renderer.RenderComponentAsync<CascadingValue<Visit>>(ParameterView.FromDictionary(parameters))).ToHtmlString());
     }
 
     private static Task SendProblemAsync(HttpContext context, int status, string detail) =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Dashboard.Advice;
 
 namespace Quorate.Scheduler.Dashboard;
 
@@ -16,6 +17,13 @@ public sealed record Visit(ApiClient Api, IQueryCollection Query, CallerView Cal
     internal bool IsFresh => Cluster.Freshness == Freshness.Fresh;
 
     internal bool HasDatabase => Cluster.ControlPlane?.Database.State != ComponentState.Unreachable;
+
+    /// <summary>Why the viewer cannot send commands; null if that is possible.</summary>
+    internal string? Obstacle => !IsOperator ? "Requires an operator token" : !HasDatabase ? "Requires the database" : null;
+
+    internal TextScanner Scanner => field ??= new(Cluster);
+
+    internal ServiceName? Service => Text("service") is { } name ? ServiceName.Parse(name) : null;
 
     internal string? Text(string parameter) => Query[parameter].ToString() is { Length: > 0 } value ? value : null;
 

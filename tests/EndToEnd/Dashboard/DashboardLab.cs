@@ -55,6 +55,8 @@ public sealed class DashboardLab : IAsyncLifetime
     internal Task<Tab> OpenAsync(string scheduler) =>
         Tab.OpenAsync(_browser ?? throw new InvalidOperationException("The browser is not running."), Lab.AddressOf(scheduler));
 
+    internal string TokenOf(string role) => _tokens[role];
+
     internal async Task<Tab> SignInAsync(string role = "operator")
     {
         Tab tab = await OpenAsync("scheduler2");
@@ -77,12 +79,24 @@ public sealed class DashboardLab : IAsyncLifetime
             esac
             """);
         File.SetUnixFileMode(FileCalled("reportd"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        await File.WriteAllTextAsync(FileCalled("backupd"), $"""
+            #!/bin/sh
+            running={LabDirectory}/backup-runs
+            case $1 in
+              start) touch $running ;;
+              stop) if [ -e $running ]; then echo 'the tape drive is busy' >&2; exit 1; fi ;;
+              status) [ -e $running ] || exit 3 ;;
+            esac
+            """);
+        File.SetUnixFileMode(FileCalled("backupd"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
         await File.WriteAllTextAsync(FileCalled("cluster.conf"), $"""
             <cluster name="production" config_version="1">
               <clusternodes>
                 <clusternode name="n1" nodeid="1"/>
                 <clusternode name="n2" nodeid="2"/>
-                <clusternode name="n3" nodeid="3"><fence><method name="power"><device name="pdu"/></method></fence></clusternode>
+                <clusternode name="n3" nodeid="3" on_lease_loss="keep">
+                  <fence><method name="power"><device name="pdu" broken="{LabDirectory}/pdu-is-broken"/></method></fence>
+                </clusternode>
               </clusternodes>
               <fence_daemon post_join_delay="3"/>
               <fencedevices><fencedevice name="pdu" agent="fence_lab" lab="{LabDirectory}" passwd="{Password}"/></fencedevices>
@@ -103,6 +117,7 @@ public sealed class DashboardLab : IAsyncLifetime
                   {Witness("shop-app")}
                 </service>
                 <service name="reports" autostart="0"><script name="reportd" file="{FileCalled("reportd")}"/></service>
+                <service name="backup" autostart="0"><script name="backupd" file="{FileCalled("backupd")}"/></service>
               </rm>
             </cluster>
             """);

@@ -17,9 +17,16 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
     /// <summary>How often the document was loaded.</summary>
     public int Loads { get; private set; }
 
-    public static async Task<Tab> OpenAsync(IBrowser browser, string address)
+    /// <summary>Opens the only tab of a new browser profile.</summary>
+    public static async Task<Tab> OpenAsync(IBrowser browser, string address) => await OpenAsync(
+        await browser.NewContextAsync(new() { ViewportSize = new() { Width = Width, Height = Height }, Locale = "en-US" }), address);
+
+    /// <summary>Opens another tab in the same profile.</summary>
+    public Task<Tab> OpenAnotherAsync() => OpenAsync(page.Context, new Uri(page.Url).GetLeftPart(UriPartial.Authority));
+
+    private static async Task<Tab> OpenAsync(IBrowserContext profile, string address)
     {
-        IPage page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = Width, Height = Height }, Locale = "en-US" });
+        IPage page = await profile.NewPageAsync();
         Tab tab = new(page);
         page.SetDefaultTimeout(TimeoutMilliseconds);
         page.Load += (_, _) => tab.Loads++;
@@ -58,6 +65,29 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
         await ExpectCountAsync("dialog[open]", 0);
     }
 
+    /// <summary>Checks that the open dialog needs the operator's assertion, and gives it and the confirmation by keyboard.</summary>
+    public async Task AssertAndConfirmAsync(string assertion)
+    {
+        await ExpectAsync("#assertion", assertion);
+        await ExpectCountAsync("#confirm:disabled", 1);
+        await page.Locator("#assert").PressAsync("Space");
+        await page.Locator("#confirm:enabled").PressAsync("Enter");
+        await ExpectCountAsync("dialog[open]", 0);
+    }
+
+    /// <summary>Adds a resource to the form of a new service, and types its required parameters in order.</summary>
+    public async Task AddResourceAsync(string type, params string[] values)
+    {
+        await page.GetByLabel("Resource type").SelectOptionAsync(type);
+        await page.Locator("#add-resource").PressAsync("Enter");
+        await ExpectCountAsync($"[aria-label='Resource {type}'] input:focus", 1);
+        foreach (string value in values)
+        {
+            await page.Keyboard.InsertTextAsync(value);
+            await page.Keyboard.PressAsync("Tab");
+        }
+    }
+
     /// <summary>Changes the text in the configuration editor and requests its preview.</summary>
     public async Task EditAsync(string oldText, string newText)
     {
@@ -94,7 +124,7 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await page.CloseAsync();
+        await (page.Context.Pages.Count > 1 ? page.CloseAsync() : page.Context.CloseAsync());
         Assert.True(_faults.IsEmpty, string.Join('\n', _faults));
     }
 

@@ -1,3 +1,4 @@
+// Longer than 400 lines because a second class would start a second lab.
 using System.Security;
 using Microsoft.Playwright;
 using Quorate.Contracts;
@@ -46,7 +47,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
 
         await Lab.RunAsync("kill", "n1");
 
-        await tab.ExpectCountAsync($"{N2} [title='service:web: started']", 1);
+        await tab.ExpectCountAsync($"{N2} [title='service:web: ok']", 1);
         await Lab.WaitForServiceAsync("web", "n2", LabStory.StepTimeout);
         await tab.ExpectAsync("#problems", "n1");
         await tab.CheckLayoutAsync("overview-takeover");
@@ -65,7 +66,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
     {
         await using Tab tab = await fixture.SignInAsync();
         Assert.NotEqual(0, (await Lab.QuorateAsync("enable", "reports")).ExitCode);
-        await tab.ExpectAsync("#problems", "stopped");
+        await tab.ExpectAsync("#problems", "down");
         await tab.CheckLayoutAsync("overview-failing");
         await tab.SaveAsync("readme", ColorScheme.Light, isFullPage: false);
 
@@ -101,6 +102,17 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
 
         await Lab.WaitForServiceAsync("mail", target, LabStory.StepTimeout);
         await tab.ExpectAsync("main > header", $"on {target}");
+        await tab.FollowAsync("Operations");
+        await tab.ExpectAsync("#page-operations tbody tr", $"relocate mail {target} oncall succeeded");
+        await tab.CheckLayoutAsync("operations");
+        await tab.FollowAsync("relocate", "main");
+        await tab.ExpectAsync("#operation", "Author oncall");
+        await tab.CheckLayoutAsync("operation");
+        await tab.FollowAsync(target, "#operation");
+        await tab.ExpectAsync("#page-node #services", "mail");
+        await tab.CheckLayoutAsync("node");
+        await tab.PressAsync("Simulate failure");
+        await tab.ExpectAsync("dialog table", $"{target} →");
     }
 
     [Fact]
@@ -128,6 +140,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         await tab.FollowAsync("web");
         await tab.ExpectAsync("h1", "web");
         await tab.ExpectCountAsync("main button:enabled", 0);
+        await tab.ExpectAsync("#obstacle", "has the role observer");
 
         // The API must refuse the command even if the button is enabled.
         await tab.Page.Locator("main button.danger").EvaluateAsync("button => { button.disabled = false; button.click(); }");
@@ -141,6 +154,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         Assert.DoesNotContain(DashboardLab.Password, await tab.Page.ContentAsync(), StringComparison.Ordinal);
         await tab.CheckLayoutAsync("configuration-observer");
         await tab.PressAsync("Sign out");
+        await tab.ExpectAsync("#sign-in:visible", "local storage");
         await tab.SignInAsync("mistyped");
         await tab.ExpectAsync("#sign-in", "not a valid");
         await tab.CheckLayoutAsync("sign-in");
@@ -179,7 +193,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         await other.FollowAsync("Configuration");
 
         await tab.EditAsync("""<service name="dns"/>""", "<service name=dns/>");
-        await tab.PressAsync("Line 18");
+        await tab.PressAsync("Line 20");
         await tab.CheckLayoutAsync("configuration-invalid");
         await tab.FollowAsync("Overview");
         await tab.ExpectAsync("h1", "Overview");
@@ -222,6 +236,126 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
 
         await tab.ExpectCountAsync("[role=alert]:visible", 0);
         Assert.Equal(1, tab.Loads);
+    }
+
+    [Fact]
+    public async Task A_failed_fence_device_is_the_first_problem_and_the_node_is_confirmed_off()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        await Lab.QuorateAsync("relocate", "files", "--node", "n3");
+        await tab.ExpectAsync(N3, "files");
+        Lab.Touch("pdu-is-broken");
+
+        await Lab.RunAsync("kill", "n3");
+
+        await tab.ExpectAsync("#problems li", "fence device pdu did not fence it");
+        await tab.ExpectCountAsync($"{N3} [title='service:files: unknown']", 1);
+        await tab.CheckLayoutAsync("overview-fencing");
+        await tab.FollowAsync("quorate fence log n3");
+        await tab.ExpectAsync("#fencing", "this device does not respond");
+        await tab.CheckLayoutAsync("node-fencing");
+        await tab.PressAsync("quorate fence ack n3", "#problems");
+        await tab.ExpectAsync("dialog table", "n3 →");
+        await tab.CheckLayoutAsync("confirm-off");
+        await tab.AssertAndConfirmAsync("n3 is powered off");
+        await tab.ExpectAsync("#services", "No service runs");
+        File.Delete(Lab.FileCalled("pdu-is-broken"));
+        await Lab.RunAsync("start", "n3");
+        await Lab.WaitForNodeAsync("n3", NodeState.Online, LabStory.StepTimeout);
+    }
+
+    [Fact]
+    public async Task A_failed_stop_is_confirmed_with_the_advised_button()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        (await Lab.QuorateAsync("enable", "backup", "--node", "n2")).MustSucceed();
+        Assert.NotEqual(0, (await Lab.QuorateAsync("disable", "backup")).ExitCode);
+        await tab.FollowAsync("backup", "#problems");
+        await tab.ExpectAsync("#cause", "the tape drive is busy");
+        await tab.CheckLayoutAsync("service-held");
+        File.Delete(Lab.FileCalled("backup-runs"));
+
+        await tab.Page.Locator("#cause p button", new() { HasText = "quorate disable backup --confirm-stopped n2" }).ClickAsync();
+        await tab.AssertAndConfirmAsync("service:backup is active on n2");
+
+        await tab.ExpectAsync("main > header .badge", "off");
+        await tab.ExpectAsync("#operations tbody tr", "confirm-stopped backup n2");
+    }
+
+    [Fact]
+    public async Task General_advice_asks_for_its_subject_or_opens_a_page()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        await tab.Page.EvaluateAsync("location.hash = '#/messages?number=2'");
+
+        await tab.PressAsync("quorate disable SERVICE");
+        await tab.ExpectCountAsync("#confirm:disabled", 1);
+        await tab.Page.Locator("#subject").SelectOptionAsync("web");
+
+        await tab.ExpectAsync("dialog table", "web stop");
+        await tab.FollowAsync("n1", "dialog");
+        await tab.ExpectAsync("h1", "n1");
+        (string Page, string Text)[] pages =
+        [
+            ("doctor", "If n1 fails"), ("queues", "No message is parked"), ("database", "No quorum replica reports a loss"),
+            ("agents?name=ip", "IPv4 or IPv6 address"), ("fencing", "Fencing attempts"),
+        ];
+        foreach ((string page, string text) in pages)
+        {
+            await tab.Page.EvaluateAsync("page => location.hash = `#/${page}`", page);
+            await tab.ExpectAsync("main", text);
+            await tab.CheckLayoutAsync(page.Split('?')[0]);
+        }
+    }
+
+    [Fact]
+    public async Task A_service_is_added_from_agent_metadata_after_a_preview()
+    {
+        await using Tab tab = await fixture.SignInAsync();
+        await tab.FollowAsync("Add service");
+        ILocator name = tab.Page.GetByLabel("name", new() { Exact = true }).First;
+        await name.FillAsync("web");
+        await tab.Page.GetByLabel("domain").SelectOptionAsync("front");
+        await tab.AddResourceAsync("quorate:Witness", "wiki", Lab.FileCalled("witness"));
+        await tab.ExpectAsync(".draft-resource", "Directory that all nodes share");
+        await tab.Page.GetByLabel("Inside").SelectOptionAsync("quorate:Witness wiki");
+        await tab.AddResourceAsync("quorate:Witness", "wiki-app", Lab.FileCalled("witness"));
+        await name.PressAsync("Enter");
+        await tab.ExpectAsync("#service-review", "already exists");
+        await tab.FollowAsync("Overview");
+        await tab.FollowAsync("Add service");
+        await name.FillAsync("wiki");
+
+        await name.PressAsync("Enter");
+        await tab.ExpectAsync("#service-review tbody tr", "wiki start n1");
+        await tab.CheckLayoutAsync("add-service");
+        await tab.Page.Locator("#add-service").PressAsync("Enter");
+
+        await tab.ExpectAsync("#resources tr:has(.indent + .indent)", "wiki-app");
+        await Lab.WaitForServiceAsync("wiki", "n1", LabStory.StepTimeout);
+        await tab.RollBackAsync();
+    }
+
+    [Fact]
+    public async Task One_sign_in_and_one_sign_out_serve_all_tabs()
+    {
+        await using Tab first = await fixture.OpenAsync("scheduler2");
+        await using Tab waiting = await first.OpenAnotherAsync();
+        await waiting.ExpectAsync("#sign-in:visible", "API token");
+
+        await first.SignInAsync(fixture.TokenOf("operator"));
+        await waiting.ExpectAsync("h1:visible", "Overview");
+        await using Tab later = await first.OpenAnotherAsync();
+        await later.FollowAsync("Configuration");
+        await later.EditAsync("</rm>", "<!-- not applied --></rm>");
+        await waiting.PressAsync("Sign out");
+
+        foreach (Tab tab in new[] { first, waiting, later })
+        {
+            await tab.ExpectAsync("#sign-in:visible", "API token");
+            await tab.ExpectCountAsync("main", 0);
+        }
+        Assert.DoesNotContain(fixture.TokenOf("operator"), await first.Page.Context.StorageStateAsync(), StringComparison.Ordinal);
     }
 
     [LongFact]

@@ -10,7 +10,10 @@ public sealed class When_an_observer_reads_everything(ApisUnderTokens apis) : IC
     private const string Secret = "hunter2";
 
     private static readonly string[] Pages =
-        [.. new[] { "overview", "service?name=web", "timeline", "messages", "configuration" }.Select(page => $"/dashboard/pages/{page}")];
+    [
+        .. new[] { "overview", "service?name=web", "node?name=n1", "operations", "fencing", "add", "timeline", "messages", "configuration" }
+            .Select(page => $"/dashboard/pages/{page}"),
+    ];
 
     [Fact]
     public async Task No_route_or_page_shows_a_configured_secret()

@@ -45,6 +45,9 @@ public sealed class When_the_dashboard_calls_the_API() : A_scheduler(null)
             ("api/timeline?minutes=1e99", 400, "minutes must"), ("dashboard/assets/none.js", 404, "no such file"),
             ("dashboard/pages/service?name=wbe", 200, "no service"), ("dashboard/pages/service?name=%00", 200, "Cannot show"),
             ("dashboard/pages/overview?skip=99", 200, "guest"), ("dashboard/pages/configuration?version=9", 200, "version 9"),
+            ("dashboard/pages/node?name=n9", 200, "no node"), ("dashboard/pages/operation?id=none", 200, "no command has"),
+            ("dashboard/pages/operations?before=none", 200, "before must"), ("dashboard/previews/resource?type=pi", 404, "type pi"),
+            ("dashboard/previews/command?command=none", 400, "one of enable"),
         ];
 
         foreach ((string path, int status, string text) in cases)
@@ -64,7 +67,7 @@ public sealed class When_the_dashboard_calls_the_API() : A_scheduler(null)
         await Cluster.SetAsync("n1", NodeState.Lost);
         await Cluster.PassUntilAsync("the loss is stored", async () => (await GetAsync<TimelineView>("timeline")).Failovers.Count > 0);
         Assert.Null((await GetAsync<TimelineView>("timeline")).Failovers[0].FencedAt);
-        Assert.Contains("owner lost", await Http.GetStringAsync("dashboard/pages/overview"), StringComparison.Ordinal);
+        Assert.Contains("service:web: unknown", await Http.GetStringAsync("dashboard/pages/overview"), StringComparison.Ordinal);
         Assert.Equal("move n2", (await GetAsync<CommandPreview>("preview?command=acknowledge-fence&node=n1")).Simulation.Of("web"));
 
         Cluster.Time.Advance(TimeSpan.FromSeconds(3));

@@ -105,7 +105,7 @@ public sealed class When_projects_reference_each_other
             ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))], ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
-        "Quorate.Scheduler.Dashboard" => (["Quorate.Contracts"], ["DiffPlex"]),
+        "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
             ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], []),
         _ when name.EndsWith(".Core", StringComparison.Ordinal) => (PureProjects, []),

@@ -39,10 +39,12 @@ export function create(tag, properties) {
     return Object.assign(document.createElement(tag), properties);
 }
 
-/** @param {string} text @param {string} tone */
-export function toast(text, tone) {
+/** @param {string} text @param {string} tone @param {Node[]} links */
+export function toast(text, tone, links) {
     const output = find("#toast", HTMLOutputElement);
-    output.replaceChildren(create("p", { className: `notice ${tone}`, textContent: text }));
+    const notice = create("p", { className: `notice ${tone}`, textContent: text });
+    notice.append(...links);
+    output.replaceChildren(notice);
     clearTimeout(toastTimer);
     if (tone === "good") toastTimer = setTimeout(() => { output.replaceChildren(); }, TOAST_MS);
     else output.append(create("button", { id: "dismiss", textContent: "Dismiss" }));
@@ -58,16 +60,17 @@ export function render(target, html) {
     patchChildren(target, body);
 }
 
-/** @param {Node} node */
+/** A button's command is part of its key, so that an update never gives a focused button another one. @param {Node} node */
 function keyOf(node) {
-    return node instanceof Element ? `${node.nodeName}#${node.id}/${node.getAttribute("data-keep") ?? ""}` : node.nodeName;
+    if (!(node instanceof Element)) return node.nodeName;
+    return `${node.nodeName}#${node.id}/${node.getAttribute("data-keep") ?? node.getAttribute("data-preview") ?? ""}`;
 }
 
-/** Elements with an id are matched by it, other nodes by position. @param {Element} target @param {Element} source */
+/** Elements with an id or a command are matched by it, other nodes by position. @param {Element} target @param {Element} source */
 function patchChildren(target, source) {
     const remaining = [...target.childNodes];
     for (const wanted of [...source.childNodes]) {
-        const candidates = wanted instanceof Element && wanted.id ? remaining : remaining.slice(0, 1);
+        const candidates = wanted instanceof Element && wanted.matches("[id], [data-preview]") ? remaining : remaining.slice(0, 1);
         const skipped = remaining.splice(0, candidates.findIndex(node => keyOf(node) === keyOf(wanted)) + 1);
         const match = skipped.pop();
         for (const node of skipped) node.remove();

@@ -81,6 +81,7 @@ on("click", "#apply", async button => {
     }
     area.readOnly = false;
 });
+addEventListener("signedout", () => { drafts.clear(); });
 addEventListener("beforeunload", event => {
     if (drafts.size > 0) event.preventDefault();
 });

@@ -1,7 +1,8 @@
 // Keeps the page current while its tab is visible.
 
-import { describe, fragment, HttpError, request, TOKEN_KEY } from "./api.js";
+import { describe, fragment, isRejection, request } from "./api.js";
 import { find, localTime, render } from "./dom.js";
+import { currentToken, rejectToken } from "./token.js";
 
 /** Loss of freshness raises no event, so the page is also reloaded at this interval. */
 const POLL_MS = 5000;
@@ -32,6 +33,7 @@ let timer = 0;
 export async function refresh() {
     const load = ++newestLoad;
     const began = performance.now();
+    const token = currentToken();
     const [, page = "overview", query = ""] = /^#\/([a-z]+)(\?.*)?$/.exec(location.hash) ?? [];
     clearTimeout(timer);
     isLoading = true;
@@ -43,7 +45,7 @@ export async function refresh() {
         void followEvents();
     } catch (error) {
         if (load !== newestLoad) return;
-        showFailure(error);
+        showFailure(error, token);
     }
     isLoading = false;
     eventDelayMs = Math.min(POLL_MS, Math.max(EVENT_DELAY_MS, (performance.now() - began) * BACKOFF_FACTOR));
@@ -94,18 +96,17 @@ function showPage(html) {
     app.dispatchEvent(new Event("rendered"));
 }
 
-/** @param {unknown} error */
-function showFailure(error) {
-    const needsToken = error instanceof HttpError && [401, 403].includes(error.status);
+/** @param {unknown} error @param {string} token The token of the failed request. */
+function showFailure(error, token) {
+    const needsToken = isRejection(error);
     app.hidden = offline.hidden = needsToken;
     signIn.hidden = !needsToken;
     document.title = `${needsToken ? "Sign in" : "Connection lost"} · Quorate`;
     if (needsToken) {
         stream?.abort();
         find("#dialog", HTMLDialogElement).close();
-        find("#sign-in-result", HTMLOutputElement).value =
-            sessionStorage.getItem(TOKEN_KEY) ? "This is not a valid operator or observer token." : "";
-        sessionStorage.removeItem(TOKEN_KEY);
+        find("#sign-in-result", HTMLOutputElement).value = token ? "Your token is no longer valid. Sign in again." : "";
+        rejectToken(token);
         find("#token", HTMLInputElement).focus();
     } else {
         const age = updatedAt ? ` This page shows the state at ${localTime(updatedAt)}.` : "";

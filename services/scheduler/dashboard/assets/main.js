@@ -1,10 +1,12 @@
-// Sign-in, navigation, search and theme.
+// Navigation, search and theme.
 
-import { TOKEN_KEY } from "./api.js";
+import "./adding.js";
 import "./commands.js";
 import { find, on } from "./dom.js";
 import "./editor.js";
 import { refresh } from "./live.js";
+import "./reports.js";
+import "./session.js";
 
 const THEME_KEY = "quorate.theme";
 const SEARCH_DELAY_MS = 120;
@@ -13,31 +15,28 @@ const root = document.documentElement;
 let searchTimer = 0;
 
 on("submit", "form", (_, event) => { event.preventDefault(); });
-on("submit", "#sign-in", () => {
-    const token = find("#token", HTMLInputElement);
-    sessionStorage.setItem(TOKEN_KEY, token.value.trim());
-    token.value = "";
-    return refresh();
-});
-on("click", "#sign-out", () => {
-    sessionStorage.removeItem(TOKEN_KEY);
-    location.reload();
-});
 on("click", "#theme", () => {
     root.dataset.theme = getComputedStyle(root).colorScheme === "dark" ? "light" : "dark";
     localStorage.setItem(THEME_KEY, root.dataset.theme);
 });
 on("click", "#dismiss", button => button.parentElement?.replaceChildren());
-on("click", "[data-reveal]", link => document.getElementById(link.dataset.reveal ?? "")?.scrollIntoView());
-on("input", "#filter", () => {
+on("click", "a[href]", link => {
+    if (link.getAttribute("href") === location.hash) reveal();
+});
+on("input", "#filter", form => {
     const query = new URLSearchParams();
     for (const [name, value] of new FormData(find("#filter", HTMLFormElement))) {
         if (typeof value === "string" && value) query.set(name, value);
     }
-    history.replaceState(null, "", `#/overview?${query.toString()}`);
+    history.replaceState(null, "", `#/${form.dataset.page ?? ""}?${query.toString()}`);
     clearTimeout(searchTimer);
     searchTimer = setTimeout(() => void refresh(), SEARCH_DELAY_MS);
 });
+
+/** Scrolls to the section that the address names. */
+function reveal() {
+    document.getElementById(new URLSearchParams(location.hash.split("?")[1]).get("show") ?? "")?.scrollIntoView();
+}
 
 async function navigate() {
     const previous = document.querySelector("main");
@@ -49,6 +48,7 @@ async function navigate() {
         if (!main?.contains(document.activeElement)) main?.focus({ preventScroll: true });
         scrollTo(0, 0);
     }
+    reveal();
 }
 
 addEventListener("hashchange", () => void navigate());
@@ -62,3 +62,4 @@ addEventListener("keydown", event => {
 
 root.dataset.theme = localStorage.getItem(THEME_KEY) ?? "system";
 await refresh();
+reveal();

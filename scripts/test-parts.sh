@@ -65,6 +65,7 @@ run_part() { # PART
     Lint)
       command -v "$RUFF" >/dev/null || skip "ruff: neither it nor micromamba is installed"
       run_check Lint "$ROOT/scripts/lint" ;;
+    Ansible) run_check Ansible "$ROOT/tests/Ansible/run" ;;
     Compatibility)
       if "$ROOT/scripts/build-release" --check "$("$ROOT/scripts/build-release" --list | tail -n 1)"; then
         run_check Compatibility "$ROOT/tests/Compatibility/run"

@@ -71,4 +71,7 @@ install_linters() {
 install_testbed() {
   install_missing python3=/usr/bin/python3 nftables=/usr/sbin/nft e2fsprogs='/*bin/mkfs.ext4' iproute2='/*bin/ip' \
     openssl=/usr/bin/openssl mmdebstrap=/usr/bin/mmdebstrap
+  install_ansible
 }
+
+install_ansible() { install_missing ansible-core=/usr/bin/ansible-playbook; }

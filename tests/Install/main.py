@@ -1,6 +1,7 @@
 """Installs the package on three machines, injects faults, and judges the cluster from outside. Needs root and Docker."""
 
 import argparse
+import contextlib
 import os
 import random
 import signal
@@ -9,6 +10,7 @@ import time
 from functools import partial
 from pathlib import Path
 
+import ansible_stories
 import images
 import installation
 import testbed
@@ -46,8 +48,11 @@ def parse_arguments() -> argparse.Namespace:
     blowing.add_argument("--first", nargs="+", default=(), choices=INCIDENTS, metavar="NAME", help="begin with these incidents")
     incident = actions.add_parser("incident", parents=[judged], help="play incidents by name")
     incident.add_argument("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
+    incident.add_argument("--ansible", action="store_true", help="then let a playbook take over the cluster and correct a manual edit")
     moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
     moving.add_argument("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
+    playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
+    playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     actions.add_parser("up", parents=[judged], help="install the cluster and keep it")
     actions.add_parser("update", parents=[common], help="install a package on kept machines, and restart all units")
     actions.add_parser("down", help="remove kept machines")
@@ -93,7 +98,10 @@ def run_test(options: argparse.Namespace) -> bool:
             bed.reset_faults()
         elif package:
             installation.install(bed, images.package(options.old_packages) if is_upgrade else package)
-        has_passed = judge_cluster(bed, options, package)
+        if judge_cluster(bed, options, package):
+            if options.action == "incident" and options.ansible:
+                ansible_stories.take_over(bed)
+            has_passed = True
         return has_passed
     finally:
         try:
@@ -107,6 +115,20 @@ def run_test(options: argparse.Namespace) -> bool:
                 say(f"the machines are kept: docker exec -it {PROJECT}-alpha bash")
             else:
                 testbed.remove()
+
+
+def run_playbooks(options: argparse.Namespace) -> None:
+    package = images.package(options.packages)
+    try:
+        testbed.create(images.machine_image(options.release))
+        with contextlib.closing(Testbed()) as bed:
+            try:
+                ansible_stories.build_and_change(bed, package)
+            except Failure:
+                bed.save_journals()
+                raise
+    finally:
+        testbed.remove()
 
 
 def run_update(options: argparse.Namespace) -> None:
@@ -136,6 +158,8 @@ def main() -> int:
             testbed.remove()
         elif options.action == "update":
             run_update(options)
+        elif options.action == "ansible":
+            run_playbooks(options)
         elif not run_test(options):
             return 1
     return 0

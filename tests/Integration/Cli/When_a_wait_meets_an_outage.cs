@@ -1,0 +1,50 @@
+using Quorate.Cli.Api;
+using Quorate.Cli.Waiting;
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Tests.Integration.Cli;
+
+public sealed class When_a_wait_meets_an_outage
+{
+    private static readonly WaitGoal Goal = new(new("service:web"), [ServiceHealth.Ok], Node: null);
+
+    [Fact]
+    public async Task It_outlasts_silence_an_older_scheduler_and_a_service_that_is_not_listed_yet()
+    {
+        Queue<ClusterView?> responses = new([Cluster(null) with { Services = [] }, null, Cluster(null), Cluster(ServiceHealth.Ok)]);
+        HealthWait wait = new(_ => Task.FromResult(responses.Dequeue() ?? throw new NoAnswerException("no response")), TimeProvider.System);
+
+        WaitResult result = await wait.RunAsync(Goal, TimeSpan.FromMinutes(1), CancellationToken.None);
+
+        Assert.Equal((ServiceHealth.Ok, null), (result.Service?.Health, result.Problem));
+    }
+
+    [Fact]
+    public async Task A_request_that_hangs_does_not_outlast_the_timeout()
+    {
+        HealthWait wait = new(limit => new TaskCompletionSource<ClusterView>().Task.WaitAsync(limit), TimeProvider.System);
+
+        await Assert.ThrowsAsync<NoAnswerException>(() => wait.RunAsync(Goal, TimeSpan.FromMilliseconds(1), CancellationToken.None));
+    }
+
+    private static ClusterView Cluster(ServiceHealth? health) => new()
+    {
+        Name = "test",
+        IsQuorate = true,
+        Generation = 1,
+        Votes = 1,
+        VotesNeeded = 1,
+        ConfigurationVersion = 1,
+        ConfigurationDigest = "",
+        Nodes = [],
+        Services =
+        [
+            new()
+            {
+                Name = Goal.Service, State = ServiceState.Started, Epoch = 1, Flags = [], Restarts = 0, Since = default, Reason = "",
+                Health = health,
+            },
+        ],
+    };
+}

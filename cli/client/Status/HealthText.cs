@@ -17,16 +17,17 @@ internal static class HealthText
     public static string Summary(ServiceView service) =>
         Word(service.Health) + (service.HealthReason is { } reason && reason != service.Reason ? $": {reason}" : "");
 
-    /// <summary>True if the state alone would suggest that the service runs, or that the cluster knows whether it does.</summary>
-    public static bool ContradictsState(ServiceView service) => service
-        is { Health: ServiceHealth.Unknown } or { Health: ServiceHealth.Down, State: ServiceState.Started or ServiceState.Migrating };
+    /// <summary>True if the state alone would wrongly suggest that the service runs.</summary>
+    public static bool ContradictsState(ServiceView service) =>
+        service is { Health: ServiceHealth.Unknown or ServiceHealth.Down, State: ServiceState.Started or ServiceState.Migrating };
 
     /// <summary>The reasons for the health and for the state, without repetition.</summary>
     public static string Reasons(ServiceView service) => service.HealthReason switch
     {
         null => service.Reason,
         var reason when reason.Contains(service.Reason, StringComparison.Ordinal) => reason,
-        var reason when ContradictsState(service) => $"{reason} (before that: {service.Reason})",
+        var reason when service.Health == ServiceHealth.Unknown || ContradictsState(service) =>
+            $"{reason} (before that: {service.Reason})",
         _ when service.Flags.Contains("partial") || service.Flags.Contains("migration-failed") => service.Reason, // it names the cause
         var reason => reason,
     };

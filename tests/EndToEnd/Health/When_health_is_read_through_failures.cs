@@ -116,7 +116,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
     {
         await _lab.RunAsync("kill", "n3");
         await _lab.WaitAsync("quorum is lost", async () => await _lab.ClusterAsync() is { IsQuorate: false }, LabStory.StepTimeout);
-        await AgreeAsync("web", "unknown", "");
+        await AgreeAsync("web", "unknown", "no quorum");
         ClusterView? cluster = await _lab.ClusterAsync();
         Assert.Equal(ServiceState.Started, cluster?.Services.Single(service => service.Name.Name == "web").State);
         Assert.Equal("off", (await _readers.SqlAsync("spare")).Health);
@@ -160,6 +160,10 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         </cluster>
         """;
 
-    private static string Node(int id) =>
-        $"""<clusternode name="n{id}" nodeid="{id}"><fence><method name="1"><device name="board"/></method></fence></clusternode>""";
+    /// <summary>The node keeps its services without quorum. Otherwise it would stop them and rejoin, and they would be down.</summary>
+    private static string Node(int id) => $"""
+        <clusternode name="n{id}" nodeid="{id}" on_lease_loss="keep">
+          <fence><method name="1"><device name="board"/></method></fence>
+        </clusternode>
+        """;
 }

@@ -73,7 +73,7 @@ internal sealed partial class HealthReaders(Lab lab, Outsider bus, HttpClient ht
     {
         string page = await http.GetStringAsync(Address("dashboard/pages/overview"));
         string row = page[page.IndexOf("id=\"services\"", StringComparison.Ordinal)..].Split("<tr")
-            .Single(one => one.Contains($">{name}</a>", StringComparison.Ordinal));
+            .Select(one => one.Split("</tr>")[0]).Single(one => one.Contains($">{name}</a>", StringComparison.Ordinal));
         return new("dashboard", string.Join(',', Badge().Matches(row).Select(badge => badge.Groups[1].Value).Intersect(Values)), null);
     }
 

@@ -78,6 +78,8 @@ public sealed class When_failover_readiness_is_checked
 
         Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { IsQuorate = false } }));
         Assert.Equal("critical", Examine(Healthy with { Loss = Harmless with { Services = [stranded] } }));
+        SimulatedServiceView stopping = stranded with { State = ServiceState.Stopping };
+        Assert.Equal(Examine(Healthy), Examine(Healthy with { Loss = Harmless with { Services = [stopping] } }));
         Assert.Equal("critical", Examine(Healthy with { Node = Node with { Name = new("n2") } }));
     }
 

@@ -196,8 +196,12 @@ public static class Doctor
                where problem.IsCertain
                select (other.Node.Name, problem.Service),
         ];
+        // A service that is stopping, and would start nowhere, does not stop because of the loss.
         SimulatedServiceView[] affected =
-            [.. loss.Services.Where(service => service.Owner is { } owner && (owner == node.Node.Name || service.Node != owner))];
+        [
+            .. loss.Services.Where(service => service is { Owner: { } owner } and not { State: ServiceState.Stopping, Node: null }
+                && (owner == node.Node.Name || service.Node != owner)),
+        ];
         Finding[] stranded =
         [
             .. from service in affected

@@ -30,6 +30,9 @@ class When_a_service_has_a_goal(unittest.TestCase):
     def test_only_the_goal_disabled_clears_a_failure(self) -> None:
         self.assertEqual(["disabled"], [state for state in STATES if Goal(state).command(Service("failed", "a")) == ["disable"]])
 
+    def test_a_frozen_service_that_is_stopped_gets_no_command(self) -> None:
+        self.assertEqual([], Goal("stopped").command(Service("stopped", None, is_frozen=True)))
+
     def test_a_hanging_start_can_be_stopped_without_waiting(self) -> None:
         waiting = [state for state in STATES if Goal(state).needs_settled(Service("starting", "a"))]
 

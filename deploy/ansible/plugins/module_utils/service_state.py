@@ -43,7 +43,9 @@ class Goal:
         if self.state == "disabled":
             return [] if service.state == "disabled" else ["disable"]
         if self.state == "stopped":
-            is_stopped = service.state == "disabled" or (service.state == "stopped" and service.is_kept_stopped)
+            # Freezing replaces the reason. A frozen service stays stopped in any case, and refuses the command.
+            stays = service.is_kept_stopped or service.is_frozen
+            is_stopped = service.state == "disabled" or (service.state == "stopped" and stays)
             return [] if is_stopped else ["stop", "--hold"]
         if service.state not in RUNNING_STATES:
             return ["enable", *target]

@@ -36,7 +36,7 @@ options:
     type: bool
     default: false
   if_version:
-    description: Refuse a change unless this version is active.
+    description: Fail unless this version is active, even if the content is unchanged.
     type: int
   force:
     description: Do not check added and changed resources on the nodes.

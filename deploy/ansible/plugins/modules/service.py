@@ -175,7 +175,11 @@ class ServiceTask:
 
     def _send(self, command: list[str]) -> None:
         seconds = self._seconds_left()
-        reply = self._cli.run(*command, "--json", f"--wait={seconds}", "--", self._name, seconds=seconds).require_success()
+        output = self._cli.run(*command, "--json", f"--wait={seconds}", "--", self._name, seconds=seconds)
+        if output.status != 0 and output.document().get("result") is None and (operation := output.document().get("operation")):
+            self._result["changed"] = True
+            raise Failure(f"timed out; the {command[0]} of {self._name} continues as operation {operation}", rc=output.status)
+        reply = output.require_success()
         self._result["changed"] |= reply.get("code") != ALREADY_RUNNING_CODE
         if reply.get("code") == WARNING_CODE:
             self._module.warn(f"{self._name}: {'; '.join(reply.get('reasons') or [])}")

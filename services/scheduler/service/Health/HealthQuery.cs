@@ -15,31 +15,37 @@ internal sealed class HealthQuery(ClusterQueries queries, LastKnownState lastKno
     /// <summary>These callers need no token, so they must not be able to take all database connections.</summary>
     private const int ReadsMax = 4;
 
-    private readonly SemaphoreSlim _slots = new(ReadsMax);
+    private readonly SemaphoreSlim _probes = new(ReadsMax);
+    private readonly SemaphoreSlim _scrapes = new(ReadsMax);
 
     /// <summary>One service; null if there is none of that name.</summary>
     public Task<ServiceView?> FindAsync(ServiceName name, TimeSpan timeout) => ReadAsync(
+        _probes,
         async () => await queries.ServiceAsync(name, CancellationToken.None) ?? Unread(name),
         () => lastKnown.View?.Services.FirstOrDefault(service => service.Name == name) ?? Unread(name),
         timeout);
 
     /// <summary>All services.</summary>
     public Task<IReadOnlyList<ServiceView>> ListAsync(TimeSpan timeout) => ReadAsync(
-        async () => (await queries.ClusterAsync(CancellationToken.None)).Services, () => lastKnown.View?.Services ?? [], timeout);
+        _scrapes, async () => (await queries.ClusterAsync(CancellationToken.None)).Services, () => lastKnown.View?.Services ?? [], timeout);
 
-    public void Dispose() => _slots.Dispose();
+    public void Dispose()
+    {
+        _probes.Dispose();
+        _scrapes.Dispose();
+    }
 
     /// <summary>A configured service of which this scheduler has read no row.</summary>
     private ServiceView? Unread(ServiceName name) => configuration.Current.FindService(name) is null ? null : HealthRules.WithFreshness(
         new() { Name = name, State = ServiceState.Uninitialized, Epoch = 0, Flags = [], Restarts = 0, Since = default, Reason = "" },
         Freshness.Unknown);
 
-    private async Task<T> ReadAsync<T>(Func<Task<T>> read, Func<T> recall, TimeSpan timeout)
+    private static async Task<T> ReadAsync<T>(SemaphoreSlim slots, Func<Task<T>> read, Func<T> recall, TimeSpan timeout)
     {
         using CancellationTokenSource limit = new(timeout);
         try
         {
-            await _slots.WaitAsync(limit.Token);
+            await slots.WaitAsync(limit.Token);
             // A read that times out here keeps its slot until the database client's own timeout ends it.
             return await ReadAndReleaseAsync().WaitAsync(limit.Token);
         }
@@ -59,7 +65,7 @@ internal sealed class HealthQuery(ClusterQueries queries, LastKnownState lastKno
             }
             finally
             {
-                _slots.Release();
+                slots.Release();
             }
         }
     }

@@ -94,6 +94,12 @@ public sealed class QuorateBusClient : QuorateClient
         }
 
         CommandAnswered answer = Read(response, BusJson.Default.CommandAnswered);
+        if (answer is { Result: ResultCode.Success, Changed: null }
+            && command is ApplyConfiguration and not ApplyConfiguration { DryRun: null, IfVersion: null, Strict: null })
+        {
+            throw new QuorateException("a scheduler before 0.3.0 ignored the options and applied the file; see quorate config history");
+        }
+
         // This response means that the message was parked. The command takes effect if an operator replays it.
         return answer is { Operation: "", Result: ResultCode.Fail, IsRefused: false }
             ? throw new OutcomeUnknownException(command.RequestId, string.Join("; ", answer.Reasons))

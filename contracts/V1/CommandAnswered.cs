@@ -42,6 +42,10 @@ public sealed record CommandAnswered : IEvent
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Changed { get; init; }
 
+    /// <summary>True for the result of a dry run, which stored nothing; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? DryRun { get; init; }
+
     /// <summary>Only for a successful <see cref="ApplyConfiguration"/>: the version that is, or would be, active afterwards.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Version { get; init; }

@@ -44,6 +44,8 @@ public sealed class When_a_configuration_is_declared() : A_scheduler(null)
 
     [Theory]
     [InlineData("dryRun=perhaps", HttpStatusCode.BadRequest)]
+    [InlineData("dry-run=true", HttpStatusCode.BadRequest)]
+    [InlineData("if_version=7", HttpStatusCode.BadRequest)]
     [InlineData("dryRun=true&dryRun=false", HttpStatusCode.BadRequest)]
     [InlineData("ifVersion=", HttpStatusCode.BadRequest)]
     [InlineData("ifVersion=2", HttpStatusCode.Conflict)]
@@ -70,6 +72,7 @@ public sealed class When_a_configuration_is_declared() : A_scheduler(null)
         CommandAnswered late = await SendAsync(command with { RequestId = "late" });
 
         Assert.All([dry, real], answer => Assert.Equal((true, 2, 1), (answer.Changed, answer.Version, answer.OldVersion)));
+        Assert.Equal([true, null], [dry.DryRun, real.DryRun]);
         Assert.Equal((ResultCode.Again, false), (late.Result, late.Changed));
         Assert.Equal([2, 1], await VersionsAsync());
     }

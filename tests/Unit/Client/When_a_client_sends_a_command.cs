@@ -143,6 +143,17 @@ public sealed class When_a_client_sends_a_command
     }
 
     [Fact]
+    public async Task An_old_scheduler_does_not_deny_a_change_whose_response_was_lost()
+    {
+        using Schedulers schedulers = new(null, (HttpStatusCode.NotFound, ""), Done);
+        using QuorateHttpClient client = schedulers.Connect();
+
+        await client.ApplyConfigurationAsync("x", new() { AutoVersion = true });
+
+        Assert.Equal(["one", "two", "one"], schedulers.Hosts);
+    }
+
+    [Fact]
     public async Task Both_transports_know_every_command_of_the_contracts()
     {
         const string Fields = """{"requestId":"r","service":"web","node":"n1","text":"<cluster/>","isOn":true,"era":1}""";

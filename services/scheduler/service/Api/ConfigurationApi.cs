@@ -41,7 +41,11 @@ internal static class ConfigurationApi
     private static void MapApply(RouteGroupBuilder api, string path, string summary) => api.MapPost(path, PostAsync)
         .WithSummary(summary).AnswersCommand()
         .HasBody<ConfigurationRequest>("The file itself, or this JSON object. An option may be in the object or in the query.")
-        .Uses(new RequestFields(ConfigurationRequest.Options, $"text {ConfigurationRequest.Options}") { HoldsConfiguration = true });
+        .Uses(new RequestFields(ConfigurationRequest.Options, $"text {ConfigurationRequest.Options}")
+        {
+            HoldsConfiguration = true,
+            Safeguards = "dryRun ifVersion strict",
+        });
 
     private static async Task<Results<Ok<ConfigurationView>, NotFound<ProblemDetails>, BadRequest<ProblemDetails>>> GetAsync(
         UnitOfWorkFactory units, CancellationToken ct, string? version = null)

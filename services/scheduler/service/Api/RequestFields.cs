@@ -14,6 +14,9 @@ internal sealed record RequestFields(string Query, string Body)
     /// <summary>True if the body may contain a <c>cluster.conf</c>, and is therefore large.</summary>
     public bool HoldsConfiguration { get; init; }
 
+    /// <summary>Options that restrict what a request does. Ignoring another spelling of one, such as <c>dry-run</c>, would do harm.</summary>
+    public string Safeguards { get; init; } = "";
+
     /// <summary>Says whether this request has no use for a listed name, such as <c>node</c> in <c>freeze</c>.</summary>
     public Func<HttpRequest, string, bool> IsInapplicable { get; init; } = static (_, _) => false;
 
@@ -27,6 +30,11 @@ internal sealed record RequestFields(string Query, string Body)
             .Concat(FieldsOf(body).Where(name => !Uses($"{Body} contractVersion", http, name)))
             .Select(name => PlainText.Shorten(PlainText.Line(name), NameLengthMax)).Distinct().Take(NamedMax),
     ];
+
+    /// <summary>The safeguard that an ignored name was meant to be; null if there is none.</summary>
+    public string? SafeguardLike(string ignored) => Array.Find(
+        Safeguards.Split(' ', StringSplitOptions.RemoveEmptyEntries),
+        name => name.Equals(string.Concat(ignored.Where(char.IsLetter)), StringComparison.OrdinalIgnoreCase));
 
     private static List<string> FieldsOf(Stream body)
     {

@@ -54,6 +54,12 @@ internal static class RequestFilter
         }
         body.Position = 0;
         string[] ignored = fields.IgnoredIn(http, body);
+        if (Array.Find(ignored, name => fields.SafeguardLike(name) is not null) is { } misspelled)
+        {
+            return TypedResults.Problem(
+                $"'{misspelled}' is not an option, and nothing was applied; write {fields.SafeguardLike(misspelled)}",
+                statusCode: StatusCodes.Status400BadRequest, title: "misspelled option");
+        }
         body.Position = 0;
         http.Body = body;
         object? result = await next(context);

@@ -85,6 +85,7 @@ internal sealed class ConfigurationChange(
         {
             RequestId = command.RequestId,
             Operation = "",
+            DryRun = true,
             Result = result,
             Code = (int)result,
             IsRefused = result != ResultCode.Success,

@@ -1061,6 +1061,7 @@ components:
           reasons:
           - 'n1: it runs there already'
           changed: true
+          dryRun: true
           version: 42
           oldVersion: 3
     ClusterView:
@@ -1406,6 +1407,7 @@ components:
             reasons:
             - 'n1: it runs there already'
             changed: true
+            dryRun: true
             version: 42
             oldVersion: 3
     FenceAttemptedEvent:
@@ -2320,6 +2322,11 @@ components:
           - boolean
           - "null"
           description: 'Only for ApplyConfiguration: true if a new version was stored, or in a dry run would be.'
+        dryRun:
+          type:
+          - boolean
+          - "null"
+          description: True for the result of a dry run, which stored nothing; otherwise null.
         version:
           type:
           - integer

@@ -23,6 +23,9 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstFailoverSeed)]
     public void No_rule_is_violated(ulong firstSeed) => Play(firstSeed, FirstLevelSchedules);
 
+    [Fact]
+    public void A_status_check_that_loses_its_guard_does_not_crash_the_exiting_executor() => Play(904, 1);
+
     /// <summary>The phrases show that the schedules reach these situations at all.</summary>
     [Theory]
     [Trait("Level", "2")]

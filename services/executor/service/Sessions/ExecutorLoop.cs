@@ -61,6 +61,10 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
             logger.GuardGone(failure.InnerException?.Message ?? failure.Message);
             lifetime.StopApplication();
         }
+        catch (IOException)
+        {
+            // A status check can notice the lost guard after the disconnection has already been logged and has stopped the process.
+        }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
             // Told to end before the guard said hello: nothing runs here through us.

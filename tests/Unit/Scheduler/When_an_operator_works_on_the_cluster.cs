@@ -64,7 +64,7 @@ public sealed class When_an_operator_works_on_the_cluster
         Decision decision = cluster.Decide("s", new ServiceEvent.InventoryReported(Cluster.N("a"), Cluster.Life("a"), null));
 
         Assert.Empty(decision.Effects);
-        Assert.Equal(before with { FailedResource = "service:s" }, decision.Next);
+        Assert.Equal(before with { FailedResource = "service:s", Generation = 1 }, decision.Next);
     }
 
     [Fact]

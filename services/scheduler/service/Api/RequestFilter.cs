@@ -46,11 +46,16 @@ internal static class RequestFilter
     {
         HttpRequest http = context.HttpContext.Request;
         using MemoryStream body = new();
-        if (!await TryReadAsync(http, body, fields.HoldsConfiguration ? ConfigurationBytesMax : CommandBytesMax))
+        int bytesMax = fields.HoldsConfiguration ? ConfigurationBytesMax : CommandBytesMax;
+        if (http.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
         {
-            return TypedResults.Problem(
-                fields.HoldsConfiguration ? ConfigurationLimits.TooLarge : "the body is too large: the limit for a command is 1 MiB",
-                statusCode: StatusCodes.Status413PayloadTooLarge, title: "request too large");
+            limit.MaxRequestBodySize = DiscardedBytesMax;
+        }
+        if (http.ContentLength > bytesMax || !await TryReadAsync(http, body, bytesMax))
+        {
+            const string TooLarge = "Request body too large: the limit for a command is 1 MiB";
+            await RefuseAsync(http, fields.HoldsConfiguration ? ConfigurationLimits.TooLarge : TooLarge);
+            return TypedResults.Empty;
         }
         body.Position = 0;
         string[] ignored = fields.IgnoredIn(http, body);
@@ -68,25 +73,21 @@ internal static class RequestFilter
 
     private static async Task<bool> TryReadAsync(HttpRequest http, MemoryStream body, int bytesMax)
     {
-        if (http.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-        {
-            limit.MaxRequestBodySize = DiscardedBytesMax;
-        }
         byte[] chunk = new byte[ChunkBytes];
-        long total = 0;
-        try
+        for (int read; body.Length <= bytesMax && (read = await http.Body.ReadAsync(chunk, http.HttpContext.RequestAborted)) > 0;)
         {
-            for (int read; (read = await http.Body.ReadAsync(chunk, http.HttpContext.RequestAborted)) > 0;)
-            {
-                total += read;
-                await body.WriteAsync(chunk.AsMemory(0, total <= bytesMax ? read : 0));
-            }
+            await body.WriteAsync(chunk.AsMemory(0, read));
         }
-        catch (BadHttpRequestException failure) when (failure.StatusCode == StatusCodes.Status413PayloadTooLarge)
-        {
-            return false;
-        }
-        return total <= bytesMax;
+        return body.Length <= bytesMax;
+    }
+
+    /// <summary>Responds at once, and then discards the rest of the body.</summary>
+    private static async Task RefuseAsync(HttpRequest http, string reason)
+    {
+        await TypedResults.Problem(reason, statusCode: StatusCodes.Status413PayloadTooLarge, title: "request too large")
+            .ExecuteAsync(http.HttpContext);
+        await http.HttpContext.Response.CompleteAsync();
+        await http.Body.CopyToAsync(Stream.Null, http.HttpContext.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private static object? WithIgnored(HttpContext context, object? result, string[] ignored)

@@ -69,6 +69,21 @@ public sealed class When_health_is_requested(RealEngines servers) : IClassFixtur
         await AssertSameAsync(cluster, "spare", ServiceHealth.Unknown);
     }
 
+    [Fact]
+    public async Task A_damaged_row_becomes_unknown_in_SQL_too()
+    {
+        await using SchedulerCluster cluster = await StartAsync(servers);
+
+        await cluster.ExecuteAsync("UPDATE scheduler_service SET document = '{}' WHERE name = 'service:web'");
+
+        Assert.Equal(ServiceHealth.Unknown, (await cluster.GetAsync("web")).Health);
+        await cluster.First.Http.GetStringAsync(new Uri("/api/cluster", UriKind.Relative));
+        cluster.Time.Advance(TimeSpan.FromMinutes(3));
+        await cluster.First.Bus.TryPublishAsync(ReplicaReports.Current("q1"));
+        await cluster.PassUntilAsync(
+            "the verdict is withdrawn", async () => (await SqlAsync(cluster, "web")).EndsWith("unreadable", StringComparison.Ordinal));
+    }
+
     /// <summary>An older scheduler raises the version or generation, and leaves the verdict as it was.</summary>
     [Theory]
     [InlineData("UPDATE scheduler_service SET version = version + 1")]

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Store;
@@ -20,7 +21,7 @@ internal static class StoredVerdicts
     private const int RowsMax = 1000;
 
     private static readonly HealthVerdict Outdated =
-        new(ServiceHealth.Unknown, "an older scheduler wrote this state, and no newer one has assessed it yet");
+        new(ServiceHealth.Unknown, "an older scheduler wrote this state and no newer one has assessed it yet, or it is unreadable");
 
     /// <summary>Joined to <c>scheduler_service</c>, this adds <c>worst.verdict</c>. It only selects among stored verdicts.</summary>
     /// <param name="freshness">An SQL expression for the freshness of the data.</param>
@@ -94,6 +95,22 @@ internal static class StoredVerdicts
         if (hasServices)
         {
             await CatchUpServicesAsync(database, connection, ct);
+        }
+    }
+
+    /// <summary>Withdraws the verdicts of rows that were damaged after they were written.</summary>
+    public static async Task WithdrawAsync(IDatabase database, DbConnection connection, ClusterView? cluster, CancellationToken ct)
+    {
+        string[] names =
+            [.. (cluster?.Services ?? []).Where(service => service.Flags.Contains("unreadable")).Select(service => service.Name.Value)];
+        if (database.Dialect.IsPostgreSql && names.Length > 0)
+        {
+            await connection.ExecuteAsync(new CommandDefinition(
+                """
+                UPDATE scheduler_service SET verdict_version = NULL WHERE id IN (
+                    SELECT id FROM scheduler_service WHERE name = ANY(@names) AND verdict_version IS NOT NULL FOR UPDATE SKIP LOCKED)
+                """,
+                new { names }, cancellationToken: ct));
         }
     }
 

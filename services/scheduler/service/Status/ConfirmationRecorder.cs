@@ -73,6 +73,7 @@ internal sealed class ConfirmationRecorder(
                 _cleanAt = reports.Now + CleaningInterval;
             }
             await lastKnown.RefreshAsync(connection, ct);
+            await StoredVerdicts.WithdrawAsync(database, connection, lastKnown.View, ct);
             await StoredVerdicts.CatchUpAsync(database, connection, ct);
             _outage.Succeeded();
         }

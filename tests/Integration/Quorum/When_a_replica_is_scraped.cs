@@ -84,6 +84,7 @@ public sealed class When_a_replica_is_scraped
             new[]
             {
                 MetricCatalogue.LeaseMargin, MetricCatalogue.MessagesRaised, MetricCatalogue.Nodes, MetricCatalogue.OutboxAge, MetricCatalogue.OutboxWaiting, MetricCatalogue.Quorate,
+                MetricCatalogue.LeaseTime,
             }.Select(metric => metric.PrometheusName).Order(StringComparer.Ordinal),
             page.Types.Keys.Order(StringComparer.Ordinal));
     }

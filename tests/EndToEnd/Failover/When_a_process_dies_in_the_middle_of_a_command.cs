@@ -20,7 +20,8 @@ public sealed class When_a_process_dies_in_the_middle_of_a_command(When_a_proces
         /// <summary>A file in it names the point at which a process dies.</summary>
         public string CrashDirectory { get; } = Directory.CreateTempSubdirectory("quorate-crash-").FullName;
 
-        protected override int TtlMilliseconds => SharedLab.TtlMilliseconds;
+        /// <summary>The lease must outlast an executor's start, which takes 5 s beside the other labs.</summary>
+        protected override int TtlMilliseconds => 2 * SharedLab.TtlMilliseconds;
 
         protected override IReadOnlyDictionary<string, string?> Environment => new Dictionary<string, string?>
         {

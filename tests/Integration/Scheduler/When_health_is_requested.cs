@@ -74,7 +74,9 @@ public sealed class When_health_is_requested(RealEngines servers) : IClassFixtur
     {
         await using SchedulerCluster cluster = await StartAsync(servers);
 
-        await cluster.ExecuteAsync("UPDATE scheduler_service SET document = '{}' WHERE name = 'service:web'");
+        // The new version makes the scheduler read the row again, as it does after a restart.
+        await cluster.ExecuteAsync(
+            "UPDATE scheduler_service SET document = '{}', version = version + 1, verdict_version = version + 1 WHERE name = 'service:web'");
 
         Assert.Equal(ServiceHealth.Unknown, (await cluster.GetAsync("web")).Health);
         await cluster.First.Http.GetStringAsync(new Uri("/api/cluster", UriKind.Relative));

@@ -52,7 +52,7 @@ sed -e 's/config_version="1"/config_version="2"/' -e '/name="mail" directory/d' 
 quorate config diff "$work/2.conf" | sed 's/^/diff: /'
 quorate config apply "$work/2.conf" | sed -n '/warning/!s/^  /apply: /p'
 tries=150
-until [ "$(quorate status --json | grep -c 'by configuration version 2')" = 2 ] || [ $((tries -= 1)) = 0 ]; do sleep 0.2; done
-echo "followed: $(quorate status --json | grep -c 'by configuration version 2')"
+until [ "$(quorate status --json | grep -c '"reason":.*by configuration version 2')" = 2 ] || [ $((tries -= 1)) = 0 ]; do sleep 0.2; done
+echo "followed: $(quorate status --json | grep -c '"reason":.*by configuration version 2')"
 quorate config apply "$work/1.conf" 2>&1 | sed -n 's/^  /older: /p'
 echo "versions: $(quorate config history | wc -l)"

@@ -64,7 +64,7 @@ internal static class DrainCommands
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
             bool isJson = waiting.IsJson(parsed);
-            if (!isOn || wait is not { } patience || reply.Result != ResultCode.Success)
+            if (!isOn || wait is not { } waitMax || reply.Result != ResultCode.Success)
             {
                 return outcome.Print(isJson);
             }
@@ -74,7 +74,7 @@ internal static class DrainCommands
                 outcome.Print();
             }
 
-            ClusterView cluster = await UntilEmptyAsync(api, name, before, began, patience, cancellation);
+            ClusterView cluster = await UntilEmptyAsync(api, name, before, began, waitMax, cancellation);
             (int code, string text) = ResultOf(cluster, name);
             await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
                 .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, cluster, name) : text);
@@ -101,7 +101,7 @@ internal static class DrainCommands
     }
 
     private static async Task<ClusterView> UntilEmptyAsync(
-        ClusterApi api, NodeName node, ClusterView? before, long began, TimeSpan patience, CancellationToken cancellation)
+        ClusterApi api, NodeName node, ClusterView? before, long began, TimeSpan waitMax, CancellationToken cancellation)
     {
         IReadOnlyList<ServiceView> left = [];
         return await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
@@ -110,7 +110,7 @@ internal static class DrainCommands
         {
             ClusterView view;
             while ((left = On(view = await api.GetClusterAsync(cancellation), node)).Count > 0
-                && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= patience)
+                && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= waitMax)
             {
                 await Task.Delay(LookAgainAfter, cancellation);
             }

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using Quorate.Tests.EndToEnd.Labs;
 
@@ -25,6 +27,11 @@ public sealed class When_other_languages_command(When_other_languages_command.St
 
         public IReadOnlyList<string> Owners { get; private set; } = [];
 
+        /// <summary>The first broker in the <c>AMQP_URL</c> of each refuses connections.</summary>
+        public IReadOnlyList<ProcessRun> ThroughSecondBroker { get; private set; } = [];
+
+        public IReadOnlyList<string> OwnersThroughSecondBroker { get; private set; } = [];
+
         /// <summary>Each relocates to n2 what cannot start there.</summary>
         public IReadOnlyList<ProcessRun> Elsewhere { get; private set; } = [];
 
@@ -36,6 +43,11 @@ public sealed class When_other_languages_command(When_other_languages_command.St
             string afterPython = await OwnerAsync();
             CSharp = await CSharpAsync("web", "n1");
             Owners = [afterShell, afterPython, await OwnerAsync()];
+            ProcessRun shell = await WithRefusingBrokerAsync(Path.Combine(Examples, "relocate.sh"), "web", "n2");
+            afterShell = await OwnerAsync();
+            ProcessRun python = await WithRefusingBrokerAsync("/usr/bin/python3", Path.Combine(Examples, "relocate.py"), "web", "n1");
+            ThroughSecondBroker = [shell, python];
+            OwnersThroughSecondBroker = [afterShell, await OwnerAsync()];
             Refused = await PythonAsync("nosuch", "n3");
             await ApplyAsync(2, text => text.Replace("name=\"spare\" directory=", "name=\"spare\" fail_start=\"n2\" directory=", StringComparison.Ordinal));
             (await Lab.QuorateAsync("enable", "spare")).MustSucceed();
@@ -50,6 +62,15 @@ public sealed class When_other_languages_command(When_other_languages_command.St
 
         private Task<ProcessRun> CSharpAsync(string service, string node) =>
             Lab.ProgramAsync("dotnet", "run", Path.Combine(Examples, "relocate.cs"), "--", service, node);
+
+        private async Task<ProcessRun> WithRefusingBrokerAsync(params string[] command)
+        {
+            // A port that is bound, but not listening, refuses connections.
+            using Socket inactive = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+            inactive.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+            string script = $"export AMQP_URL=\"amqp://{inactive.LocalEndPoint},$AMQP_URL\"; exec \"$@\"";
+            return await Lab.ProgramAsync("/bin/sh", ["-c", script, "sh", .. command]);
+        }
 
         /// <summary>Puts the lab's configuration in force, changed.</summary>
         private async Task ApplyAsync(int version, Func<string, string> change)
@@ -81,6 +102,13 @@ public sealed class When_other_languages_command(When_other_languages_command.St
     {
         Assert.EndsWith("service:web runs on n3\n", story.Python!.MustSucceed().Output, StringComparison.Ordinal); // set by the story
         Assert.EndsWith("service:web runs on n1\n", story.CSharp!.MustSucceed().Output, StringComparison.Ordinal); // set by the story
+    }
+
+    [Fact]
+    public void The_scripts_use_the_next_broker_when_the_first_refuses_connections()
+    {
+        Assert.All(story.ThroughSecondBroker, run => Assert.Equal(0, run.ExitCode));
+        Assert.Equal(["n2", "n1"], story.OwnersThroughSecondBroker);
     }
 
     /// <summary>What cannot start where it is wanted runs on another node, which is a success too: none waits for what will not come.</summary>

@@ -13,20 +13,26 @@ from typing import Any
 
 from machines import ADDRESSES, HERE, WAIT_SECONDS, Container, Failure, Guest, Machine, ip, parallel, say, wait
 
-TOKEN_MILLISECONDS = 20_000
 INSTALL_SECONDS = 900
 SCSI_DISK = f"/dev/disk/by-path/ip-{ADDRESSES['client']}:3260-iscsi-iqn.2020-01.test:disk-lun-0"
 
 
 class Cluster:
+    label = "hosted"
+    token_milliseconds = 20_000
+    wait_seconds = WAIT_SECONDS
+
     def __init__(self, directory: Path) -> None:
-        self.directory = directory / "hosted"
+        self.directory = directory / self.label
         self.name = f"quorate-machines-{hashlib.sha256(bytes(self.directory)).hexdigest()[:8]}"
         self.alpha, self.beta, self.client = Guest("alpha"), Guest("beta"), Guest("client")
         self.guests = [self.alpha, self.beta]
-        self.server = Container("control", self.name)
-        self.nodes: list[Machine] = [self.server, *self.guests]
+        self.nodes = self.choose_nodes()
+        self.server = self.nodes[0]
         self.machines = [*self.nodes, self.client]
+
+    def choose_nodes(self) -> list[Machine]:
+        return [Container("control", self.name), *self.guests]
 
     def is_up(self) -> bool:
         return Path("/run/netns", self.name).exists()
@@ -45,12 +51,15 @@ class Cluster:
             return
         parallel(self.machines, Machine.await_boot)
         parallel(self.nodes, lambda node: node.type("apt-get install --yes -qq /host/quorate.deb", INSTALL_SECONDS))
+        self.form()
+        (self.directory / "installed").touch()
+
+    def form(self) -> None:
         self.server.write("/root/cluster.conf", text := self.configuration(1, "", fencing=None))
         say(f"cluster.conf on {self.server.name}:\n{text}")
         join = re.findall(r"quorate join \S{20,}", self.server.type("quorate init --config cluster.conf --servers 1", INSTALL_SECONDS))[0]
         parallel(self.nodes[1:], lambda node: node.type(join, INSTALL_SECONDS))
         parallel(self.guests, allow_slow_executor)
-        (self.directory / "installed").touch()
 
     def destroy(self) -> None:
         parallel(self.machines, lambda machine: machine.destroy())
@@ -70,8 +79,9 @@ class Cluster:
             "scsi": f'<fencedevice name="scsi" agent="fence_scsi" devices="{SCSI_DISK}"/>',
             None: "",
         }
-        return f"""<cluster name="machines" config_version="{version}">
-  <totem token="{TOKEN_MILLISECONDS}"/>
+        two_node = '\n  <cman two_node="1" expected_votes="1"/>' if len(self.nodes) == 2 else ""
+        return f"""<cluster name="machines" config_version="{version}">{two_node}
+  <totem token="{self.token_milliseconds}"/>
   <clusternodes>{"".join(node(*entry) for entry in enumerate(self.nodes, 1))}
   </clusternodes>
   <fencedevices>{devices[fencing]}</fencedevices>
@@ -84,7 +94,7 @@ class Cluster:
 
     def configure(self, services: str, fencing: str | None = "power") -> None:
         self.server.write("/root/next.conf", self.configuration(self.status()["configurationVersion"] + 1, services, fencing))
-        self.server.run("quorate config apply next.conf")
+        self.server.run("quorate config apply next.conf", self.wait_seconds)
 
     def status(self) -> Any:
         output = self.server.run("quorate status --json || true")
@@ -97,32 +107,35 @@ class Cluster:
         return next(service for service in self.status()["services"] if service["name"] in (name, f"service:{name}"))
 
     def command(self, verb: str, name: str, target: Guest | None = None) -> None:
-        self.server.type(f"quorate {verb} {name}{f' --node {target.name}' if target else ''} --wait 150")
+        node = f" --node {target.name}" if target else ""
+        self.server.type(f"quorate {verb} {name}{node} --wait {self.wait_seconds - 30}", self.wait_seconds)
         if target and (service := self.service(name))["owner"] != target.name:
             raise Failure(f"{name} is not on {target.name}: {service}")
 
     def await_service(self, name: str, owner: Guest) -> None:
-        wait(f"{name} runs on {owner.name}", lambda: {"state": "started", "owner": owner.name}.items() <= self.service(name).items())
+        expected = {"state": "started", "owner": owner.name}
+        wait(f"{name} runs on {owner.name}", lambda: expected.items() <= self.service(name).items(), self.wait_seconds)
 
     def await_nodes(self) -> None:
         for guest in self.guests:
             guest.monitor("cont")
-            guest.await_boot()
-            wait(f"{guest.name} is ready", guest.is_ready, 2 * WAIT_SECONDS)
-        wait("all nodes are online", lambda: all(node["state"] == "online" for node in self.status()["nodes"]))
+            guest.await_boot(2 * self.wait_seconds)
+            wait(f"{guest.name} is ready", guest.is_ready, 2 * self.wait_seconds)
+        wait("all nodes are online", lambda: all(node["state"] == "online" for node in self.status()["nodes"]), self.wait_seconds)
 
     def reset(self) -> None:
         """Removes what the previous story left."""
         self.await_nodes()
         for service in self.status()["services"]:
-            self.server.run(f"quorate disable {service['name']} --wait 150; quorate service remove {service['name']} --force")
+            self.server.run(f"quorate disable {service['name']} --wait {self.wait_seconds - 30}", self.wait_seconds)
+            self.server.run(f"quorate service remove {service['name']} --force", self.wait_seconds)
 
     def save_logs(self, story: str, since: float) -> None:
         def save(machine: Machine) -> None:
-            journal = machine.attempt(f"journalctl --no-hostname --since=-{time.time() - since:.0f}s", 30)[1]
+            journal = machine.attempt(f"journalctl --no-hostname --since=-{time.time() - since:.0f}s", self.wait_seconds // 6)[1]
             (self.directory / f"{story}.{machine.name}.log").write_text(journal + "\n")
 
-        say(self.server.attempt("quorate status || true; quorate events --last 20", 30)[1])
+        say(self.server.attempt("quorate status || true; quorate events --last 20", self.wait_seconds // 6)[1])
         parallel(self.machines, save)
         say(f"The journals and consoles are in {self.directory}.")
 

@@ -122,8 +122,8 @@ class Machine(ABC):
     def write(self, path: str, text: str) -> None:
         self.run(f"mkdir -p {Path(path).parent}; printf '%s\\n' {shlex.quote(text)} >{path}; sync")
 
-    def await_boot(self) -> None:
-        wait(f"{self.name} has booted", lambda: self.succeeds("systemctl is-active multi-user.target"), 2 * WAIT_SECONDS)
+    def await_boot(self, seconds: int = 2 * WAIT_SECONDS) -> None:
+        wait(f"{self.name} has booted", lambda: self.succeeds("systemctl is-active multi-user.target"), seconds)
 
 
 class Guest(Machine):

@@ -15,6 +15,7 @@ import nodes
 import resources
 from cluster import Cluster
 from machines import HERE, Failure, private_network, say
+from pair import Pair, pair
 
 Story = Callable[[Cluster], None]
 ROOT = HERE.parent.parent
@@ -22,19 +23,20 @@ STORIES: list[Story] = [
     nodes.install, nodes.unit, nfs.nfsserver, nfs.nfsexport, nodes.reboot, nodes.watchdog, nodes.pause,
     resources.drbd, guests.libvirt, guests.adoption, resources.scsi,
 ]
+STORIES_BY_CLUSTER: dict[type[Cluster], list[Story]] = {Cluster: STORIES, Pair: [pair]}
 
 
 def read_arguments() -> argparse.Namespace:
-    known = {story.__name__: story.__doc__ for story in STORIES}
+    known = {story.__name__: story.__doc__ for stories in STORIES_BY_CLUSTER.values() for story in stories}
     parser = argparse.ArgumentParser(
         prog="./test --machines", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="stories:\n" + "\n".join(f"  {name:10} {text}" for name, text in known.items()),
     )
-    parser.add_argument("stories", nargs="*", metavar="STORY", default=list(known), help="default: all")
+    parser.add_argument("stories", nargs="*", metavar="STORY", default=[story.__name__ for story in STORIES], help="default: all but pair")
     parser.add_argument("--directory", type=Path, default=ROOT / ".build/machines", help="for the cached image, the disks and the logs")
     parser.add_argument("--package", type=Path, help="the .deb to install; default: build one")
     parser.add_argument("--keep", action="store_true", help="leave the machines running; the next call uses them")
-    parser.add_argument("--run", nargs=2, metavar=("MACHINE", "COMMAND"), help="run a command on a kept machine")
+    parser.add_argument("--run", nargs=2, metavar=("MACHINE", "COMMAND"), help="run a command on a kept machine of the stories' cluster")
     parser.add_argument("--down", action="store_true", help="remove the kept machines")
     arguments = parser.parse_args()
     if unknown := set(arguments.stories) - known.keys():
@@ -93,14 +95,17 @@ def run_command(cluster: Cluster, name: str, command: str) -> bool:
 def main() -> bool:
     arguments = read_arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    cluster = Cluster(arguments.directory)
-    if arguments.run:
-        return run_command(cluster, *arguments.run)
-    if arguments.down:
-        with private_network(cluster.name):
-            cluster.destroy()
-        return True
-    results = play(cluster, [story for name in arguments.stories for story in STORIES if story.__name__ == name], arguments)
+    results: dict[str, bool] = {}
+    for kind, known in STORIES_BY_CLUSTER.items():
+        cluster = kind(arguments.directory)
+        stories = [story for name in arguments.stories for story in known if story.__name__ == name]
+        if arguments.down:
+            with private_network(cluster.name):
+                cluster.destroy()
+        elif stories and arguments.run:
+            return run_command(cluster, *arguments.run)
+        elif stories:
+            results |= play(cluster, stories, arguments)
     for name, passed in results.items():
         print(f"{name}: {'passed' if passed else 'FAILED'}")
     return all(results.values())

@@ -14,29 +14,38 @@ ANY_VOLUME = """--config 'activation{volume_list=["shared"]}'"""
 class Export:
     """A service that exports a logical volume, and a writer on the client for each NFS version."""
 
+    device = "/dev/shared/files"
+    activate = f"vgchange {ANY_VOLUME} -ay shared"
+    deactivate = "vgchange -an shared"
+    grace_seconds = 60
+
     def __init__(self, cluster: Cluster, kind: str) -> None:
         self.cluster, self.client = cluster, cluster.client
         self.locking = VERSIONS if kind == "nfsserver" else ("3",)
-        self.definition = service("files", f"""
-            <lvm name="shared" vg_name="shared"/>
-            <fs name="files" device="/dev/shared/files" mountpoint="/srv/files" fstype="ext4">
+        self.definition = service("files", self.on_device(f"""
+            <fs name="files" device="{self.device}" mountpoint="/srv/files" fstype="ext4">
               <{kind} name="files"><nfsclient name="lan" target="192.0.2.0/24" options="rw,no_root_squash"/></{kind}>
             </fs>
-            <ip address="{ADDRESSES["files"]}/24"/>""")
+            <ip address="{ADDRESSES["files"]}/24"/>"""))
         if kind == "nfsexport":
             self.definition = self.definition.replace("<service ", '<service nfslock="1" ')
 
-    def prepare(self) -> None:
-        def prepare_node(guest: Guest) -> None:
-            guest.write("/etc/lvm/lvmlocal.conf", f'activation {{ volume_list = ["@{guest.name}"] }}')
-            guest.write("/etc/nfs.conf.d/test.conf", "[nfsd]\ngrace-time=60\nlease-time=15")
+    def on_device(self, resources: str) -> str:
+        return f'<lvm name="shared" vg_name="shared"/>{resources}'
 
-        if self.client.succeeds("grep /mnt/ /proc/mounts"):
-            self.client.monitor("system_reset")
-        parallel(self.cluster.guests, prepare_node)
+    def create_file_system(self) -> None:
+        for guest in self.cluster.guests:
+            guest.write("/etc/lvm/lvmlocal.conf", f'activation {{ volume_list = ["@{guest.name}"] }}')
         self.cluster.alpha.run(f"""
             vgs shared || {{ vgcreate shared /dev/vdb; lvcreate {ANY_VOLUME} --name files --size 64M shared; }}
-            vgchange {ANY_VOLUME} -ay shared; mkfs.ext4 -qF /dev/shared/files; udevadm settle; vgchange -an shared""")
+            {self.activate}; mkfs.ext4 -qF {self.device}; udevadm settle; {self.deactivate}""")
+
+    def prepare(self) -> None:
+        settings = f"[nfsd]\ngrace-time={self.grace_seconds}\nlease-time=15"
+        if self.client.succeeds("grep /mnt/ /proc/mounts"):
+            self.client.monitor("system_reset")
+        parallel(self.cluster.guests, lambda guest: guest.write("/etc/nfs.conf.d/test.conf", settings))
+        self.create_file_system()
         self.client.await_boot()
 
     def start(self, owner: Guest) -> None:
@@ -60,9 +69,11 @@ class Export:
 
     def await_writers(self, owner: Guest) -> None:
         counts = {version: len(self.acknowledged(version)) for version in VERSIONS}
-        wait("both writers make progress", lambda: all(len(self.acknowledged(version)) > counts[version] + 15 for version in VERSIONS))
+        wait("both writers make progress", lambda: all(len(self.acknowledged(version)) > counts[version] + 15 for version in VERSIONS),
+             self.cluster.wait_seconds)
         locks = "; ".join(f'grep -E "POSIX.*WRITE.*:$(stat -c %i /srv/files/records-{version}) " /proc/locks' for version in self.locking)
-        wait(f"the kernel of {owner.name} has the locks of NFS {' and '.join(self.locking)}", lambda: owner.succeeds(locks), 45)
+        wait(f"the kernel of {owner.name} has the locks of NFS {' and '.join(self.locking)}", lambda: owner.succeeds(locks),
+             self.cluster.wait_seconds // 4)
 
     @contextlib.contextmanager
     def moving(self, event: str, target: Guest) -> Iterator[None]:
@@ -78,15 +89,15 @@ class Export:
         self.client.run("kill $(cat /run/writer-*.pid)")
         wait("the client unmounts", lambda: self.client.succeeds("umount --all --types nfs,nfs4"))
         self.cluster.command("disable", "files")
-        owner.run(f"vgchange {ANY_VOLUME} -ay shared")
+        owner.run(self.activate)
         try:
-            owner.type("e2fsck -fn /dev/shared/files")
+            owner.type(f"e2fsck -fn {self.device}")
             for version in VERSIONS:
-                records = owner.run(f"debugfs -R 'cat records-{version}' /dev/shared/files 2>/dev/null").splitlines()
+                records = owner.run(f"debugfs -R 'cat records-{version}' {self.device} 2>/dev/null").splitlines()
                 expected = [str(number + 1) for number in range(len(self.acknowledged(version)))]
                 check(f"the disk has all {len(expected)} acknowledged records of NFS {version}", records[: len(expected)] == expected)
         finally:
-            owner.run("vgchange -an shared")
+            owner.run(self.deactivate)
 
 
 def fail_over(cluster: Cluster, kind: str) -> None:

@@ -3,8 +3,9 @@
 from cluster import SCSI_DISK, Cluster, service
 from machines import ADDRESSES, Guest, check, parallel, wait
 
+MIRROR_DEVICE = "/dev/drbd0"
 DRBD_RESOURCE = f"""resource mirror {{
-  device /dev/drbd0; disk /dev/vdc; meta-disk internal;
+  device {MIRROR_DEVICE}; disk /dev/vdc; meta-disk internal;
   net {{ protocol C; ping-timeout 30; }}
   on alpha {{ address {ADDRESSES["alpha"]}:7789; }}
   on beta {{ address {ADDRESSES["beta"]}:7789; }}
@@ -15,9 +16,8 @@ def append_name(guest: Guest, path: str) -> list[str]:
     return guest.run(f"hostname >>{path}; sync {path}; cat {path}").split()
 
 
-def drbd(cluster: Cluster) -> None:
-    """A file system on DRBD keeps its data through a relocation and a power loss."""
-    alpha, beta = cluster.guests
+def create_mirror(cluster: Cluster) -> None:
+    """Leaves an empty file system on DRBD, with both guests secondary."""
 
     def prepare(guest: Guest) -> None:
         guest.write("/etc/drbd.d/global_common.conf", "global { usage-count no; }")
@@ -25,10 +25,23 @@ def drbd(cluster: Cluster) -> None:
         guest.run("modprobe drbd; drbdadm down mirror; drbdadm create-md --force mirror; drbdadm up mirror")
 
     parallel(cluster.guests, prepare)
-    alpha.run("""drbdadm wait-connect mirror; drbdadm new-current-uuid --clear-bitmap mirror/0
-        drbdadm primary mirror; mkfs.ext4 -qF /dev/drbd0; udevadm settle; drbdadm secondary mirror""")
-    cluster.configure(service("mirror", """
-        <drbd name="mirror" resource="mirror"><fs name="mirror" device="/dev/drbd0" mountpoint="/srv/mirror" fstype="ext4"/></drbd>"""))
+    cluster.alpha.run(f"""drbdadm wait-connect mirror; drbdadm new-current-uuid --clear-bitmap mirror/0
+        drbdadm primary mirror; mkfs.ext4 -qF {MIRROR_DEVICE}; udevadm settle; drbdadm secondary mirror""")
+
+
+def await_mirror(cluster: Cluster, guest: Guest) -> None:
+    wait("both DRBD disks are up to date", lambda: guest.succeeds("grep 'cs:Connected .*ds:UpToDate/UpToDate' /proc/drbd"),
+         cluster.wait_seconds)
+
+
+def drbd(cluster: Cluster) -> None:
+    """A file system on DRBD keeps its data through a relocation and a power loss."""
+    alpha, beta = cluster.guests
+    create_mirror(cluster)
+    cluster.configure(service("mirror", f"""
+        <drbd name="mirror" resource="mirror">
+          <fs name="mirror" device="{MIRROR_DEVICE}" mountpoint="/srv/mirror" fstype="ext4"/>
+        </drbd>"""))
     cluster.command("enable", "mirror", alpha)
     append_name(alpha, "/srv/mirror/owners")
     cluster.command("relocate", "mirror", beta)

@@ -4,10 +4,12 @@
 import json
 import socket
 import sys
+import time
 from typing import Any
 
 METADATA = """<resource-agent name="fence_qemu"><parameters>
 <parameter name="ip"><content type="string"/></parameter><parameter name="ipport"><content type="integer"/></parameter>
+<parameter name="delay"><content type="second"/></parameter>
 </parameters><actions>
 <action name="on"/><action name="off"/><action name="reboot"/><action name="status"/><action name="monitor"/><action name="metadata"/>
 </actions></resource-agent>"""
@@ -32,6 +34,8 @@ def main() -> int:
     if options["action"] == "metadata":
         print(METADATA)
         return 0
+    if options["action"] in ("off", "reboot"):
+        time.sleep(float(options.get("delay", 0)))
     state = execute((options["ip"], int(options["ipport"])), *COMMANDS[options["action"]], "query-status")
     return 2 if options["action"] == "status" and state["status"] == "prelaunch" else 0
 

@@ -63,6 +63,30 @@ class When_a_machine_is_set_up(unittest.TestCase):
         self.assertEqual("a", options.pop("node"))
         self.assertEqual(secrets, {name: Path(path).read_text() for name, path in options.items()})
 
+    def test_only_a_witness_joins_with_its_option(self) -> None:
+        parameters = {"executable": "echo", "action": "join", "node": "c", "token": "PLANTED", "adopt": True}
+
+        commands = [machine.run_command({**parameters, "witness": witness}, Machine(), 1).stdout for witness in (True, False)]
+
+        self.assertEqual(["join - --node=c --witness\n", "join - --node=c --adopt\n"], commands)
+
+    def test_a_witness_cannot_run_init(self) -> None:
+        with self.assertRaisesRegex(Failure, "a witness cannot create a cluster"):
+            machine.run_command({"executable": "echo", "action": "init", "adopt": False, "witness": True}, Machine(), 1)
+
+    def test_the_record_tells_servers_from_the_witness(self) -> None:
+        members = [{"name": "a"}, {"name": "b", "sponsor": "a"}, {"name": "c", "sponsor": "a"}]
+        record: dict[str, Any] = {"name": "shop", "authority": "", "servers": ["a", "b"], "members": members}
+        pair, witnessed = {**record, "members": members[:2], "isPair": True}, {**record, "witness": "c"}
+        for node, cluster, expected in (("b", pair, (True, False)), ("b", witnessed, (True, False)), ("c", witnessed, (False, True))):
+            with self.subTest(node=node, cluster=cluster):
+                (self.directory / "cluster.json").write_text(json.dumps(cluster))
+                (self.directory / "machine.json").write_text(json.dumps({"node": node}))
+
+                found = Machine.read(self.directory)
+
+                self.assertEqual(expected, (found.is_server, found.is_witness))
+
     def test_a_damaged_file_does_not_look_like_a_blank_machine(self) -> None:
         (self.directory / "machine.json").write_text('{"secret": "PLANTED')
 

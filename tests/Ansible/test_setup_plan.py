@@ -11,8 +11,8 @@ UNFINISHED_INIT = SERVER | {"is_complete": False, "is_founder": True}
 UNFINISHED_JOIN = SERVER | {"is_complete": False}
 
 
-def plan(hosts: str, **machines: Any) -> tuple[Any, ...]:
-    return tuple(setup_plan([{"item": host, **machine} for host, machine in machines.items()], list(hosts)).values())
+def plan(hosts: str, witnesses: str = "", **machines: Any) -> tuple[Any, ...]:
+    return tuple(setup_plan([{"item": host, **machine} for host, machine in machines.items()], list(hosts), list(witnesses)).values())
 
 
 class When_the_setup_is_planned(unittest.TestCase):
@@ -26,6 +26,16 @@ class When_the_setup_is_planned(unittest.TestCase):
     def test_an_interrupted_command_continues_on_its_machine(self) -> None:
         self.assertEqual(("b", "b", ["a"], ""), plan("ab", a=BLANK, b=UNFINISHED_INIT))
         self.assertEqual(("", "b", ["a"], ""), plan("ab", a=UNFINISHED_JOIN, b=SERVER))
+
+    def test_a_witness_never_creates_the_cluster(self) -> None:
+        self.assertEqual(("a", "a", ["w", "b"], ""), plan("wab", witnesses="w", w=BLANK, a=BLANK, b=BLANK))
+        founder, _, joiners, problem = plan("w", witnesses="w", w=BLANK, a=BLANK, b=BLANK)
+
+        self.assertEqual(("", []), (founder, joiners))
+        self.assertIn("w cannot join", problem)
+
+    def test_a_witness_issues_no_token(self) -> None:
+        self.assertEqual(("", "a", ["b"], ""), plan("wab", witnesses="w", w=NODE | {"is_witness": True}, a=SERVER, b=BLANK))
 
     def test_a_complete_cluster_needs_no_server(self) -> None:
         self.assertEqual(("", "", [], ""), plan("b", a=SILENT, b=NODE))

@@ -9,7 +9,7 @@ short_description: Choose the machine that creates a cluster, and the server tha
 description:
   - Used by the role C(quorate.cluster.node). A cluster is created only if every machine is known to have none.
 author: Quorate developers
-positional: hosts
+positional: hosts, witnesses
 options:
   _input:
     description: The results of a loop of M(quorate.cluster.machine_info) over all machines of the cluster.
@@ -21,6 +21,11 @@ options:
     type: list
     elements: str
     required: true
+  witnesses:
+    description: The machines that are to be a witness, and so cannot create the cluster.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = """
@@ -36,7 +41,7 @@ _value:
 """
 
 
-def setup_plan(survey: Sequence[Mapping[str, Any]], hosts: Sequence[str]) -> dict[str, Any]:
+def setup_plan(survey: Sequence[Mapping[str, Any]], hosts: Sequence[str], witnesses: Sequence[str] = ()) -> dict[str, Any]:
     machines = {result["item"]: result for result in survey}
     silent = [host for host, machine in machines.items() if "is_complete" not in machine]
     members = {host: machine for host, machine in machines.items() if machine.get("cluster_id")}
@@ -50,7 +55,7 @@ def setup_plan(survey: Sequence[Mapping[str, Any]], hosts: Sequence[str]) -> dic
         return _plan(sponsor=servers[0], joiners=pending)
     if not members and silent:
         return _plan(problem=f"no cluster was created, because {', '.join(silent)} did not respond and may already have one")
-    founders = [host for host in pending if not members or machines[host].get("is_founder")]
+    founders = [host for host in pending if host not in witnesses and (not members or machines[host].get("is_founder"))]
     if not founders:
         return _plan(problem=f"{', '.join(pending)} cannot join, because no server of the cluster responds and is completely set up")
     return _plan(founder=founders[0], sponsor=founders[0], joiners=[host for host in pending if host != founders[0]])

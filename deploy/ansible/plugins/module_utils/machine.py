@@ -20,6 +20,7 @@ class Machine:
     cluster_id: str | None = None
     is_founder: bool = False
     is_server: bool = False
+    is_witness: bool = False
     is_complete: bool = False
 
     @staticmethod
@@ -35,6 +36,7 @@ class Machine:
             cluster_id=hashlib.sha256(record["authority"].encode()).hexdigest()[:16],
             is_founder=any(member["name"] == node and member.get("sponsor") is None for member in record["members"]),
             is_server=node in record["servers"],
+            is_witness=node == record.get("witness"),
             is_complete=state.get("isComplete", False),
         )
 

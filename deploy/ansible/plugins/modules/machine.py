@@ -44,6 +44,10 @@ options:
   token:
     description: For C(join), the output of C(quorate node token).
     type: str
+  witness:
+    description: For C(join), make the machine the witness of two servers instead of a node.
+    type: bool
+    default: false
   cluster_name:
     description: For C(init), the cluster's name.
     type: str
@@ -99,6 +103,7 @@ OPTIONS: dict[str, Any] = {
     "node": {"type": "str", "required": True},
     "adopt": {"type": "bool", "default": False},
     "token": {"type": "str", "no_log": True},
+    "witness": {"type": "bool", "default": False},
     "cluster_name": {"type": "str"},
     "nodes": {"type": "list", "elements": "str"},
     "config": {"type": "str", "no_log": True},
@@ -145,7 +150,10 @@ def run_command(parameters: Mapping[str, Any], machine: Machine, seconds: int) -
     if parameters["action"] == "join":
         if not parameters["token"]:
             raise Failure("join needs a token; to get one, run on a server: quorate node token")
-        return cli.run("join", "-", f"--node={parameters['node']}", *adopt, stdin=parameters["token"], seconds=seconds)
+        role = ["--witness"] if parameters["witness"] else adopt
+        return cli.run("join", "-", f"--node={parameters['node']}", *role, stdin=parameters["token"], seconds=seconds)
+    if parameters["witness"]:
+        raise Failure("a witness cannot create a cluster; use the action join")
     with tempfile.TemporaryDirectory(prefix="quorate-ansible-", dir="/run") as directory:
         # Without options, init continues with those that it has stored.
         return cli.run("init", *adopt, *([] if machine.cluster else init_options(parameters, Path(directory))), seconds=seconds)

@@ -47,6 +47,10 @@ is_server:
   description: The machine runs the control plane.
   type: bool
   returned: success
+is_witness:
+  description: The machine is the witness of two servers, and no node.
+  type: bool
+  returned: success
 is_complete:
   description: C(quorate init) or C(quorate join) has finished.
   type: bool

@@ -13,6 +13,9 @@ argument_specs:
       quorate_node_name:
         description: The machine's node name, which must resolve on all machines. Set it in the inventory. Defaults to the inventory name.
         type: str
+      quorate_witness:
+        description: The machine joins as the witness of two servers, and is no node. Set it in the inventory. Defaults to false.
+        type: bool
       quorate_install:
         description: Install the package with apt. Turn this off if you install it in another way.
         type: bool
@@ -37,7 +40,7 @@ argument_specs:
         description: The text of a new cluster's C(cluster.conf). By default it has the group's nodes, a lease of 3 s and no services.
         type: str
       quorate_servers:
-        description: How many machines of a new cluster run the control plane. Defaults to 3, or to 1 for two machines.
+        description: How many machines of a new cluster run the control plane. Defaults to 3, or to both of two nodes.
         type: int
         choices: [1, 3]
       quorate_database:

@@ -11,7 +11,9 @@
 
 - name: Plan the setup
   ansible.builtin.set_fact:
-    _quorate_plan: "{{ hostvars[_quorate_surveyor]['_quorate_survey'].results | quorate.cluster.setup_plan(ansible_play_batch) }}"
+    _quorate_plan: >-
+      {{ hostvars[_quorate_surveyor]['_quorate_survey'].results
+      | quorate.cluster.setup_plan(ansible_play_batch, _quorate_witnesses.split(',')) }}
 
 - name: Check the plan
   ansible.builtin.assert:
@@ -57,4 +59,17 @@
     adopt: "{{ quorate_adopt }}"
     token: "{{ _quorate_token.stdout | default(omit) }}"
   throttle: 1
-  when: inventory_hostname in _quorate_plan.joiners or _quorate_machine.node not in [none, _quorate_node]
+  when:
+    - not _quorate_is_witness | bool
+    - inventory_hostname in _quorate_plan.joiners or _quorate_machine.node not in [none, _quorate_node]
+
+# A witness needs both servers, so it joins last.
+- name: Join the cluster as its witness
+  quorate.cluster.machine:
+    action: join
+    node: "{{ _quorate_node }}"
+    witness: true
+    token: "{{ _quorate_token.stdout | default(omit) }}"
+  when:
+    - _quorate_is_witness | bool
+    - inventory_hostname in _quorate_plan.joiners or _quorate_machine.node not in [none, _quorate_node]

@@ -3,9 +3,10 @@
     that:
       - inventory_hostname in groups[quorate_group] | default([])
       - quorate_node_name | default(inventory_hostname) == _quorate_node
+      - quorate_witness | default(false) | bool == _quorate_is_witness | bool
     fail_msg: >-
       {{ inventory_hostname }} must be in the group {{ quorate_group }}, which the variable quorate_group names,
-      and quorate_node_name may be set only in the inventory.
+      and quorate_node_name and quorate_witness may be set only in the inventory.
     quiet: true
 
 - name: Inspect the machine
@@ -24,4 +25,4 @@
     name: quorate-node
     state: started
     enabled: true
-  when: _quorate_machine.is_complete
+  when: _quorate_machine.is_complete and not _quorate_machine.is_witness

@@ -16,9 +16,9 @@ import leaders
 import network
 import testbed
 from api import Api
-from layout import NAMES, SHARED, SHARED_MOUNT
+from layout import DATABASE_ROLES, NAMES, SHARED, SHARED_MOUNT
 from machine import Machine
-from redundancy import ROLES, Redundancy
+from redundancy import Redundancy
 from shell import Failure
 from testbed import Testbed
 
@@ -32,11 +32,12 @@ FLUSHES_FIELD = 15  # of /sys/block/*/stat
 
 
 class Installed:
-    roles: tuple[str, ...] = ROLES
+    roles: tuple[str, ...] = DATABASE_ROLES
 
     def __init__(self, bed: Testbed, work: Workload) -> None:
         self.work = work
         self.machines = bed.machines
+        self._bed = bed
         self.api = Api(bed)
         self._redundancy = Redundancy(bed, self.api)
         self._first = bed.machines[NAMES[0]]
@@ -82,7 +83,7 @@ class Installed:
     def prepare_loss(self, role: str) -> None:
         self.choose_victim(role)
         roles = self._redundancy.roles()
-        leaders.gather(self.api, self.machines, roles["primary"])
+        leaders.gather(self.api, self._bed, roles["primary"])
         wait_for("all services to be reported as started", self._are_all_started, interval=0.5)
         if self._redundancy.roles()[role].name != self.victim:
             raise SystemExit("bench: the database roles changed without a fault, so the run does not count")

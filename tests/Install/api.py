@@ -18,10 +18,14 @@ class Unavailable(Exception):
     """There was no usable response."""
 
 
+class Refused(Unavailable):
+    """The machine refused the connection."""
+
+
 class Api:
     def __init__(self, testbed: Testbed) -> None:
-        self._machines = testbed.machines
-        source = self._machines["alpha"]
+        self._testbed = testbed
+        source = testbed.machines["alpha"]
         self._token = source.run("cat /etc/quorate/token.operator").strip()
         self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         self._context.check_hostname = False
@@ -48,7 +52,7 @@ class Api:
 
     def get(self, path: str) -> Any:
         """Asks the schedulers in turn."""
-        for machine in self._machines.values():
+        for machine in self._testbed.servers:
             try:
                 status, content = self.request(machine, SCHEDULER_PORT, path)
             except Unavailable:
@@ -66,5 +70,7 @@ class Api:
                 connection.sendall(b"AMQP\x00\x00\x09\x01")
                 if not connection.recv(1):
                     raise Unavailable(f"the broker on {machine.name} closes connections")
+        except ConnectionRefusedError as error:
+            raise Refused(f"the broker on {machine.name}: {error}") from error
         except OSError as error:
             raise Unavailable(f"the broker on {machine.name}: {error}") from error

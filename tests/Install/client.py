@@ -8,7 +8,8 @@ import uuid
 from collections.abc import Iterator, Sequence
 
 from api import SCHEDULER_PORT, Api, Unavailable
-from layout import MOVED_SERVICE, NAMES, TOGGLED_SERVICE
+from layout import MOVED_SERVICE, TOGGLED_SERVICE
+from machine import Machine
 from shell import Failure
 from testbed import Testbed
 
@@ -25,8 +26,8 @@ class Client:
         self.sent = 0
         self.acknowledged: dict[str, int | None] = {}  # the result code by requestId; None if only accepted
         self.last_success_sent_at = 0.0
-        self.relocation_targets: Sequence[str] = NAMES
-        self._machines = list(testbed.machines.values())
+        self.relocation_targets: Sequence[str] = ()  # empty for all nodes
+        self._testbed = testbed
         self._api = api
         self._hurried_at: Sequence[str] = ()
         self._successes: list[float] = []
@@ -65,9 +66,13 @@ class Client:
         lost = [key for key, code in expected.items() if key not in stored or code not in (None, stored[key])]
         return lost, [key for key in expected if key in stored and stored[key] is None]
 
+    def _schedulers(self) -> Iterator[Machine]:
+        while True:
+            yield from self._testbed.servers
+
     def _send_all(self) -> None:
         prefix = uuid.uuid4().hex[:8]
-        schedulers, toggles = itertools.cycle(self._machines), itertools.cycle(("disable", "enable"))
+        schedulers, toggles = self._schedulers(), itertools.cycle(("disable", "enable"))
         machine = next(schedulers)
         while not self._is_stopped.wait(HURRIED_PAUSE_SECONDS if self._hurried_at else PAUSE_SECONDS):
             hurried_at = self._hurried_at
@@ -77,7 +82,7 @@ class Client:
             body = {"requestId": f"{prefix}-{self.sent}"}
             relocations, remainder = divmod(self.sent, COMMANDS_PER_RELOCATION)
             if remainder == 0 and not hurried_at:
-                targets = self.relocation_targets
+                targets = self.relocation_targets or self._testbed.layout.nodes
                 path, body["node"] = f"{MOVED_SERVICE}/relocate", targets[relocations % len(targets)]
                 machine = next(schedulers)
             else:

@@ -18,7 +18,7 @@ class DoctorWatch:
     def __init__(self, testbed: Testbed, redundancy: Redundancy, report: Callable[[str], None]) -> None:
         self.is_enabled = True
         self.checks = 0
-        self._machines = itertools.cycle(testbed.machines.values())
+        self._machines = itertools.cycle(testbed.servers)
         self._redundancy = redundancy
         self._report = report
         self._due = time.monotonic() + GRACE_SECONDS

@@ -17,10 +17,10 @@ Responder = Callable[[str, bytes], tuple[int, object]]
 
 
 class FenceDevice:
-    """The part of Docker's API that fence_docker uses, for the three machines only."""
+    """The part of Docker's API that fence_docker uses, for the test's machines only."""
 
     def __init__(self, machines: Mapping[str, Machine]) -> None:
-        self.fences = 0
+        self.switched_off: list[str] = []
         self._machines = machines
         certificate = STATE / "fence.pem"
         run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=fence",
@@ -39,7 +39,7 @@ class FenceDevice:
         machine = self._machines[match[1]]
         if match[2] == "kill":
             say(f"  the fence device switches {machine.name} off")
-            self.fences += 1
+            self.switched_off.append(machine.name)
             machine.switch_off()
         elif match[2] == "start":
             machine.switch_on()

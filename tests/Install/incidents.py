@@ -8,9 +8,10 @@ from functools import partial
 import faults
 import network
 import planned
+import two_servers
 from faults import Fault
-from layout import MOVED_SERVICE, NAMES, SHARED_MOUNT, STEADY_SERVICES
-from scene import Scene, others
+from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, WITNESS, Layout
+from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
 RETURN_SECONDS = 10
@@ -29,8 +30,8 @@ def _cut_primary_until_replaced(scene: Scene) -> None:
     judge, victim = scene.judge, scene.victim("primary")
     network.drop(victim.name, dns=False)  # waiting for DNS would keep Patroni busy until the cut heals
     judge.expect(
-        "promotion", lambda: None if judge.redundancy.primary(others(victim)) else "no standby is promoted", judge.bounds.takeover_seconds,
-        poll=0.25)
+        "promotion", lambda: None if judge.redundancy.primary(scene.others(victim)) else "no standby is promoted",
+        judge.bounds.takeover_seconds, poll=0.25)
     count = len(judge.client.acknowledged)
     judge.expect(
         "acknowledgement", lambda: None if len(judge.client.acknowledged) > count else "no command is acknowledged",
@@ -41,7 +42,7 @@ def _cut_primary_until_replaced(scene: Scene) -> None:
 
 def stale_standby(scene: Scene) -> None:
     """A standby misses more WAL than the primary keeps. It must replicate again, and the next failover must work."""
-    faults.long_absence(scene, "other")
+    faults.long_absence(scene, scene.layout.server_roles[-1])
     scene.judge.expect_recovery()
     faults.power_loss(replace(scene, roles=scene.judge.redundancy.roles()), "primary")
 
@@ -53,9 +54,10 @@ def two_return(scene: Scene) -> None:
 
 def low_disk(scene: Scene) -> None:
     """A machine without services has 30 MB free. Commands and recovery must continue, and the operator must be told."""
-    judge, victim = scene.judge, scene.victim("other")
+    judge, victim = scene.judge, scene.victim(scene.layout.server_roles[-1])
+    scene.forbid_fencing()
     healthy = scene.roles["primary"]
-    judge.client.relocation_targets = others(victim)
+    judge.client.relocation_targets = scene.others(victim)
     for service in (*STEADY_SERVICES, MOVED_SERVICE):
         if judge.witness.node_of(service) == victim.name:
             healthy.run(f"quorate relocate {service} --node {healthy.name}")
@@ -77,7 +79,7 @@ def low_disk(scene: Scene) -> None:
     judge.expect("doctor names it", lambda: unreported(healthy.attempt("quorate doctor").stdout.splitlines()), bound, poll=3)
     judge.expect("an alert names it", lambda: unreported(f"{alert['node']} {alert['text']}" for alert in list(alerts)), bound)
     victim.free_disk()
-    judge.client.relocation_targets = NAMES
+    judge.client.relocation_targets = ()
 
 
 def _crash_service(scene: Scene, service: str) -> None:
@@ -89,7 +91,19 @@ def _crash_service(scene: Scene, service: str) -> None:
         judge.expect_service()
 
 
-INCIDENTS: dict[str, Fault] = {
+_TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fence-device": two_servers.lost_fence_device}
+_OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
+    PAIR: {
+        **_TWO_SERVERS,
+        "stale-boot": two_servers.stale_boot,
+        "survivor-reboot": two_servers.survivor_reboot,
+        "cold-start": two_servers.cold_start,
+    },
+    WITNESS: {**_TWO_SERVERS, "witness-loss": two_servers.witness_loss},
+}
+NEED_FENCE_DEVICES = ("lost-fence-device",)
+
+_COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
     "stale-standby": stale_standby,
     "two-return": two_return,
@@ -100,3 +114,13 @@ INCIDENTS: dict[str, Fault] = {
     "planned-refresh": planned.refresh,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }
+INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS]
+
+
+def incidents_of(layout: Layout) -> list[str]:
+    return [*_COMMON_INCIDENTS, *_OWN_INCIDENTS.get(layout, {})]
+
+
+def families_of(layout: Layout) -> list[list[str]]:
+    own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
+    return [list(family) for family in faults.FAMILIES] + [[name] for name in own]

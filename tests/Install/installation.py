@@ -2,15 +2,21 @@
 
 import re
 import shutil
+import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from layout import FENCE_PORT, GATEWAY, NAMES, SHARED, SHARED_MOUNT, STEADY_SERVICES, TOGGLED_SERVICE, WEBHOOK_PORT, WITNESS_SERVICES
+import fencing
+from api import Api
+from layout import GATEWAY, ONE_SERVER, PAIR, SHARED, SHARED_MOUNT, TOGGLED_SERVICE, WEBHOOK_PORT, WITNESS, WITNESS_SERVICES, Layout
 from machine import Machine
+from redundancy import Redundancy
 from shell import ROOT, Failure, say
 from testbed import Testbed
 
 SETUP_SECONDS_MAX = 900
+SETTLE_SECONDS_MAX = 180
+WITNESS_ADVICE = "quorate join --witness"
 AGENT = "/usr/lib/ocf/resource.d/quorate/Witness"
 
 
@@ -31,57 +37,77 @@ def install_package(machine: Machine, path: str) -> None:
     machine.disk.sync()
 
 
-def form_cluster(testbed: Testbed, package: Path, init_options: str) -> None:
+def form_cluster(testbed: Testbed, package: Path, init_options: str) -> str:
+    """Returns the output of init."""
     path = share(package)
     testbed.on_each(lambda machine: _prepare(machine, path))
-    first, *others = testbed.machines.values()
-    join = re.search(r"quorate join \S+", operate(first, f"quorate init {init_options}"))
-    if not join:
+    first, *others = testbed.layout.members
+    output = operate(testbed.machines[first], f"quorate init {init_options} 2>&1")
+    token = re.search(r"quorate join (\S{40,})", output)  # not the advice about --witness
+    if not token:
         raise Failure("quorate init printed no join command")
-    for machine in others:
-        operate(machine, join[0])
+    for name in others:
+        operate(testbed.machines[name], f"quorate join {'--witness ' if name in testbed.layout.witnesses else ''}{token[1]}")
+    return output
 
 
 def install(testbed: Testbed, package: Path) -> None:
-    form_cluster(testbed, package, f"--nodes {','.join(NAMES)}")
-    first = testbed.machines[NAMES[0]]
+    layout, first = testbed.layout, testbed.servers[0]
+    options = f"--nodes {','.join(layout.nodes)}" + (" --servers 1" if layout == ONE_SERVER else "")
+    if layout == PAIR:
+        first.run("cat >/root/cluster.conf", stdin=_pair_configuration())
+        options = "--config /root/cluster.conf"
+    output = form_cluster(testbed, package, options)
+    if layout.has_two_servers:
+        _await_engines(testbed)
     for service in WITNESS_SERVICES:
         first.run(f"quorate service add {service} recovery=relocate autostart=0")
         first.run(f"quorate resource add {service} quorate:Witness directory={SHARED_MOUNT}/witness")
-        operate(first, f"quorate enable {service} --node {STEADY_SERVICES.get(service, first.name)}")
+        operate(first, f"quorate enable {service} --node {layout.homes.get(service, first.name)}")
         first.run(f"quorate service set {service} autostart=1")
     first.run(f"quorate service add {TOGGLED_SERVICE}")
+    if layout == PAIR and (delays := fencing.configured_delays(first)) != {"alpha": fencing.DEFAULT_DELAY_SECONDS, "beta": 0}:
+        raise Failure(f"quorate init wrote the fence delays {delays}")
+    if layout == WITNESS and WITNESS_ADVICE not in " ".join(output.split()):
+        raise Failure(f"quorate init without fence devices did not mention {WITNESS_ADVICE}:\n{output}")
 
 
 def update(testbed: Testbed, package: Path) -> None:
     """Replaces the package and restarts all units at once. For debugging: it interrupts the services."""
-    path = share(package)
+    layout, path = testbed.layout, share(package)
     testbed.on_each(lambda machine: install_package(machine, path))
-    for machine in testbed.machines.values():
+    for machine in (testbed.machines[name] for name in layout.members):
         refresh = machine.attempt("quorate node refresh")
         say(f"{machine.name}: quorate node refresh: exit status {refresh.returncode}\n{refresh.stdout}{refresh.stderr}".rstrip())
-    units = "quorate-{etcd,postgresql,rabbitmq,quorum,scheduler,rmtab,node}"
-    testbed.on_each(lambda machine: operate(machine, f"systemctl daemon-reload; systemctl restart --no-block {units}"))
+    restart = "systemctl daemon-reload; systemctl restart --no-block"
+    testbed.on_each(lambda machine: operate(machine, f"{restart} {_units(layout, machine.name)}"), layout.members)
 
 
-def set_fence_devices(machine: Machine, is_wanted: bool) -> None:
-    cluster = ElementTree.fromstring(machine.run("quorate config show"))
-    if (cluster.find("fencedevices/fencedevice") is not None) == is_wanted:
-        return
-    for parent in (cluster, *cluster.iter("clusternode")):
-        for old in parent.findall("fencedevices") + parent.findall("fence"):
-            parent.remove(old)
-    if is_wanted:
-        ElementTree.SubElement(
-            ElementTree.SubElement(cluster, "fencedevices"), "fencedevice",
-            name="power", agent="fence_docker", ip=GATEWAY, ipport=str(FENCE_PORT), ssl_insecure="1",
-        )
-        for node in cluster.iter("clusternode"):
-            method = ElementTree.SubElement(ElementTree.SubElement(node, "fence"), "method", name="power")
-            ElementTree.SubElement(method, "device", name="power", plug=node.attrib["name"])
-    cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
-    say("adding the fence devices" if is_wanted else "removing the fence devices")
-    machine.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=ElementTree.tostring(cluster, "unicode"))
+def _units(layout: Layout, name: str) -> str:
+    if name in layout.witnesses:
+        return "quorate-{etcd,quorum}"
+    if name not in layout.servers:
+        return "quorate-{rmtab,node}"
+    return "quorate-{etcd,postgresql,rabbitmq,quorum,scheduler,rmtab,node}" + (" quorate-pair" if layout.has_two_servers else "")
+
+
+def _pair_configuration() -> str:
+    nodes = "".join(f'<clusternode name="{name}" nodeid="{number}"/>' for number, name in enumerate(PAIR.nodes, 1))
+    cluster = ElementTree.fromstring(
+        '<cluster name="pair" config_version="1"><cman two_node="1" expected_votes="1"/><totem token="3000"/>'
+        f"<clusternodes>{nodes}</clusternodes><rm/></cluster>")
+    fencing.add_devices(cluster)
+    ElementTree.indent(cluster)
+    return ElementTree.tostring(cluster, "unicode")
+
+
+def _await_engines(testbed: Testbed) -> None:
+    """Commands can pause until two servers have settled."""
+    redundancy, deadline = Redundancy(testbed, Api(testbed)), time.monotonic() + SETTLE_SECONDS_MAX
+    while defect := redundancy.engines() or redundancy.nodes_and_services():
+        if time.monotonic() > deadline:
+            raise Failure(f"the new cluster is not redundant after {SETTLE_SECONDS_MAX} s: {defect}")
+        time.sleep(0.5)
 
 
 def _prepare(machine: Machine, package: str) -> None:

@@ -10,6 +10,7 @@ from api import Api, Unavailable
 from client import Client
 from doctor import DOCTOR_SECONDS_MAX, DoctorWatch
 from layout import NAMES, STEADY_SERVICES
+from machine import Machine
 from redundancy import Redundancy
 from shell import Failure, say
 from testbed import Testbed
@@ -87,6 +88,18 @@ class Judge:
         self.expect("services", lambda: self._missing_service(lost), bound, began, poll=0.5)
         self.expect("commands", lambda: None if self.client.last_success_sent_at > began else "no command succeeds", bound, began, poll=0.5)
 
+    def expect_text(self, machine: Machine, command: str, text: str, must_fail: bool = False) -> None:
+        """Waits until an operator's command prints the text."""
+
+        def defect() -> str | None:
+            result = machine.attempt(command, seconds=DOCTOR_SECONDS_MAX)
+            output = result.stdout + result.stderr
+            if text in " ".join(output.split()) and (result.returncode != 0 or not must_fail):
+                return None
+            return f"on {machine.name}, it exits with {result.returncode} and prints\n{output}"
+
+        self.expect(f"{command} {'fails and ' if must_fail else ''}says '{text}'", defect, self.bounds.takeover_seconds)
+
     def expect_redundancy(self) -> None:
         self.expect("redundancy", self._missing_redundancy, self.bounds.repair_seconds, poll=2)
         self.doctor.note_redundancy()
@@ -98,10 +111,14 @@ class Judge:
         self.expect("doctor", self._doctor_findings, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
         self.expect("results", self._unanswered_commands, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
 
-    def check_first_start(self, lost_at: int) -> None:
+    def check_first_start(self, lost_at: int, fence_delay: float) -> None:
+        bound = self.bounds.first_start_seconds
         if (seconds := self.witness.first_start_after(lost_at)) is not None:
-            self._check_time("first start after the loss", seconds, self.bounds.first_start_seconds)
-        elif self.bounds.first_start_seconds is not None:
+            self._check_time("first start after the loss", seconds, None if bound is None else bound + fence_delay)
+            if self.testbed.layout.has_two_servers:
+                limit = "" if bound is None else f"; the bound is {bound:g} s + {fence_delay:g} s"
+                say(f"  the fence delay is {fence_delay:g} s, which leaves {seconds - fence_delay:.2f} s{limit}")
+        elif bound is not None:
             self.report("first start after the loss: no service started")
 
     def check_pause(self, successes: Sequence[float]) -> None:

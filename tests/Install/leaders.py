@@ -5,6 +5,7 @@ import time
 from api import ETCD_PORT, Api, Unavailable
 from machine import Machine
 from shell import Failure
+from testbed import Testbed
 
 ETCD_SECONDS_MAX = 30
 
@@ -24,13 +25,18 @@ end,
 """
 
 
-def gather(api: Api, machines: dict[str, Machine], target: Machine) -> int:
-    """Returns the number of queues that the target leads."""
+def gather(api: Api, testbed: Testbed, target: Machine) -> int:
+    """Returns the number of queues that the target leads. Independent brokers have no leaders to move."""
+    queues = 0 if testbed.layout.has_two_servers else _gather_queues(target)
+    _gather_etcd(api, {name: testbed.machines[name] for name in testbed.layout.voters}, target)
+    return queues
+
+
+def _gather_queues(target: Machine) -> int:
     output = target.run('quorate-rabbitmqctl eval "$(cat)"', stdin=GATHER_QUEUES)
     queues, elsewhere = map(int, output.split()[-1].strip("{}").split(","))
     if elsewhere or not queues:
         raise Failure(f"{target.name} leads only {queues - elsewhere} of {queues} quorum queues")
-    _gather_etcd(api, machines, target)
     return queues
 
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -65,6 +66,15 @@ class Machine:
             with contextlib.suppress(OSError):
                 if os.readlink(f"/proc/{pid}/ns/pid") == namespace:
                     members.append(int(pid))
+        return members
+
+    def unit_pids(self) -> list[int]:
+        """The host's ids of the processes of all quorate-* units, which include the engines."""
+        members = []
+        for pid in self.pids():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                if re.search(r"^0::.*/quorate-[^/]+\.service", Path(f"/proc/{pid}/cgroup").read_text(), re.MULTILINE):
+                    members.append(pid)
         return members
 
     def create(self, image: str) -> None:

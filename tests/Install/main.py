@@ -1,4 +1,4 @@
-"""Installs the package on three machines, injects faults, and judges the cluster from outside. Needs root and Docker."""
+"""Installs the package on two or three machines, injects faults, and judges the cluster from outside. Needs root and Docker."""
 
 import argparse
 import contextlib
@@ -15,10 +15,9 @@ import images
 import installation
 import testbed
 from api import Unavailable
-from incidents import INCIDENTS
+from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
 from judge import Bounds, Judge
-from layout import PROJECT
-from redundancy import ROLES
+from layout import DATABASE_ROLES, PAIR, PROJECT, REDUNDANT_LAYOUTS, THREE, WITNESS_ROLE, Layout
 from shell import OUTPUT, Failure, say
 from storm import Storm
 from testbed import Testbed
@@ -33,30 +32,56 @@ def parse_arguments() -> argparse.Namespace:
     judged = argparse.ArgumentParser(add_help=False, parents=[common])
     judged.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     judged.add_argument("--seed", type=int, default=random.randrange(100_000), help="repeats the faults, but not their timing")
-    judged.add_argument("--fence", action=argparse.BooleanOptionalAction, help="use fence devices (default: in half of a storm only)")
-    judged.add_argument("--role", choices=ROLES, help="the machine that faults touch (default: random)")
+    judged.add_argument("--fence", action=argparse.BooleanOptionalAction, help="use fence devices (default: in a pair, or half a storm)")
+    judged.add_argument("--role", choices=(*DATABASE_ROLES, WITNESS_ROLE), help="the machine that faults touch (default: random)")
     judged.add_argument("--takeover-seconds", type=float, default=120, metavar="S", help="the bound during a fault (default: 120)")
     judged.add_argument("--repair-seconds", type=float, default=300, metavar="S", help="the bound after a fault (default: 300)")
-    judged.add_argument("--first-start-seconds", type=float, metavar="S", help="the bound from a power loss to a start (default: none)")
+    judged.add_argument(
+        "--first-start-seconds", type=float, metavar="S", help="the bound from a power loss to a start, without the fence delay")
     judged.add_argument("--pause-seconds", type=float, metavar="S", help="the bound on a pause during planned work (default: none)")
     judged.add_argument("--keep", action="store_true", help="leave the machines running")
     judged.add_argument("--reuse", action="store_true", help="use kept machines, and keep them")
+    shaped = argparse.ArgumentParser(add_help=False)
+    shaped.add_argument("--layout", choices=REDUNDANT_LAYOUTS, help="default: three, or that of the kept machines")
     parser = argparse.ArgumentParser(prog="./test --installed", description=__doc__)
+    parser.set_defaults(layout=None)
     actions = parser.add_subparsers(dest="action", required=True)
-    blowing = actions.add_parser("storm", parents=[judged], help="inject random faults")
+    blowing = actions.add_parser("storm", parents=[judged, shaped], help="inject random faults")
     blowing.add_argument("--minutes", type=float, default=30)
     blowing.add_argument("--first", nargs="+", default=(), choices=INCIDENTS, metavar="NAME", help="begin with these incidents")
-    incident = actions.add_parser("incident", parents=[judged], help="play incidents by name")
+    incident = actions.add_parser("incident", parents=[judged, shaped], help="play incidents by name")
     incident.add_argument("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
     incident.add_argument("--ansible", action="store_true", help="then let a playbook take over the cluster and correct a manual edit")
     moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
     moving.add_argument("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
     playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
-    actions.add_parser("up", parents=[judged], help="install the cluster and keep it")
-    actions.add_parser("update", parents=[common], help="install a package on kept machines, and restart all units")
-    actions.add_parser("down", help="remove kept machines")
+    actions.add_parser("up", parents=[judged, shaped], help="install the cluster and keep it")
+    actions.add_parser("update", parents=[common, shaped], help="install a package on kept machines, and restart all units")
+    actions.add_parser("down", parents=[shaped], help="remove kept machines")
     return parser.parse_args()
+
+
+def choose_layout(options: argparse.Namespace, is_kept: bool) -> Layout:
+    layout = testbed.kept_layout() if is_kept else REDUNDANT_LAYOUTS[options.layout or THREE.name]
+    if options.layout not in (None, layout.name):
+        raise Failure(f"the kept machines have the layout {layout.name}")
+    return layout
+
+
+def check_options(options: argparse.Namespace, layout: Layout) -> None:
+    if layout.name not in REDUNDANT_LAYOUTS:
+        raise Failure(f"the layout {layout.name} tolerates no faults")
+    names = [*getattr(options, "names", ()), *getattr(options, "first", ())]
+    unfit = [name for name in names if name not in incidents_of(layout)]
+    if options.role not in (None, *layout.roles):
+        unfit.append(f"--role {options.role}")
+    if options.fence is False:
+        unfit += ["--no-fence"] if layout == PAIR else [f"{name} with --no-fence" for name in names if name in NEED_FENCE_DEVICES]
+    if layout != THREE and (options.action == "upgrade" or getattr(options, "ansible", False)):
+        unfit.append("upgrade" if options.action == "upgrade" else "--ansible")
+    if unfit:
+        raise Failure(f"not possible in the layout {layout.name}: {', '.join(unfit)}")
 
 
 def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | None) -> bool:
@@ -73,7 +98,7 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
         elif options.action == "incident":
             for name in options.names:
                 if not judge.violations:
-                    storm.play(name, INCIDENTS[name], bool(options.fence))
+                    storm.play(name, INCIDENTS[name], bool(options.fence) or name in NEED_FENCE_DEVICES)
     except (Failure, Unavailable) as failure:
         judge.report(str(failure))
         judge.audit_after_failure()
@@ -86,13 +111,15 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
 
 def run_test(options: argparse.Namespace) -> bool:
     is_upgrade = options.action == "upgrade"
+    layout = choose_layout(options, options.reuse)
+    check_options(options, layout)
     package = images.package(options.packages) if is_upgrade or not options.reuse else None
     bed, has_passed = None, False
     try:
         if options.reuse:
             testbed.end_keeper()
         else:
-            testbed.create(images.machine_image("bookworm" if is_upgrade else options.release))
+            testbed.create(images.machine_image("bookworm" if is_upgrade else options.release), layout)
         bed = Testbed()
         if options.reuse:
             bed.reset_faults()
@@ -132,6 +159,7 @@ def run_playbooks(options: argparse.Namespace) -> None:
 
 
 def run_update(options: argparse.Namespace) -> None:
+    choose_layout(options, is_kept=True)
     package = images.package(options.packages)
     testbed.end_keeper()
     bed = Testbed()

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from layout import ADDRESSES, PROJECT
+from layout import ADDRESSES, FENCE_PORT, GATEWAY, PROJECT
 from shell import Failure, run
 
 TABLE = f"ip {PROJECT.replace('-', '_')}"
@@ -10,12 +10,26 @@ TABLE = f"ip {PROJECT.replace('-', '_')}"
 
 def drop(name: str, *, sent: bool = True, received: bool = True, dns: bool = True) -> None:
     """Drops what a machine sends or receives, including its traffic with the fence device, the client and, if `dns`, the name server."""
-    bridge_filter = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
-    if not bridge_filter.exists() or bridge_filter.read_text().strip() != "1":
-        raise Failure("cuts need the module br_netfilter and net.bridge.bridge-nf-call-iptables=1")
     rules = "".join(f"ip {field} {ADDRESSES[name]} drop; " for field, wanted in (("saddr", sent), ("daddr", received)) if wanted)
     if not dns:
         rules = f"udp dport 53 accept; udp sport 53 accept; {rules}"
+    _add(rules)
+
+
+def drop_between(name: str, peer: str, *, sent: bool = True, received: bool = True) -> None:
+    """Drops only what a machine sends to its peer or receives from it."""
+    directions = ((name, peer, sent), (peer, name, received))
+    _add("".join(f"ip saddr {ADDRESSES[source]} ip daddr {ADDRESSES[target]} drop; " for source, target, wanted in directions if wanted))
+
+
+def drop_fence_device() -> None:
+    _add(f"ip daddr {GATEWAY} tcp dport {FENCE_PORT} drop; ")
+
+
+def _add(rules: str) -> None:
+    bridge_filter = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
+    if not bridge_filter.exists() or bridge_filter.read_text().strip() != "1":
+        raise Failure("cuts need the module br_netfilter and net.bridge.bridge-nf-call-iptables=1")
     chains = "".join(f"chain on_{hook} {{ type filter hook {hook} priority -10; {rules}}}\n" for hook in ("input", "forward", "output"))
     run("nft", "--file", "-", stdin=f"table {TABLE} {{\n{chains}}}\n")
 

@@ -8,7 +8,7 @@ import faults
 import journal
 from installation import operate
 from machine import Machine
-from scene import Scene, others
+from scene import Scene
 
 DRAIN_SECONDS_MAX = 120
 QUEUE_HANDOVER_SECONDS = 5
@@ -16,35 +16,35 @@ ENGINE_FILES = "/etc/quorate/etcd/environment /usr/bin/patroni /etc/quorate/rabb
 
 
 def reboot(scene: Scene) -> None:
-    with _planned_work(scene) as server:
+    with _planned_work(scene, scene.victim()) as server:
         faults.reboot(scene, server)
 
 
 def drain(scene: Scene) -> None:
     judge = scene.judge
-    with _planned_work(scene) as server:
+    with _planned_work(scene, scene.server_victim()) as server:
         operate(server, f"quorate drain {server.name} --wait {DRAIN_SECONDS_MAX}")
         judge.expect_service([server.name])
         judge.expect(
-            "hand-over", lambda: None if judge.redundancy.primary(others(server)) else f"{server.name} still has the primary",
+            "hand-over", lambda: None if judge.redundancy.primary(scene.others(server)) else f"{server.name} still has the primary",
             judge.bounds.takeover_seconds, poll=0.5)
         judge.hold(QUEUE_HANDOVER_SECONDS)
         operate(server, f"quorate undrain {server.name}")
 
 
 def refresh(scene: Scene) -> None:
-    with _planned_work(scene) as server:
+    with _planned_work(scene, scene.server_victim()) as server:
         server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
         operate(server, "quorate node refresh --restart")
 
 
 @contextlib.contextmanager
-def _planned_work(scene: Scene) -> Iterator[Machine]:
+def _planned_work(scene: Scene, server: Machine) -> Iterator[Machine]:
     """The pause is measured until redundancy is back, because a returning engine can also block commands."""
-    judge, server, began = scene.judge, scene.victim(), time.time()
+    judge, began = scene.judge, time.time()
     scene.gather_leaders(server)
-    fences = scene.testbed.fence_device.fences
-    with judge.client.hurrying(others(server)) as successes:
+    switched_off = scene.watch_fence_device()
+    with judge.client.hurrying(scene.others(server)) as successes:
         yield server
         judge.expect_service()
         judge.expect_redundancy()
@@ -52,5 +52,5 @@ def _planned_work(scene: Scene) -> Iterator[Machine]:
     log = journal.read(scene.testbed.machines.values(), began, "quorate-quorum")
     if nodes := journal.ended_nodes(log, "lost", "fenced"):
         judge.report(f"planned work: {', '.join(nodes)} was lost or fenced")
-    if scene.testbed.fence_device.fences > fences:
+    if switched_off():
         judge.report("planned work: the fence device switched a machine off")

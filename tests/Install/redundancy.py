@@ -2,27 +2,28 @@
 
 import json
 from collections.abc import Iterable
+from pathlib import Path
 from typing import Any
 
-from api import ETCD_PORT, PATRONI_PORT, Api, Unavailable
+from api import ETCD_PORT, PATRONI_PORT, Api, Refused, Unavailable
 from engines import PSQL
-from layout import NAMES, WITNESS_SERVICES
+from layout import NAMES, PAIR, THREE, WITNESS_SERVICES
 from machine import Machine
 from testbed import Testbed
 
-# If only one standby is synchronous, as in release 0.2.0, it is "standby".
-ROLES = ("primary", "standby", "other")
+PAIR_STATUS = "/run/quorate-pair/status.json"
 SYNCHRONOUS_STATES = ("sync", "quorum")
 TOOL_SECONDS_MAX = 45
 
 
 class Redundancy:
     def __init__(self, testbed: Testbed, api: Api) -> None:
+        self._testbed = testbed
         self._machines = testbed.machines
         self._api = api
 
-    def primary(self, among: Iterable[str] = NAMES) -> Machine | None:
-        for name in among:
+    def primary(self, among: Iterable[str] | None = None) -> Machine | None:
+        for name in self._testbed.layout.servers if among is None else among:
             try:
                 if self._api.request(self._machines[name], PATRONI_PORT, "/primary")[0] == 200:
                     return self._machines[name]
@@ -31,35 +32,39 @@ class Redundancy:
         return None
 
     def roles(self) -> dict[str, Machine]:
-        """The machine of each of ROLES. Raises Unavailable unless both standbys stream, and as many are synchronous as configured."""
-        primary = self.primary()
+        """The machine of each role. Raises Unavailable unless all standbys stream, and as many are synchronous as configured."""
+        layout, primary = self._testbed.layout, self.primary()
         if primary is None:
             raise Unavailable("there is no primary")
         replication = self._api.request(primary, PATRONI_PORT, "/patroni")[1].get("replication") or []
         streams = {row["application_name"]: row["sync_state"] for row in replication if row["state"] == "streaming"}
-        standbys = [name for name in NAMES if name != primary.name]
+        standbys = [name for name in layout.servers if name != primary.name]
         if missing := [name for name in standbys if name not in streams]:
             raise Unavailable(f"no standby streams on {', '.join(missing)}")
         standbys.sort(key=lambda name: streams[name] not in SYNCHRONOUS_STATES)
         if lagging := [name for name in standbys[: self._synchronous_count(primary)] if streams[name] not in SYNCHRONOUS_STATES]:
             raise Unavailable(f"the standby on {', '.join(lagging)} is not synchronous")
-        return dict(zip(ROLES, (primary, *(self._machines[name] for name in standbys)), strict=True))
+        return dict(zip(layout.roles, (self._machines[name] for name in (primary.name, *standbys, *layout.witnesses)), strict=True))
 
     def engines(self) -> str | None:
         """Cheap enough for polling. It does not look into the brokers."""
-        if off := [name for name, machine in self._machines.items() if not machine.is_running]:
+        layout = self._testbed.layout
+        if off := [name for name in layout.members if not self._machines[name].is_running]:
             return f"{', '.join(off)} is off"
         try:
             self.roles()
         except Unavailable as error:
             return str(error)
-        for machine in self._machines.values():
-            if defect := self.etcd_and_database(machine):
+        for name in layout.voters:
+            if defect := self.etcd_and_database(self._machines[name]):
                 return defect
-            try:
+        try:
+            if layout.has_two_servers:
+                return self._two_servers()
+            for machine in self._testbed.servers:
                 self._api.greet_broker(machine)
-            except Unavailable as error:
-                return str(error)
+        except Unavailable as error:
+            return str(error)
         return None
 
     def etcd_and_database(self, machine: Machine) -> str | None:
@@ -68,8 +73,10 @@ class Redundancy:
                 return f"etcd on {machine.name} is unhealthy"
             members = self._api.request(machine, ETCD_PORT, "/v3/cluster/member/list", {})[1].get("members", [])
             voters = sorted(member.get("name", "") for member in members if not member.get("isLearner"))
-            if voters != sorted(NAMES):
+            if voters != sorted(self._testbed.layout.voters):
                 return f"etcd on {machine.name} has the voters {voters}"
+            if machine.name in self._testbed.layout.witnesses:
+                return None
             if self._api.request(machine, PATRONI_PORT, "/health")[0] != 200:
                 return f"PostgreSQL on {machine.name} is not running"
             roles = [member["role"] for member in self._api.request(machine, PATRONI_PORT, "/cluster")[1].get("members", [])]
@@ -86,6 +93,8 @@ class Redundancy:
             return str(error)
         if cluster["freshness"] != "fresh" or not cluster["isQuorate"]:
             return f"the status is {cluster['freshness']}, isQuorate is {cluster['isQuorate']}"
+        if (names := sorted(node["name"] for node in cluster["nodes"])) != sorted(self._testbed.layout.nodes):
+            return f"the nodes are {names}"
         for node in cluster["nodes"]:
             if node["state"] != "online":
                 return f"node {node['name']} is {node['state']}"
@@ -101,7 +110,7 @@ class Redundancy:
                 return None
         except Unavailable as error:
             return str(error)
-        for machine in self._machines.values():
+        for machine in self._testbed.servers:
             result = machine.attempt(f"cd /; {PSQL} --command 'select slot_name from pg_replication_slots'")
             if result.returncode != 0:
                 return f"psql fails on {machine.name}"
@@ -111,6 +120,20 @@ class Redundancy:
 
     def brokers(self) -> str | None:
         """Costs several seconds of CPU time."""
+        return self._clustered_brokers() if self._testbed.layout == THREE else self._independent_brokers()
+
+    def _independent_brokers(self) -> str | None:
+        for machine in self._testbed.servers:
+            result = machine.attempt("quorate-rabbitmqctl cluster_status --formatter json", seconds=TOOL_SECONDS_MAX)
+            try:
+                status = json.loads(result.stdout)
+                if len(status["running_nodes"]) != 1 or len(status["disk_nodes"]) != 1:
+                    return f"the broker on {machine.name} has the members {status['disk_nodes']}, of which {status['running_nodes']} run"
+            except (ValueError, KeyError, TypeError):
+                return f"rabbitmqctl fails on {machine.name}"
+        return None
+
+    def _clustered_brokers(self) -> str | None:
         machine = self._machines[NAMES[0]]
         try:
             status = json.loads(machine.attempt("quorate-rabbitmqctl cluster_status --formatter json", seconds=TOOL_SECONDS_MAX).stdout)
@@ -125,6 +148,22 @@ class Redundancy:
                 return f"the online members of the queue {queue['name']} are {queue['online']}"
         return None if shared else "there are no shared quorum queues"
 
+    def _two_servers(self) -> str | None:
+        is_pair, active = self._testbed.layout == PAIR, []
+        for machine in self._testbed.servers:
+            try:
+                self._api.greet_broker(machine)
+                active.append(machine.name)
+            except Refused:
+                pass
+            expected = {"isArmed": is_pair, "isAlone": False, "awaitsPeer": False, "isBrokerActive": machine.name in active}
+            status = _pair_status(machine)
+            if not expected.items() <= status.items():
+                return f"quorate-pair on {machine.name} reports {status}; expected {expected}"
+            if bool(self._settings(machine).get("synchronous_mode_strict")) != is_pair:
+                return f"Patroni's strict mode is {'off' if is_pair else 'on'}"
+        return None if len(active) == 1 else f"the brokers that accept connections are {active}"
+
     def _settings(self, machine: Machine) -> Any:
         status, settings = self._api.request(machine, PATRONI_PORT, "/config")
         if status != 200:
@@ -132,4 +171,12 @@ class Redundancy:
         return settings
 
     def _synchronous_count(self, machine: Machine) -> int:
-        return max(1, int(self._settings(machine).get("synchronous_node_count", 1)))
+        configured = max(1, int(self._settings(machine).get("synchronous_node_count", 1)))
+        return min(configured, len(self._testbed.layout.servers) - 1)
+
+
+def _pair_status(machine: Machine) -> Any:
+    try:
+        return json.loads(Path(f"/proc/{machine.pid}/root{PAIR_STATUS}").read_text())
+    except (OSError, ValueError) as error:
+        raise Unavailable(f"cannot read {PAIR_STATUS} on {machine.name}: {error}") from error

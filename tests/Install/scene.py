@@ -1,15 +1,21 @@
 """What an incident works with."""
 
-from dataclasses import dataclass
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
 from random import Random
 
+import journal
 import leaders
 from judge import Judge
-from layout import NAMES
+from layout import Layout
 from machine import Machine
-from redundancy import ROLES
 from shell import say
 from testbed import Testbed
+
+
+class Skipped(Exception):
+    """The incident does not apply. Raised before it has changed anything."""
 
 
 @dataclass(frozen=True)
@@ -19,24 +25,70 @@ class Scene:
     random: Random
     roles: dict[str, Machine]
     forced_role: str | None
+    final_checks: list[Callable[[], str | None]] = field(default_factory=list)  # each returns a violation after the recovery, or None
+
+    @property
+    def layout(self) -> Layout:
+        return self.testbed.layout
 
     def victim(self, role: str | None = None) -> Machine:
         """Chooses the machine that the fault touches."""
-        role = role or self.forced_role or self.random.choice(ROLES)
+        role = role or self.forced_role or self.random.choice(self.layout.roles)
         machine = self.roles[role]
         say(f"  on {machine.name} ({role})")
         self.judge.touch(machine.name)
         return machine
 
+    def server_victim(self, role: str | None = None) -> Machine:
+        role = role or self.forced_role or self.random.choice(self.layout.server_roles)
+        if role not in self.layout.server_roles:
+            raise Skipped(f"it does not apply to the {role}")
+        return self.victim(role)
+
+    def others(self, machine: Machine) -> list[str]:
+        """The other servers."""
+        return [name for name in self.layout.servers if name != machine.name]
+
+    def peer(self, server: Machine) -> Machine:
+        (name,) = self.others(server)
+        return self.testbed.machines[name]
+
     def gather_leaders(self, machine: Machine) -> None:
-        queues = leaders.gather(self.judge.api, self.testbed.machines, machine)
-        say(f"  it leads etcd and {queues} queues")
+        queues = leaders.gather(self.judge.api, self.testbed, machine)
+        say("  it leads etcd" + (f" and {queues} queues" if queues else ""))
 
     def hold(self, shortest: int, longest: int) -> None:
         seconds = self.random.randint(shortest, longest)
         say(f"  for {seconds} s")
         self.judge.hold(seconds)
 
+    def watch_fence_device(self) -> Callable[[], set[str]]:
+        """The result tells which machines the device has switched off since this call."""
+        switched_off = self.testbed.fence_device.switched_off
+        count = len(switched_off)
+        return lambda: set(switched_off[count:])
 
-def others(machine: Machine) -> list[str]:
-    return [name for name in NAMES if name != machine.name]
+    def forbid_fencing(self) -> None:
+        """With two servers, nobody may be fenced from now until the recovery."""
+        began, switched_off = time.time(), self.watch_fence_device()
+
+        def check() -> str | None:
+            log = journal.read(self.testbed.machines.values(), began, "quorate-quorum")
+            fenced = switched_off() | set(journal.ended_nodes(log, "fenced"))
+            return f"needless fencing: {', '.join(sorted(fenced))}" if fenced else None
+
+        if self.layout.has_two_servers:
+            self.final_checks.append(check)
+
+    def allow_one_loser(self) -> None:
+        """Either server may be switched off or lose its services, but not both."""
+        interrupted, switched_off = self.judge.witness.interrupted, self.watch_fence_device()
+        self.judge.touch(*self.layout.servers)
+        count = len(interrupted)
+
+        def check() -> str | None:
+            if len(switched_off() | set(interrupted[count:])) <= 1:
+                return None
+            return f"no survivor: {sorted(switched_off())} were switched off, and services stopped on {sorted(set(interrupted[count:]))}"
+
+        self.final_checks.append(check)

@@ -7,13 +7,13 @@ from collections.abc import Iterator, Sequence
 from random import Random
 
 from api import Unavailable
-from faults import FAMILIES, Fault
-from incidents import INCIDENTS
-from installation import set_fence_devices
+from faults import Fault
+from fencing import set_fence_devices
+from incidents import INCIDENTS, NEED_FENCE_DEVICES, families_of
 from judge import Judge
-from layout import NAMES, STEADY_SERVICES
+from layout import NAMES, PAIR, Layout
 from machine import Machine
-from scene import Scene
+from scene import Scene, Skipped
 from shell import say
 
 
@@ -28,44 +28,51 @@ class Storm:
     def blow(self, minutes: float, has_fence_devices: bool | None, first: Sequence[str] = ()) -> None:
         """Plays the `first` incidents, then random ones. By default, the seed decides which half of the time has fence devices."""
         began = time.monotonic()
-        for number, name in enumerate(itertools.chain(first, _shuffled_kinds(Random(self._seed)))):
+        for number, name in enumerate(itertools.chain(first, _shuffled_kinds(Random(self._seed), self._judge.testbed.layout))):
             progress = (time.monotonic() - began) / (minutes * 60)
             if progress >= 1 or self._judge.violations:
                 return
             # Fencing would restart a machine that a named incident cuts off.
-            is_fenced_half = number >= len(first) and (progress < 0.5) == (self._seed % 2 == 0)
-            self.play(name, INCIDENTS[name], is_fenced_half if has_fence_devices is None else has_fence_devices)
+            is_fenced = name in NEED_FENCE_DEVICES if number < len(first) else (progress < 0.5) == (self._seed % 2 == 0)
+            self.play(name, INCIDENTS[name], is_fenced if has_fence_devices is None else has_fence_devices)
 
     def play(self, name: str, fault: Fault, has_fence_devices: bool) -> None:
         judge = self._judge
+        has_fence_devices = has_fence_devices or judge.testbed.layout == PAIR
+        if name in NEED_FENCE_DEVICES and not has_fence_devices:
+            say(f"skipping {name}: there are no fence devices")
+            return
         set_fence_devices(self._machine, has_fence_devices)
-        self._spread_services()
+        spread_services(judge)
         roles = self._await_roles()
         self._counts[name] += 1
-        number, interruptions, began = self._counts.total(), judge.witness.interruptions, time.monotonic()
+        number, interruptions, began = self._counts.total(), len(judge.witness.interrupted), time.monotonic()
         say(f"incident {number}: {name}, {'with' if has_fence_devices else 'without'} fence devices")
         judge.touch()
         judge.times.clear()
-        fault(Scene(judge.testbed, judge, Random(f"{self._seed}/{number}"), roles, self._forced_role))
+        scene = Scene(judge.testbed, judge, Random(f"{self._seed}/{number}"), roles, self._forced_role)
+        try:
+            fault(scene)
+        except Skipped as reason:
+            say(f"skipping {name}: {reason}")
+            self._counts -= Counter([name])
+            return
         during = ", ".join(judge.times) or "-"
         judge.times.clear()
         judge.expect_recovery()
+        for check in scene.final_checks:
+            if violation := check():
+                judge.report(violation)
         say(f"incident {number}: {name} took {time.monotonic() - began:.0f} s; during the fault: {during}; "
-            f"after it: {', '.join(judge.times)}; services interrupted: {judge.witness.interruptions - interruptions}")
+            f"after it: {', '.join(judge.times)}; services interrupted: {len(judge.witness.interrupted) - interruptions}")
 
     def summarize(self) -> None:
         judge = self._judge
         say(f"seed {self._seed}; {self._counts.total()} incidents: {', '.join(f'{n} {name}' for name, n in sorted(self._counts.items()))}")
-        say(f"{judge.client.sent} commands sent, {len(judge.client.acknowledged)} acknowledged; {judge.testbed.fence_device.fences} "
+        fences = len(judge.testbed.fence_device.switched_off)
+        say(f"{judge.client.sent} commands sent, {len(judge.client.acknowledged)} acknowledged; {fences} "
             f"machines switched off by the fence device; doctor ran {judge.doctor.checks} times while redundancy was lost")
         say(f"{len(judge.violations)} violations" + "".join(f"\n  {violation}" for violation in judge.violations))
-
-    def _spread_services(self) -> None:
-        self._judge.hold(0.5)
-        for service, home in STEADY_SERVICES.items():
-            if self._judge.witness.node_of(service) != home:
-                with self._judge.excusing(service):
-                    self._machine.run(f"quorate relocate {service} --node {home}")
 
     def _await_roles(self) -> dict[str, Machine]:
         roles: dict[str, Machine] = {}
@@ -81,9 +88,17 @@ class Storm:
         return roles
 
 
-def _shuffled_kinds(random: Random) -> Iterator[str]:
+def spread_services(judge: Judge) -> None:
+    judge.hold(0.5)
+    for service, home in judge.testbed.layout.homes.items():
+        if judge.witness.node_of(service) != home:
+            with judge.excusing(service):
+                judge.testbed.servers[0].run(f"quorate relocate {service} --node {home}")
+
+
+def _shuffled_kinds(random: Random, layout: Layout) -> Iterator[str]:
     """Each round has one kind of every family. A kind returns only after the rest of its family."""
-    decks = [random.sample(list(family), len(family)) for family in FAMILIES]
+    decks = [random.sample(family, len(family)) for family in families_of(layout)]
     while True:
         for deck in random.sample(decks, len(decks)):
             deck.append(deck.pop(0))

@@ -1,4 +1,4 @@
-"""The three machines and what surrounds them: network, name server, fence device and webhook."""
+"""The machines and what surrounds them: network, name server, fence device and webhook."""
 
 import contextlib
 import fcntl
@@ -9,17 +9,18 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import network
 from endpoints import FenceDevice, Webhook
-from layout import GATEWAY, NAMES, PROJECT, SHARED, STATE, SUBNET
+from layout import GATEWAY, LAYOUTS, NAMES, PROJECT, SHARED, STATE, SUBNET, THREE, Layout
 from machine import Machine
 from name_server import NameServer
 from shell import OUTPUT, ROOT, Failure, attempt, run, say
 
+LAYOUT_FILE = STATE / "layout"
 KEEPER_PID = STATE / "keeper.pid"
 KEEPER_ACTION = "serve-kept-machines"
 KEEPER_END_SECONDS_MAX = 10
@@ -28,9 +29,8 @@ KEEPER_END_SECONDS_MAX = 10
 class Testbed:
     def __init__(self) -> None:
         """Attaches to existing machines, and boots those that are off."""
-        if not STATE.exists():
-            raise Failure("there are no kept machines; run with --keep first")
-        self.machines = {name: Machine(name) for name in NAMES}
+        self.layout = kept_layout()
+        self.machines = {machine.name: machine for machine in map(Machine, NAMES) if machine.disk.directory.exists()}
         self.name_server = NameServer()
         self.fence_device = FenceDevice(self.machines)
         self.webhook = Webhook()
@@ -39,9 +39,17 @@ class Testbed:
         self._supervisor = threading.Thread(target=self._supervise, daemon=True)
         self._supervisor.start()
 
-    def on_each(self, action: Callable[[Machine], object]) -> None:
+    @property
+    def servers(self) -> list[Machine]:
+        return [self.machines[name] for name in self.layout.servers]
+
+    def record_layout(self, layout: Layout) -> None:
+        self.layout = layout
+        LAYOUT_FILE.write_text(layout.name)
+
+    def on_each(self, action: Callable[[Machine], object], names: Iterable[str] | None = None) -> None:
         with ThreadPoolExecutor() as pool:
-            list(pool.map(action, self.machines.values()))
+            list(pool.map(action, [self.machines[name] for name in (self.machines if names is None else names)]))
 
     def reset_faults(self) -> None:
         network.heal()
@@ -83,11 +91,18 @@ def lock() -> Iterator[None]:
         yield
 
 
-def create(image: str) -> None:
+def kept_layout() -> Layout:
+    if not STATE.exists():
+        raise Failure("there are no kept machines; run with --keep first")
+    return LAYOUTS[LAYOUT_FILE.read_text()] if LAYOUT_FILE.exists() else THREE
+
+
+def create(image: str, layout: Layout = THREE, spares: Iterable[str] = ()) -> None:
     remove()
     (SHARED / "witness").mkdir(parents=True)
+    LAYOUT_FILE.write_text(layout.name)
     run("docker", "network", "create", "--internal", "--subnet", f"{SUBNET}.0/24", "--gateway", GATEWAY, PROJECT)
-    for name in NAMES:
+    for name in (*layout.members, *spares):
         Machine(name).create(image)
 
 

@@ -23,7 +23,7 @@ def now() -> int:
 
 class Witness:
     def __init__(self) -> None:
-        self.interruptions = 0
+        self.interrupted: list[str] = []  # the node of each interruption of a steady service
         self._offsets: dict[str, int] = {}
         self._owners: dict[str, str] = {}
         self._starts: dict[str, list[Record]] = {service: [] for service in WITNESS_SERVICES}
@@ -38,8 +38,11 @@ class Witness:
 
     def first_start_after(self, instant: int) -> float | None:
         """Seconds until one of the steady services started, as of the last `read`."""
-        starts = [start.at for service in STEADY_SERVICES for start in self._starts[service] if start.at > instant]
+        starts = [start.at for start in self.starts_after(instant, STEADY_SERVICES)]
         return (min(starts) - instant) / 1e9 if starts else None
+
+    def starts_after(self, instant: int, services: Collection[str]) -> list[Record]:
+        return [start for service in services for start in self._starts[service] if start.at > instant]
 
     def read(self, touched: Collection[str], excused: Collection[str]) -> list[str]:
         """Returns the violations in the new records. Services may stop on the `touched` machines, and the `excused` ones anywhere."""
@@ -52,7 +55,7 @@ class Witness:
                 continue
             owner = self._owners.pop(record.service, None)
             if owner and record.service in STEADY_SERVICES and record.service not in excused:
-                self.interruptions += 1
+                self.interrupted.append(owner)
                 if owner not in touched:
                     violations.append(f"needless stop: {record.service} stopped on {owner}, which the fault did not touch")
             if record.event == "start":

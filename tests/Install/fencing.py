@@ -1,0 +1,52 @@
+"""The fence devices in the cluster's configuration."""
+
+from xml.etree import ElementTree
+
+from layout import FENCE_PORT, GATEWAY, PAIR, Layout
+from machine import Machine
+from shell import say
+
+DEFAULT_DELAY_SECONDS = 5  # of the first server of a pair
+
+
+def add_devices(cluster: ElementTree.Element) -> None:
+    ElementTree.SubElement(
+        ElementTree.SubElement(cluster, "fencedevices"), "fencedevice",
+        name="power", agent="fence_docker", ip=GATEWAY, ipport=str(FENCE_PORT), ssl_insecure="1",
+    )
+    for node in cluster.iter("clusternode"):
+        method = ElementTree.SubElement(ElementTree.SubElement(node, "fence"), "method", name="power")
+        ElementTree.SubElement(method, "device", name="power", plug=node.attrib["name"])
+
+
+def set_fence_devices(machine: Machine, is_wanted: bool) -> None:
+    cluster = _configuration(machine)
+    if all((node.find("fence/method/device") is not None) == is_wanted for node in cluster.iter("clusternode")):
+        return
+    for parent in (cluster, *cluster.iter("clusternode")):
+        for old in parent.findall("fencedevices") + parent.findall("fence"):
+            parent.remove(old)
+    if is_wanted:
+        add_devices(cluster)
+    cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
+    say("adding the fence devices" if is_wanted else "removing the fence devices")
+    machine.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=ElementTree.tostring(cluster, "unicode"))
+
+
+def configured_delays(machine: Machine) -> dict[str, float]:
+    return {
+        node.attrib["name"]: sum(float(device.get("delay", 0)) for device in node.findall("fence/method/device"))
+        for node in _configuration(machine).iter("clusternode")
+    }
+
+
+def delays(machine: Machine, layout: Layout) -> dict[str, float]:
+    """The seconds that pass before each node is switched off."""
+    configured = configured_delays(machine)
+    if layout == PAIR and len(set(configured.values())) == 1:
+        configured[layout.servers[0]] += DEFAULT_DELAY_SECONDS
+    return configured
+
+
+def _configuration(machine: Machine) -> ElementTree.Element:
+    return ElementTree.fromstring(machine.run("quorate config show"))

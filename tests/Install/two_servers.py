@@ -1,0 +1,166 @@
+"""Incidents of the layouts with two servers."""
+
+import contextlib
+from collections.abc import Collection
+from pathlib import Path
+
+import fencing
+import network
+import witness
+from api import PATRONI_PORT
+from installation import operate
+from layout import PAIR, STEADY_SERVICES, WITNESS_ROLE, WITNESS_SERVICES
+from machine import Machine
+from scene import Scene
+from shell import say
+
+OFF_SECONDS = 3  # until the records of a machine's services are too old to count
+UNFENCED_SECONDS = 20  # longer than a takeover with a fence delay
+STALE_SECONDS = 25
+WITNESS_ABSENCE_SECONDS = 25  # Patroni's ttl and a loop
+WITNESS_MB_MAX = 120
+NOT_ON_A_WITNESS = "quorate-{node,scheduler,rmtab,postgresql,rabbitmq,repair,pair}.service"
+
+
+def fence_race(scene: Scene) -> None:
+    """The servers lose each other, but both reach the fence device and the witness."""
+    judge, switched_off = scene.judge, scene.watch_fence_device()
+    losers = []
+    if scene.layout == PAIR:
+        delays = fencing.delays(scene.roles["primary"], scene.layout)
+        losers = [min(delays, key=delays.__getitem__)]
+        say(f"  the fence delays are {delays}, so {losers[0]} must lose")
+        judge.touch(*losers)
+        scene.final_checks.append(
+            lambda: None if switched_off() == set(losers) else f"fence race: {sorted(switched_off())} were switched off, not {losers}")
+    else:
+        scene.allow_one_loser()
+    network.drop_between(scene.roles["primary"].name, scene.roles["standby"].name)
+    if not losers:
+        judge.hold(UNFENCED_SECONDS)
+    judge.expect_service(losers)
+    scene.hold(5, 20)  # the loser boots, and must not fence back
+    judge.expect_service(losers)
+    network.heal()
+
+
+def lost_fence_device(scene: Scene) -> None:
+    """Nothing may move until the device returns or an operator confirms that the lost server is off."""
+    judge, victim = scene.judge, scene.server_victim()
+    survivor = scene.peer(victim)
+    own_services = [service for service in STEADY_SERVICES if judge.witness.node_of(service) == survivor.name]
+    network.drop_fence_device()
+    lost_at = witness.now()
+    victim.lose_power()
+    judge.hold(UNFENCED_SECONDS)
+    _forbid_starts(scene, lost_at, STEADY_SERVICES, "start without fencing")
+    if stopped := [service for service in own_services if judge.witness.node_of(service) != survivor.name]:
+        judge.report(f"needless stop: {', '.join(stopped)} stopped on {survivor.name} while the fence device was unreachable")
+    if scene.random.choice((True, False)):
+        say("  the fence device returns")
+        network.heal()
+    else:
+        operate(survivor, f"quorate fence ack {victim.name}")
+    judge.expect_service([victim.name])
+    network.heal()
+    victim.restore_power()
+
+
+def stale_boot(scene: Scene) -> None:
+    """The server that missed commits boots alone. It must wait for its peer."""
+    judge = scene.judge
+    stale, survivor = _lose_one(scene)
+    judge.touch(*scene.layout.servers)
+    survivor.lose_power()
+    survivor.switch_on()  # it stays down, but an agent switches off only what the device reports as on
+    booted_at, switched_off = witness.now(), scene.watch_fence_device()
+    stale.restore_power()
+    stale.await_boot()
+    judge.hold(STALE_SECONDS)
+    judge.expect_text(stale, "quorate status", "--start-alone", must_fail=True)
+    _forbid_starts(scene, booted_at, WITNESS_SERVICES, "stale boot")
+    if judge.redundancy.primary([stale.name]):
+        judge.report(f"stale boot: {stale.name} runs a primary")
+    scene.final_checks.append(lambda: f"stale boot: {sorted(switched_off())} were switched off" if switched_off() else None)
+    survivor.restore_power()
+    judge.expect_service(seconds=judge.bounds.repair_seconds)
+    judge.touch()
+
+
+def survivor_reboot(scene: Scene) -> None:
+    """A server that is alone loses power. It must continue without an operator."""
+    judge = scene.judge
+    victim, survivor = _lose_one(scene)
+    for command in ("quorate status", "quorate doctor"):
+        judge.expect_text(survivor, command, "one copy")
+    judge.touch(survivor.name)
+    survivor.lose_power()
+    judge.hold(OFF_SECONDS)
+    survivor.restore_power()
+    judge.expect_service([victim.name], judge.bounds.repair_seconds)
+    judge.touch()
+    victim.restore_power()
+
+
+def cold_start(scene: Scene) -> None:
+    """Both servers lose power, and only one returns. It starts on an operator's command."""
+    judge, first = scene.judge, scene.server_victim()
+    late = scene.peer(first)
+    judge.touch(*scene.layout.servers)
+    scene.testbed.on_each(Machine.lose_power, scene.layout.servers)
+    lost_at = witness.now()
+    judge.hold(OFF_SECONDS)
+    first.restore_power()
+    first.await_boot()
+    command = f"quorate fence ack {late.name} --start-alone"
+    judge.expect_text(first, "quorate status", command, must_fail=True)
+    _forbid_starts(scene, lost_at, WITNESS_SERVICES, "start without a confirmation")
+    operate(first, command)
+    judge.expect_service([late.name], judge.bounds.repair_seconds)
+    judge.touch()
+    late.restore_power()
+
+
+def witness_loss(scene: Scene) -> None:
+    """Losing the witness alone must change nothing."""
+    judge, victim, primary = scene.judge, scene.victim(WITNESS_ROLE), scene.roles["primary"]
+    _check_footprint(scene, victim)
+
+    def database() -> tuple[bool, object]:
+        return judge.redundancy.primary() is primary, judge.api.request(primary, PATRONI_PORT, "/patroni")[1].get("timeline")
+
+    before = database()
+    scene.final_checks.append(lambda: None if database() == before else "witness loss: the database failed over")
+    scene.forbid_fencing()
+    victim.lose_power()
+    judge.expect_service()
+    judge.hold(WITNESS_ABSENCE_SECONDS)
+    judge.expect_text(primary, "quorate doctor", victim.name, must_fail=True)
+    judge.expect_service()
+    victim.restore_power()
+
+
+def _check_footprint(scene: Scene, machine: Machine) -> None:
+    kilobytes = 0
+    for pid in machine.unit_pids():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError, IndexError):  # the process has exited
+            kilobytes += int(Path(f"/proc/{pid}/smaps_rollup").read_text().partition("\nPss:")[2].split()[0])
+    say(f"  its units have a proportional set size of {kilobytes / 1024:.0f} MB")
+    if not 0 < kilobytes / 1024 < WITNESS_MB_MAX:
+        scene.judge.report(f"the witness uses {kilobytes / 1024:.0f} MB; the limit is {WITNESS_MB_MAX} MB")
+    if units := machine.run(f'for unit in {NOT_ON_A_WITNESS}; do if systemctl is-active -q "$unit"; then echo "$unit"; fi; done').split():
+        scene.judge.report(f"the witness runs {', '.join(units)}")
+
+
+def _lose_one(scene: Scene) -> tuple[Machine, Machine]:
+    """Returns the lost server and the survivor, once that has acknowledged a command alone."""
+    victim = scene.server_victim()
+    victim.lose_power()
+    scene.judge.expect_service([victim.name])
+    return victim, scene.peer(victim)
+
+
+def _forbid_starts(scene: Scene, since: int, services: Collection[str], rule: str) -> None:
+    scene.judge.hold(0.1)  # reads the newest records
+    for start in scene.judge.witness.starts_after(since, services):
+        scene.judge.report(f"{rule}: {start.service} started on {start.node}")

@@ -5,6 +5,7 @@ from collections.abc import Iterable
 
 from machine import Machine
 
+LEASE_EXPIRED, LEASE_HELD = "Guard[1404]", "Guard[1424]"
 NODE_ENDED = r"\[1102\] Node (\S+), incarnation (\S+), is (lost|fenced)"
 
 

@@ -13,11 +13,12 @@ from pathlib import Path
 import ansible_stories
 import images
 import installation
+import layout_changes
 import testbed
 from api import Unavailable
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
 from judge import Bounds, Judge
-from layout import DATABASE_ROLES, PAIR, PROJECT, REDUNDANT_LAYOUTS, THREE, WITNESS_ROLE, Layout
+from layout import DATABASE_ROLES, NAMES, ONE_SERVER, PAIR, PROJECT, REDUNDANT_LAYOUTS, THREE, WITNESS_ROLE, Layout
 from shell import OUTPUT, Failure, say
 from storm import Storm
 from testbed import Testbed
@@ -54,12 +55,20 @@ def parse_arguments() -> argparse.Namespace:
     incident.add_argument("--ansible", action="store_true", help="then let a playbook take over the cluster and correct a manual edit")
     moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
     moving.add_argument("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
+    changing = actions.add_parser("layouts", parents=[common], help="change one server to a pair, a witness and three servers, and back")
+    changing.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
+    changing.add_argument("--keep", action="store_true", help="leave the machines running")
+    changing.add_argument("--from", dest="step", choices=layout_changes.STEPS, help="continue on kept machines, and keep them")
+    changing.set_defaults(takeover_seconds=120, repair_seconds=300, first_start_seconds=None, pause_seconds=None, seed=0, role=None)
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
     playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     actions.add_parser("up", parents=[judged, shaped], help="install the cluster and keep it")
     actions.add_parser("update", parents=[common, shaped], help="install a package on kept machines, and restart all units")
     actions.add_parser("down", parents=[shaped], help="remove kept machines")
-    return parser.parse_args()
+    options = parser.parse_args()
+    if options.action == "layouts":
+        options.reuse = options.step is not None
+    return options
 
 
 def choose_layout(options: argparse.Namespace, is_kept: bool) -> Layout:
@@ -84,13 +93,27 @@ def check_options(options: argparse.Namespace, layout: Layout) -> None:
         raise Failure(f"not possible in the layout {layout.name}: {', '.join(unfit)}")
 
 
+def plan_machines(options: argparse.Namespace) -> tuple[Layout, tuple[str, ...]]:
+    """Returns the first layout, and the machines that join later."""
+    if options.action != "layouts":
+        layout = choose_layout(options, options.reuse)
+        check_options(options, layout)
+        return layout, ()
+    if options.step:
+        layout_changes.check_start(options.step, testbed.kept_layout())
+    return ONE_SERVER, NAMES[2:]
+
+
 def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | None) -> bool:
     began = time.time()
     judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds, options.first_start_seconds, options.pause_seconds))
     storm = Storm(judge, options.seed, options.role)
-    say(f"seed {options.seed}")
     try:
-        judge.expect_redundancy()
+        if options.action == "layouts":
+            layout_changes.change_layouts(judge, options.step)
+        else:
+            say(f"seed {options.seed}")
+            judge.expect_redundancy()
         if options.action == "storm":
             storm.blow(options.minutes, options.fence, options.first)
         elif options.action == "upgrade" and package:
@@ -111,15 +134,14 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
 
 def run_test(options: argparse.Namespace) -> bool:
     is_upgrade = options.action == "upgrade"
-    layout = choose_layout(options, options.reuse)
-    check_options(options, layout)
+    layout, spares = plan_machines(options)
     package = images.package(options.packages) if is_upgrade or not options.reuse else None
     bed, has_passed = None, False
     try:
         if options.reuse:
             testbed.end_keeper()
         else:
-            testbed.create(images.machine_image("bookworm" if is_upgrade else options.release), layout)
+            testbed.create(images.machine_image("bookworm" if is_upgrade else options.release), layout, spares)
         bed = Testbed()
         if options.reuse:
             bed.reset_faults()

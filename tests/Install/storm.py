@@ -68,7 +68,8 @@ class Storm:
 
     def summarize(self) -> None:
         judge = self._judge
-        say(f"seed {self._seed}; {self._counts.total()} incidents: {', '.join(f'{n} {name}' for name, n in sorted(self._counts.items()))}")
+        if counts := ", ".join(f"{count} {name}" for name, count in sorted(self._counts.items())):
+            say(f"seed {self._seed}; {self._counts.total()} incidents: {counts}")
         fences = len(judge.testbed.fence_device.switched_off)
         say(f"{judge.client.sent} commands sent, {len(judge.client.acknowledged)} acknowledged; {fences} "
             f"machines switched off by the fence device; doctor ran {judge.doctor.checks} times while redundancy was lost")

@@ -24,6 +24,7 @@ def now() -> int:
 class Witness:
     def __init__(self) -> None:
         self.interrupted: list[str] = []  # the node of each interruption of a steady service
+        self.longest_gaps: dict[str, float] = {}  # seconds between two signs of life of each steady service
         self._offsets: dict[str, int] = {}
         self._owners: dict[str, str] = {}
         self._starts: dict[str, list[Record]] = {service: [] for service in WITNESS_SERVICES}
@@ -62,6 +63,8 @@ class Witness:
                 self._owners[record.service] = record.node
                 self._starts[record.service].append(record)
         for record in alive:
+            if record.service in STEADY_SERVICES and (last := self._last_alive.get(record.service)):
+                self.longest_gaps[record.service] = max(self.longest_gaps.get(record.service, 0), (record.at - last.at) / 1e9)
             self._last_alive[record.service] = record
             start = next((start for start in reversed(self._starts[record.service]) if start.at <= record.at), None)
             if start and start.node != record.node and start.at < record.at:

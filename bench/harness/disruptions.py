@@ -9,7 +9,6 @@ from api import ETCD_PORT, PATRONI_PORT, Unavailable
 from .console import Figures
 from .installed import Installed
 
-LEASE_EXPIRED = "Guard[1404]"
 FAILSAFE_ACTIVE = "[1180]"
 HARMFUL = "stopped services", "restarted services", "expired leases", "lost nodes", "fenced nodes"
 
@@ -29,7 +28,7 @@ class Disruptions:
         return {
             "stopped services": work.stops() - self._stops,
             "restarted services": len(work.starts()) - self._starts,
-            "expired leases": log.count(LEASE_EXPIRED),
+            "expired leases": log.count(journal.LEASE_EXPIRED),
             "lost nodes": len(journal.ended_nodes(log, "lost")),
             "fenced nodes": len(journal.ended_nodes(log, "fenced")),
             "database failovers": timeline - self._first_timeline,

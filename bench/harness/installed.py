@@ -1,8 +1,7 @@
-"""Quorate's package in the three containers of tests/Install, set up with init and join."""
+"""Quorate's package in the containers of tests/Install, set up with init and join."""
 
 import argparse
 import os
-import re
 import signal
 import tempfile
 import time
@@ -16,7 +15,7 @@ import leaders
 import network
 import testbed
 from api import Api
-from layout import DATABASE_ROLES, NAMES, SHARED, SHARED_MOUNT
+from layout import NAMES, PAIR, SHARED, SHARED_MOUNT, THREE, WITNESS, Layout
 from machine import Machine
 from redundancy import Redundancy
 from shell import Failure
@@ -26,14 +25,13 @@ from .processes import ROOT, run, wait_for
 from .quorate import cluster_conf
 from .workload import MOVED, Workload, agent_script
 
+INSTALLED_LAYOUTS = {"installed": THREE, "pair": PAIR, "witness": WITNESS}
 REPAIR_SECONDS_MAX = 300
-FENCE_STATE = "/run/fence-agents"  # a quorum replica cannot write to the shared directory
+FENCE_STATE = "/dev/shm/fence-bench"  # writable in a unit with ProtectSystem=strict, unlike the shared directory
 FLUSHES_FIELD = 15  # of /sys/block/*/stat
 
 
 class Installed:
-    roles: tuple[str, ...] = DATABASE_ROLES
-
     def __init__(self, bed: Testbed, work: Workload) -> None:
         self.work = work
         self.machines = bed.machines
@@ -42,28 +40,20 @@ class Installed:
         self._redundancy = Redundancy(bed, self.api)
         self._first = bed.machines[NAMES[0]]
         self.victim = self._first.name
-        self._version = 1
         self._await_redundancy()
 
     def start_services(self, preferred: str | None) -> None:
         """Also moves running services to the preferred node."""
-        self._version += 1
-        configuration = cluster_conf(self.work, self._version, preferred)
-        self._first.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=configuration)
+        configuration = cluster_conf(self.work, 1, preferred)
+        self._first.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf --auto-version", stdin=configuration)
         wait_for("the placement", lambda: self.work.is_placed(preferred), seconds=900)
         wait_for("all services to be reported as started", self._are_all_started, interval=0.5)
 
     def pids(self) -> list[int]:
-        """The processes of all quorate-* units, which include the engines."""
-        members = []
-        for pid in (pid for machine in self.machines.values() for pid in machine.pids()):
-            with suppress(FileNotFoundError, ProcessLookupError):
-                if re.search(r"^0::.*/quorate-[^/]+\.service", Path(f"/proc/{pid}/cgroup").read_text(), re.MULTILINE):
-                    members.append(pid)
-        return members
+        return [pid for machine in self.machines.values() for pid in machine.unit_pids()]
 
     def flushes(self) -> int:
-        """The flush requests that the three disks have completed."""
+        """The flush requests that the machines' disks have completed."""
         devices = [machine.disk.directory.stat().st_dev for machine in self.machines.values()]
         files = [Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat") for device in devices]
         return sum(int(file.read_text().split()[FLUSHES_FIELD]) for file in files)
@@ -122,13 +112,13 @@ class Installed:
 
 
 @contextmanager
-def installed(options: argparse.Namespace) -> Iterator[Installed]:
+def installed(options: argparse.Namespace, layout: Layout = THREE, fence_delay: int = 0) -> Iterator[Installed]:
     """A redundant cluster with fence devices and no services yet. Its journals are saved on request and after a failure."""
     with testbed.lock(), _package(options.programs) as package:
         try:
-            testbed.create(images.machine_image(options.release))
+            testbed.create(images.machine_image(options.release), layout)
             with _testbed(options.keep) as bed:
-                work = Workload.create(SHARED / "bench", list(NAMES), options.services, options.token)
+                work = Workload.create(SHARED / "bench", list(layout.nodes), options.services, options.token, fence_delay)
                 bed.on_each(_install_agents)
                 bed.machines[NAMES[0]].run("cat >/root/cluster.conf", stdin=cluster_conf(work, 1, None, has_services=False))
                 installation.form_cluster(bed, package, "--config /root/cluster.conf")

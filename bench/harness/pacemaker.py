@@ -95,14 +95,16 @@ class Pacemaker:
         ]
         return (
             section("totem", "version: 2", "cluster_name: bench", f"token: {self.work.token}")
-            + section("quorum", "provider: corosync_votequorum")
+            + section("quorum", "provider: corosync_votequorum", *(["two_node: 1"] if len(nodes) == 2 else []))
             + section("logging", "to_syslog: no")
             + section("nodelist", *nodes)
         )
 
     def _resources(self) -> str:
+        delays = ";".join(f"{node}:{self.work.fence_delay_of(node)}s" for node in self.work.nodes)
         lines = [
             '<configuration><resources><primitive id="switch" class="stonith" type="fence_bench"><instance_attributes id="ports">',
+            f'<nvpair id="delays" name="pcmk_delay_base" value="{delays}"/>' if self.work.fence_delay else "",
             f'<nvpair id="hosts" name="pcmk_host_list" value="{",".join(self.work.nodes)}"/></instance_attributes></primitive>',
         ]
         for service in [*self.work.services, MOVED]:

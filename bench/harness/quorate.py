@@ -56,9 +56,11 @@ class Quorate:
 
 
 def cluster_conf(work: Workload, version: int, preferred: str | None, has_services: bool = True) -> str:
-    lines = [f'<cluster name="bench" config_version="{version}"><totem token="{work.token}"/><clusternodes>']
+    cman = '<cman two_node="1" expected_votes="1"/>' if len(work.nodes) == 2 else ""
+    lines = [f'<cluster name="bench" config_version="{version}">{cman}<totem token="{work.token}"/><clusternodes>']
     for number, node in enumerate(work.nodes, 1):
-        fence = f'<fence><method name="power"><device name="switch" port="{node}"/></method></fence>'
+        delay = f' delay="{work.fence_delay}"' if work.fence_delay_of(node) else ""
+        fence = f'<fence><method name="power"><device name="switch" port="{node}"{delay}/></method></fence>'
         lines.append(f'<clusternode name="{node}" nodeid="{number}">{fence}</clusternode>')
     lines.append('</clusternodes><fencedevices><fencedevice name="switch" agent="fence_bench"/></fencedevices><rm>')
     if preferred:

@@ -22,13 +22,17 @@ class Workload:
     nodes: list[str]
     services: list[str]
     token: int
+    fence_delay: int = 0  # seconds before the first node is fenced
 
     @staticmethod
-    def create(directory: Path, nodes: list[str], services: int, token: int) -> "Workload":
+    def create(directory: Path, nodes: list[str], services: int, token: int, fence_delay: int = 0) -> "Workload":
         (directory / "running").mkdir(parents=True)
         for name in "starts", "stops", "checks":
             (directory / name).touch()
-        return Workload(directory, nodes, [f"s{n}" for n in range(services)], token)
+        return Workload(directory, nodes, [f"s{n}" for n in range(services)], token, fence_delay)
+
+    def fence_delay_of(self, node: str) -> int:
+        return self.fence_delay if node == self.nodes[0] else 0
 
     def starts(self) -> list[tuple[float, str, str]]:
         """Time, node and service of every start."""
@@ -45,6 +49,10 @@ class Workload:
         if not all((service, owners.get(service)) in running for service in [*self.services, MOVED]):
             return False
         return node is None or all(owners[service] == node for service in self.services)
+
+    def has_kept_running(self, service: str, node: str, since: float) -> bool:
+        is_restarted = any(at > since and started == service for at, _, started in self.starts())
+        return not is_restarted and (self.directory / "running" / f"{service}@{node}").exists()
 
     def forget(self, node: str) -> None:
         """Nothing runs on a node that has lost power."""
@@ -74,7 +82,7 @@ def agent_script(name: str, directory: str) -> str:
 
 
 @contextmanager
-def workload(nodes: int, services: int, token: int, keep: bool) -> Iterator[Workload]:
+def workload(nodes: int, services: int, token: int, keep: bool, fence_delay: int = 0) -> Iterator[Workload]:
     """The directory is kept on request and after a failure. It is in /var/tmp, because /tmp may not be on a disk."""
     directory = Path(tempfile.mkdtemp(prefix="quorate-bench-", dir="/var/tmp"))
     directory.chmod(0o755)
@@ -83,6 +91,6 @@ def workload(nodes: int, services: int, token: int, keep: bool) -> Iterator[Work
         target.parent.mkdir(parents=True)
         target.write_text(agent_script(source, str(directory)))
         target.chmod(0o755)
-    yield Workload.create(directory, [f"n{n + 1}" for n in range(nodes)], services, token)
+    yield Workload.create(directory, [f"n{n + 1}" for n in range(nodes)], services, token, fence_delay)
     if not keep:
         shutil.rmtree(directory)

@@ -51,7 +51,7 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
     /// <summary>In the last test, the schedulers' queue had no consumer. A queue without a leader looks the same.</summary>
     public bool LacksConsumers { get; private set; }
 
-    public async Task<BrokerState> TestAsync(CancellationToken cancellation)
+    public async Task<BrokerState> TestAsync(CancellationToken cancellation, bool countsConsumers = true)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(Timeout);
@@ -60,12 +60,12 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
             IChannel channel = _channel is { IsOpen: true } ? _channel : await ConnectAsync(limit.Token);
             await channel.BasicPublishAsync("", Queue, mandatory: true, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
                 .WaitAsync(limit.Token);
-            LacksConsumers = await CountConsumersAsync(channel, limit.Token) == 0;
+
+            // A broker that was never active lacks the queue, and each attempt would cost a new connection.
+            LacksConsumers = countsConsumers && await CountConsumersAsync(channel, QueueNames.Scheduler, limit.Token) == 0;
             return BrokerState.Works;
         }
-        catch (Exception failure) when (
-            SetupException.IsExpected(failure)
-                || failure is RabbitMQClientException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception failure) when (IsFailure(failure))
         {
             cancellation.ThrowIfCancellationRequested();
             BrokerState state = failure.GetBaseException() is AuthenticationFailureException ? BrokerState.Empty
@@ -75,6 +75,11 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
             return state;
         }
     }
+
+    /// <summary>Empties the queues that hold commands. False if that failed, or a consumer may still return messages.</summary>
+    public async Task<bool> TryDiscardCommandsAsync(CancellationToken cancellation) =>
+        await TryPurgeAsync(BusParty.Scheduler, QueueNames.Scheduler, cancellation)
+        && await TryPurgeAsync(BusParty.Quorum, QueueNames.Quorum, cancellation);
 
     public async ValueTask DisposeAsync()
     {
@@ -92,12 +97,12 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
         await connection.DisposeAsync();
     }
 
-    /// <summary>Null if no scheduler has declared the queue yet.</summary>
-    private static async Task<uint?> CountConsumersAsync(IChannel channel, CancellationToken cancellation)
+    /// <summary>Null if the queue has not been declared yet, which closes the channel.</summary>
+    private static async Task<uint?> CountConsumersAsync(IChannel channel, string queue, CancellationToken cancellation)
     {
         try
         {
-            return await channel.ConsumerCountAsync(QueueNames.Scheduler, cancellation).WaitAsync(cancellation);
+            return await channel.ConsumerCountAsync(queue, cancellation).WaitAsync(cancellation);
         }
         catch (OperationInterruptedException failure) when (failure.ShutdownReason?.ReplyCode == Constants.NotFound)
         {
@@ -105,19 +110,27 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
         }
     }
 
+    private async Task<bool> TryPurgeAsync(BusParty owner, string queue, CancellationToken cancellation)
+    {
+        try
+        {
+            await using IConnection connection = await Factory(owner).CreateConnectionAsync(cancellation);
+            IChannel channel = await connection.CreateChannelAsync(cancellationToken: cancellation);
+            uint? consumers = await CountConsumersAsync(channel, queue, cancellation);
+            await (consumers is null ? Task.CompletedTask : channel.QueuePurgeAsync(queue, cancellation));
+            return consumers is null or 0;
+        }
+        catch (Exception failure) when (IsFailure(failure))
+        {
+            return false;
+        }
+    }
+
     private async Task<IChannel> ConnectAsync(CancellationToken cancellation)
     {
         await DisposeAsync();
         _isBlocked = false;
-        ConnectionFactory factory = new()
-        {
-            Uri = new(BrokerAccounts.Url(MachineStore.Cluster(), BusParty.Scheduler, server)), ClientProvidedName = "quorate repair",
-            AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = Timeout, HandshakeContinuationTimeout = Timeout,
-            ContinuationTimeout = Timeout,
-        };
-        factory.Ssl.ServerName = server;
-        factory.Ssl.CertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors);
-        IConnection connection = _connection = await factory.CreateConnectionAsync(cancellation);
+        IConnection connection = _connection = await Factory(BusParty.Scheduler).CreateConnectionAsync(cancellation);
         Connections++;
         string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);
         Version = Version.TryParse(text, out Version? version) ? version : null;
@@ -127,6 +140,25 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
         return _channel = channel;
     }
+
+    /// <summary>The broker of a pair is reached directly, because its public port is closed while it is inactive.</summary>
+    private ConnectionFactory Factory(BusParty party)
+    {
+        ClusterRecord cluster = MachineStore.Cluster();
+        ConnectionFactory factory = new()
+        {
+            Uri = new(BrokerAccounts.Url(cluster, party, server)), ClientProvidedName = "quorate repair",
+            AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = Timeout, HandshakeContinuationTimeout = Timeout,
+            ContinuationTimeout = Timeout,
+        };
+        (factory.HostName, factory.Port) = cluster.IsPair ? ("127.0.0.1", Ports.AmqpLocal) : (factory.HostName, factory.Port);
+        factory.Ssl.ServerName = server;
+        factory.Ssl.CertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors);
+        return factory;
+    }
+
+    private static bool IsFailure(Exception failure) =>
+        SetupException.IsExpected(failure) || failure is RabbitMQClientException or OperationCanceledException or ObjectDisposedException;
 
     private static bool IsTrusted(X509Certificate? certificate, SslPolicyErrors errors)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Cli.Fence;
 using Quorate.Cli.Setup;
 
 namespace Quorate.Cli.Repair;
@@ -31,9 +32,13 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
 
     private static long OwnFormation => MachineStore.State().BrokerFormation;
 
-    private string[] Peers => [.. MachineStore.Cluster().JoinedServers().Except([node])];
+    private static bool IsIndependent => MachineStore.Cluster().IsPair;
 
-    public async Task<bool> WorksAsync(string server) => await Probe(server).TestAsync(cancellation) == BrokerState.Works;
+    private string[] Peers => IsIndependent ? [] : [.. MachineStore.Cluster().JoinedServers().Except([node])];
+
+    public async Task<bool> WorksAsync(string server) => IsIndependent && server != node
+        ? PairStatus.Read() is { PeerBrokerWorks: true }
+        : await Probe(server).TestAsync(cancellation) == BrokerState.Works;
 
     /// <summary>True if this server's broker would start with another major version, and so leave the cluster.</summary>
     public bool ChangesVersion() => Probe(node).Version is { } running && running.Major != RabbitCluster.InstalledVersion();
@@ -41,7 +46,8 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
         string[] servers = [node, .. Peers];
-        BrokerState[] states = await Task.WhenAll(servers.Select(server => Probe(server).TestAsync(cancellation)));
+        bool isUsed = PairStatus.Read() is not { IsBrokerActive: false };
+        BrokerState[] states = await Task.WhenAll(servers.Select(server => Probe(server).TestAsync(cancellation, isUsed)));
         await InspectAsync(servers, states, mayChange);
         bool isStarting = states[0] == BrokerState.Down && await Unit.StateAsync(cancellation) == "activating";
         BrokerSituation situation = new(states[0], states[1..])
@@ -50,11 +56,17 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
             IsStarting = isStarting,
             IsLoading = await IsLoadingAsync(isStarting, states[0]),
             IsSuspended = Unit.IsSuspended,
+            IsIndependent = IsIndependent,
             FreeBytes = MachineChecks.FreeBytes(Unit),
             InstalledVersion = RabbitCluster.InstalledVersion(),
             ClusterVersion =
                 servers.Where((_, index) => index > 0 && states[index] == BrokerState.Works).Max(peer => Probe(peer).Version?.Major),
         };
+        if (situation.IsIndependent)
+        {
+            return situation.Diagnose();
+        }
+
         TimeSpan now = _clock.Read();
         _outageSince = situation.IsOutage ? _outageSince ?? now : null;
         _formations = situation.IsOutage || situation.IsLoading ? _formations : 0;
@@ -69,6 +81,13 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
 
     public async Task RebuildAsync()
     {
+        if (IsIndependent)
+        {
+            await Unit.ClearAsync(cancellation);
+            await new RabbitCluster(cancellation).FoundAsync(MachineStore.Cluster(), node);
+            return;
+        }
+
         _formation = await BrokerFormations.Of(MachineStore.Cluster(), cancellation).ReadAsync(OwnFormation);
         bool isNew = _formation.Number > OwnFormation;
         await Unit.ClearAsync(cancellation);
@@ -177,11 +196,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     private async Task FoundAsync()
     {
         RepairLog.Write(RepairLog.Warning, "no broker works, so this server forms the brokers again; messages that they stored are lost");
-        RabbitCluster broker = new(cancellation);
-        await broker.StartAsync(node, sponsor: null);
-        // Quorate's users come last: without them the broker counts as empty, so an interrupted founding is repeated.
-        await OperatorDefinitions.RestoreAsync(broker);
-        await BrokerAccounts.ImportAsync(MachineStore.Cluster(), cancellation);
+        await new RabbitCluster(cancellation).FoundAsync(MachineStore.Cluster(), node);
     }
 
     /// <param name="wasMember">The cluster may still list this broker, and forgets it only while it is stopped.</param>

@@ -27,6 +27,9 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
 
     public bool IsSuspended { get; init; }
 
+    /// <summary>The broker of a pair. It has no peers, and can start again without its data at any time.</summary>
+    public bool IsIndependent { get; init; }
+
     public long FreeBytes { get; init; } = long.MaxValue;
 
     public int InstalledVersion { get; init; }
@@ -53,7 +56,7 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
 
     public Diagnosis Diagnose()
     {
-        bool hasPeer = Peers.Contains(BrokerState.Works);
+        bool hasPeer = IsIndependent || Peers.Contains(BrokerState.Works);
         Remedy rebuild = hasPeer && FreeBytes >= RebuildBytesMin ? Remedy.Rebuild : Remedy.Restart;
         Remedy suspend = IsSuspended ? Remedy.None : Remedy.Suspend;
         return this switch
@@ -75,9 +78,11 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
             { IsStarting: true, Local: BrokerState.Down } => new("does not start", StartWait, hasPeer ? rebuild : Remedy.None),
             { Local: BrokerState.Down } => new("accepts no connections", Wait, Remedy.Restart, rebuild),
             { Local: BrokerState.Stalled } => new("stores no messages", Wait, Remedy.Restart, rebuild),
-            { Inspection.Members: 1 } when hasPeer => new("is not in the cluster of the other brokers", Wait, rebuild),
+            { IsIndependent: true, Inspection.Members: > 1 } => new("is still in a cluster of brokers", Wait, rebuild),
+            { IsIndependent: false, Inspection.Members: 1 } when hasPeer =>
+                new("is not in the cluster of the other brokers", Wait, rebuild),
             { IsPartitioned: true } => new("is cut off from the other brokers", Wait, Remedy.Restart, rebuild),
-            { Leaderless: { } queue } => new($"finds no leader for queue {queue}", Wait, Remedy.Restart),
+            { Leaderless: { } queue } => new($"finds no leader for queue {queue}", Wait, Remedy.Restart, IsIndependent ? rebuild : null),
             _ when Inspection?.Queues.FirstOrDefault(queue => queue is { IsShared: true, Runs: false }) is { } queue =>
                 new($"has no replica of queue {queue.Name}", Wait, Remedy.Restart, rebuild),
             _ => Diagnosis.Working,

@@ -65,7 +65,7 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
         }
 
         // Patroni uses only the local etcd member. Without it, a restart changes nothing and a copy cannot begin.
-        if (!local.IsManaged && !await new EtcdCluster(node, cancellation).WorksAsync())
+        if (!local.IsManaged && !await EtcdCluster.OfPatroni(node, cancellation).WorksAsync())
         {
             return new("is not managed, because etcd does not work there");
         }
@@ -100,7 +100,8 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
         if (local.IsLeader && !(_sinceSettings?.Elapsed < SettingsInterval))
         {
             _sinceSettings = Stopwatch.StartNew();
-            await patroni.UpdateSettingsAsync(new(MachineFiles.Lease(MachineStore.ReadOrEmpty)));
+            await patroni.UpdateSettingsAsync(
+                new(MachineFiles.Lease(MachineStore.ReadOrEmpty), MachineStore.Cluster().IsPairWithoutWitness));
         }
 
         // A primary with a full disk can refuse every write and still keep the leader key.

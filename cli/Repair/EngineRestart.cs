@@ -1,3 +1,4 @@
+using Quorate.Cli.Pair;
 using Quorate.Cli.Setup;
 
 namespace Quorate.Cli.Repair;
@@ -13,7 +14,7 @@ internal sealed class EngineRestart(string node, SetupSteps steps, CancellationT
         if (MachineStore.Cluster().IsServer(node))
         {
             // This also ends a repair in progress. The new process begins none while the lock is held.
-            string[] restart = ["systemctl", "try-restart", "quorate-repair"];
+            string[] restart = ["systemctl", "try-restart", "quorate-repair", PairService.Unit];
             await steps.RunAsync("restart the repair service", () => SystemProgram.RunAsync(restart, cancellation));
         }
 
@@ -53,7 +54,9 @@ internal sealed class EngineRestart(string node, SetupSteps steps, CancellationT
 
     private async Task<string?> FindMissingPeerAsync(IEngineRepair engine)
     {
-        foreach (string peer in MachineStore.Cluster().JoinedServers().Except([node]))
+        ClusterRecord cluster = MachineStore.Cluster();
+        string[] servers = engine is EtcdRepair ? cluster.WithWitness(cluster.JoinedServers()) : cluster.JoinedServers();
+        foreach (string peer in servers.Except([node]))
         {
             try
             {

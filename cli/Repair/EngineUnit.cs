@@ -58,6 +58,15 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
         await stop;
     }
 
+    /// <summary>As <see cref="StopAsync"/>, without waiting for an orderly end.</summary>
+    public async Task KillAsync(CancellationToken cancellation)
+    {
+        System.IO.Directory.CreateDirectory(ServerReport.Directory);
+        await File.WriteAllTextAsync(SuspendedFile, "", cancellation);
+        await SystemProgram.TryRunAsync(["systemctl", "kill", "--signal=KILL", Name], cancellation);
+        await SystemProgram.RunAsync(["systemctl", "stop", Name], cancellation, StopTimeMax);
+    }
+
     /// <summary>Does not wait until the engine is ready, which can depend on other machines.</summary>
     public async Task StartAsync(CancellationToken cancellation)
     {

@@ -33,6 +33,11 @@ internal sealed class EtcdRepair(string node, CancellationToken cancellation) : 
             return Diagnosis.Working;
         }
 
+        if (MachineStore.Cluster().IsPairWithoutWitness)
+        {
+            return new("has no majority or no vote") { Advice = $"quorate-pair repairs this. See on {node}: journalctl -u quorate-pair" };
+        }
+
         bool? isVoter = await FindPeerAsync() is { } peer ? await peer.IsVoterAsync(node) : null;
         bool responds = await new EtcdCluster(node, cancellation).RespondsAsync();
         return Diagnose(responds, isVoter, MachineChecks.FreeBytes(Unit) > RebuildBytesMin);
@@ -49,7 +54,8 @@ internal sealed class EtcdRepair(string node, CancellationToken cancellation) : 
 
     private async Task<EtcdCluster?> FindPeerAsync()
     {
-        string[] peers = [.. MachineStore.Cluster().JoinedServers().Except([node])];
+        ClusterRecord cluster = MachineStore.Cluster();
+        string[] peers = [.. cluster.WithWitness(cluster.JoinedServers()).Except([node])];
         int index = Array.IndexOf(await Task.WhenAll(peers.Select(WorksAsync)), true);
         return index < 0 ? null : new(peers[index], cancellation);
     }

@@ -17,13 +17,19 @@ internal static class RepairService
         await using Engines engines = new(node, cancellation);
         EngineWatch[] watches = [.. engines.All.Select(engine => new EngineWatch(engine, node, cancellation))];
         MachineChecks machine = new(node, [.. engines.All.Select(engine => engine.Unit)], cancellation);
+        LayoutWatch layout = new(node, cancellation);
         await using DrainWatch drain = new(node, cancellation);
 
         Task ReportAsync()
         {
-            ServerProblem[] problems = [.. machine.Problems(), .. watches.Select(watch => watch.Problem).OfType<ServerProblem>()];
+            ClusterRecord cluster = MachineStore.Cluster();
+            ServerProblem[] problems =
+                [.. layout.Problems(cluster), .. machine.Problems(), .. watches.Select(watch => watch.Problem).OfType<ServerProblem>()];
             string[] kinds = [.. engines.All.Select(engine => engine.Unit.Kind)];
-            new ServerReport(node, MachineStore.Cluster().JoinedServers(), kinds, DateTimeOffset.UtcNow, problems).Write();
+            new ServerReport(node, cluster.JoinedServers(), kinds, DateTimeOffset.UtcNow, problems)
+            {
+                IsPair = cluster.IsPair, Witness = cluster.Witness,
+            }.Write();
             return Task.CompletedTask;
         }
 
@@ -32,6 +38,7 @@ internal static class RepairService
         [
             .. watches.Select(watch => RepeatAsync(watch.CheckAsync, CheckInterval, cancellation)),
             RepeatAsync(drain.CheckAsync, CheckInterval, cancellation),
+            RepeatAsync(layout.CheckAsync, CheckInterval, cancellation),
             RepeatAsync(() => machine.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, cancellation),
             RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, cancellation),
         ];
@@ -40,7 +47,21 @@ internal static class RepairService
         await Task.WhenAll(loops);
     }
 
-    private static async Task RepeatAsync(Func<Task> step, TimeSpan pause, CancellationToken cancellation)
+    /// <summary>On a witness, at a server's request: checks and repairs etcd until it works, for a limited time.</summary>
+    public static async Task RepairEtcdAsync(CancellationToken cancellation)
+    {
+        await using FileStream held = await MachineStore.LockAsync("witness", cancellation);
+        string node = MachineStore.State().Node;
+        EngineWatch watch = new(new EtcdRepair(node, cancellation), node, cancellation);
+        await Retry.UntilAsync("etcd", async () =>
+        {
+            await watch.CheckAsync();
+            return watch.Problem is null;
+        }, cancellation);
+    }
+
+    /// <summary>Repeats a step until cancelled, also after an expected failure.</summary>
+    public static async Task RepeatAsync(Func<Task> step, TimeSpan pause, CancellationToken cancellation)
     {
         string? lastFailure = null;
         while (!cancellation.IsCancellationRequested)
@@ -78,9 +99,13 @@ internal sealed class Engines : IAsyncDisposable
     {
         _broker = new(node, cancellation);
         ClusterRecord cluster = MachineStore.Cluster();
-        IEngineRepair[] database = [new EtcdRepair(node, cancellation), new DatabaseRepair(node, cancellation)];
-        IEngineRepair[] broker = [_broker];
-        All = [.. cluster.RunsDatabase(node) ? database : [], .. cluster.RunsBroker(node) ? broker : []];
+        (bool Runs, IEngineRepair Engine)[] engines =
+        [
+            (cluster.RunsEtcd(node), new EtcdRepair(node, cancellation)),
+            (cluster.RunsDatabase(node), new DatabaseRepair(node, cancellation)),
+            (cluster.RunsBroker(node), _broker),
+        ];
+        All = [.. engines.Where(entry => entry.Runs).Select(entry => entry.Engine)];
     }
 
     public IReadOnlyList<IEngineRepair> All { get; }

@@ -14,6 +14,11 @@ internal sealed record ServerReport(string Server, string[] Servers, string[] En
     public const string Directory = "/run/quorate-repair";
     public const string Path = $"{Directory}/report.json";
 
+    /// <summary>See <see cref="ClusterRecord.IsPair"/>.</summary>
+    public bool IsPair { get; init; }
+
+    public string? Witness { get; init; }
+
     public void Write()
     {
         File.WriteAllText($"{Path}.new", JsonSerializer.Serialize(this, MachineStore.Json));

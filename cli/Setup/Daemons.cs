@@ -13,7 +13,7 @@ internal static class Daemons
 
     public static async Task StartReplicasAsync(CancellationToken cancellation)
     {
-        foreach ((string unit, int port) in Replicas)
+        foreach ((string unit, int port) in OwnReplicas())
         {
             await SystemProgram.EnableAsync([unit], cancellation);
             await AwaitReadyAsync(unit, port, cancellation);
@@ -40,16 +40,27 @@ internal static class Daemons
     {
         string node = MachineStore.State().Node;
         await SystemProgram.RunAsync(["systemctl", "stop", "quorate-node"], cancellation);
-        foreach ((string unit, int port) in MachineStore.Cluster().IsServer(node) ? Replicas : [])
+        foreach ((string unit, int port) in OwnReplicas())
         {
             await SystemProgram.RunAsync(["systemctl", "restart", unit], cancellation);
             await AwaitReadyAsync(unit, port, cancellation);
+        }
+
+        if (MachineStore.Cluster().Witness == node)
+        {
+            return;
         }
 
         await SystemProgram.RunAsync(["systemctl", "try-restart", "quorate-rmtab"], cancellation);
         await SystemProgram.RunAsync(["systemctl", "start", "quorate-node"], cancellation);
         using RunningCluster running = new(cancellation);
         await running.AwaitOnlineAsync(node);
+    }
+
+    private static (string Unit, int Port)[] OwnReplicas()
+    {
+        (ClusterRecord cluster, string node) = (MachineStore.Cluster(), MachineStore.State().Node);
+        return cluster.IsServer(node) ? Replicas : cluster.Witness == node ? Replicas[..1] : [];
     }
 
     private static async Task AwaitReadyAsync(string unit, int port, CancellationToken cancellation)

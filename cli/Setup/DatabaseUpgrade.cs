@@ -69,7 +69,7 @@ internal sealed class DatabaseUpgrade(string node, CancellationToken cancellatio
     /// <summary>Ends this server's upgrade, also an interrupted one, with whichever data is in place. Otherwise does nothing.</summary>
     public async Task ConcludeAsync()
     {
-        EtcdCluster etcd = new(node, cancellation);
+        EtcdCluster etcd = EtcdCluster.OfPatroni(node, cancellation);
         if (await etcd.TryReadAsync($"{Keys}/config") is not { } stored || JsonNode.Parse(stored.Value) is not JsonObject settings
             || (string?)settings[Marker] != node || (bool?)settings["pause"] != true)
         {

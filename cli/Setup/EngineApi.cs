@@ -41,10 +41,23 @@ internal static class EngineApi
         HttpMethod method, string url, JsonObject? body, TimeSpan timeout, CancellationToken cancellation)
     {
         using X509Certificate2 certificate = MachineStore.Certificate();
+        using HttpClient client = CreateClient(timeout, certificate);
+        return await RequestAsync(client, method, url, body, cancellation);
+    }
+
+    /// <param name="timeout">Of each request.</param>
+    /// <param name="certificate">Null reads the current one for each connection.</param>
+    public static HttpClient CreateClient(TimeSpan timeout, X509Certificate2? certificate = null)
+    {
         SocketsHttpHandler handler = new() { UseProxy = false, ConnectTimeout = timeout };
         handler.SslOptions.CertificateChainPolicy = InstalledCluster.TrustOnly(MachineStore.Cluster().Authority);
-        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate;
-        using HttpClient client = new(handler) { Timeout = timeout };
+        handler.SslOptions.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate ?? MachineStore.Certificate();
+        return new(handler) { Timeout = timeout };
+    }
+
+    public static async Task<string> RequestAsync(
+        HttpClient client, HttpMethod method, string url, JsonObject? body, CancellationToken cancellation)
+    {
         using HttpRequestMessage request = new(method, url) { Content = body is null ? null : new StringContent(body.ToJsonString()) };
         using HttpResponseMessage response = await client.SendAsync(request, cancellation);
         string text = await response.Content.ReadAsStringAsync(cancellation);

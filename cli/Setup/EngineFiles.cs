@@ -7,16 +7,22 @@ internal static class EngineFiles
 {
     public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
 
+    /// <summary>Collects garbage sooner.</summary>
+    private const string SmallEtcd = "GOGC=25\n";
     private const string Authority = InstalledCluster.AuthorityFile;
     private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
     private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
     private const string RabbitDirectory = "/etc/quorate/rabbitmq";
     private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
 
-    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings) =>
+    public static GeneratedFile[] EtcdMember(ClusterRecord cluster, string node, string certificate, EngineSettings settings) =>
     [
         new(EtcdCertificate, certificate, "etcd"),
-        new("/etc/quorate/etcd/environment", Etcd(cluster, machine.Node, settings)),
+        new("/etc/quorate/etcd/environment", Etcd(cluster, node, settings) + (cluster.Witness == node ? SmallEtcd : "")),
+    ];
+
+    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings) =>
+    [
         new(PostgresCertificate, certificate, "postgres"),
         // Only init may create a database. A server that lost its data must copy it from the primary.
         new(
@@ -43,7 +49,7 @@ internal static class EngineFiles
             new($"{RabbitDirectory}/rabbitmq.conf", $"""
                 {MachineFiles.Notice}
                 listeners.tcp = none
-                listeners.ssl.default = {Ports.Amqp}
+                listeners.ssl.default = {(cluster.IsPair ? $"127.0.0.1:{Ports.AmqpLocal}" : Ports.Amqp)}
                 ssl_options.cacertfile = {Authority}
                 ssl_options.certfile = {RabbitCertificate}
                 ssl_options.keyfile = {RabbitCertificate}
@@ -149,7 +155,7 @@ internal static class EngineFiles
             etcd3:
               protocol: https
               # Only the local member, so that no request waits for a lost machine.
-              hosts: "{{node}}:{{Ports.Etcd}}"
+              hosts: "{{EtcdCluster.AddressForPatroni(cluster, node)}}"
               use_proxies: true
               cacert: {{Authority}}
               cert: {{PostgresCertificate}}

@@ -4,11 +4,19 @@ using System.Text.Json.Nodes;
 namespace Quorate.Cli.Setup;
 
 /// <summary>Uses the private etcd cluster through one of its members.</summary>
-internal sealed class EtcdCluster(string server, CancellationToken cancellation)
+internal sealed class EtcdCluster(string server, CancellationToken cancellation, int port = Ports.Etcd)
 {
-    private const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
+    public const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
 
     public static string PeerUrl(string node) => $"https://{node}:{Ports.EtcdPeer}";
+
+    /// <summary>In a pair, quorate-pair passes Patroni's connections to the member that it may use.</summary>
+    public static string AddressForPatroni(ClusterRecord cluster, string node) =>
+        cluster.IsPair ? $"127.0.0.1:{Ports.EtcdRoute}" : $"{node}:{Ports.Etcd}";
+
+    /// <summary>The member that this server's Patroni uses.</summary>
+    public static EtcdCluster OfPatroni(string node, CancellationToken cancellation) =>
+        MachineStore.Cluster().IsPair ? new("127.0.0.1", cancellation, Ports.EtcdRoute) : new(node, cancellation);
 
     /// <summary>Starts the local member. It votes only after it has caught up, so a failed join does not cost etcd its quorum.</summary>
     public async Task StartAsync(string node)
@@ -22,11 +30,11 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
         }
 
         string members = string.Join(',', peers.Select(url => $"{(url == PeerUrl(node) ? node : new Uri(url).Host)}={url}"));
-        await WriteBootstrapAsync(members, isFirst ? "new" : "existing");
+        await WriteBootstrapAsync(members, isFirst ? "new" : "existing", cancellation);
         await SystemProgram.EnableAsync(["quorate-etcd"], cancellation);
         await Retry.UntilAsync("the local etcd member", () => TryPromoteAsync(node), cancellation);
         // A member that later loses its data must not found a second cluster.
-        await WriteBootstrapAsync(members, "existing");
+        await WriteBootstrapAsync(members, "existing", cancellation);
     }
 
     /// <summary>True if the member votes and has a majority: only then does it serve a linearizable read.</summary>
@@ -36,7 +44,7 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
 
     /// <summary>Null if the key is missing or the member does not work.</summary>
     public async Task<Entry?> TryReadAsync(string key) => (await RangeAsync(key))?["kvs"]?[0] is { } found
-        ? new(key, Encoding.UTF8.GetString(Convert.FromBase64String((string?)found["value"] ?? "")), (string?)found["mod_revision"] ?? "")
+        ? new(key, Decode(found["value"]), (string?)found["mod_revision"] ?? "")
         : null;
 
     /// <summary>Writes all values in one transaction, unless an entry has changed since it was read.</summary>
@@ -57,29 +65,35 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation)
 
     public async Task<bool> IsVoterAsync(string node) => await FindAsync(node) is { } member && !IsLearner(member);
 
-    public Task RemoveAsync(string node) => Retry.UntilAsync($"etcd to remove {node}", async () =>
+    /// <param name="node">The member.</param>
+    /// <param name="isGone">Only waits, because quorate-pair replaces the cluster.</param>
+    public Task RemoveAsync(string node, bool isGone = false) => Retry.UntilAsync($"etcd to remove {node}", async () =>
     {
-        if (await FindAsync(node) is { } member)
+        JsonNode? member = await FindAsync(node);
+        if (member is not null && !isGone)
         {
             await CallAsync("remove", new() { ["ID"] = (string?)member["ID"] });
         }
 
-        return true;
+        return member is null || !isGone;
     }, cancellation);
 
-    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+    public static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    private string Url(string path) => $"https://{server}:{Ports.Etcd}/{path}";
+    public static string Decode(JsonNode? text) => Encoding.UTF8.GetString(Convert.FromBase64String((string?)text ?? ""));
+
+    private string Url(string path) => $"https://{server}:{port}/{path}";
 
     private Task<JsonNode?> RangeAsync(string key) =>
         EngineApi.ProbeAsync(Url("v3/kv/range"), new() { ["key"] = Encode(key) }, cancellation);
 
-    private static string UrlOf(JsonNode member) => (string?)member["peerURLs"]?[0] ?? "";
+    public static string UrlOf(JsonNode member) => (string?)member["peerURLs"]?[0] ?? "";
 
-    private static bool IsLearner(JsonNode member) => (bool?)member["isLearner"] == true;
+    public static bool IsLearner(JsonNode member) => (bool?)member["isLearner"] == true;
 
-    private Task WriteBootstrapAsync(string members, string state) => MachineStore.WriteAsync(
-        [new(BootstrapFile, $"ETCD_INITIAL_CLUSTER={members}\nETCD_INITIAL_CLUSTER_STATE={state}\n")], cancellation);
+    public static Task WriteBootstrapAsync(string members, string state, CancellationToken cancellation, string more = "") =>
+        MachineStore.WriteAsync(
+            [new(BootstrapFile, $"ETCD_INITIAL_CLUSTER={members}\nETCD_INITIAL_CLUSTER_STATE={state}\n{more}")], cancellation);
 
     private async Task<bool> TryAddAsync(string node)
     {

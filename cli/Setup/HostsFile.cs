@@ -37,7 +37,8 @@ internal static class HostsFile
     /// <summary>Looks the servers up in DNS, and updates their addresses.</summary>
     public static async Task RefreshAsync(ClusterRecord cluster, CancellationToken cancellation)
     {
-        string[] names = [.. cluster.Servers.Except(cluster.Vacancies).Where(name => !IPAddress.TryParse(name, out _))];
+        string[] names =
+            [.. cluster.WithWitness(cluster.Servers.Except(cluster.Vacancies)).Where(name => !IPAddress.TryParse(name, out _))];
         string?[] outputs = await Task.WhenAll(
             names.Select(name => SystemProgram.TryRunAsync(["getent", "--service=dns", "ahostsv4", name], cancellation, LookupTimeMax)));
         await WriteAsync([.. names.Zip(outputs)], cancellation);

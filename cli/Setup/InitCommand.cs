@@ -31,6 +31,10 @@ internal static class InitCommand
                 Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
                 string join = parsed.GetValue(adopt) ? "quorate join --adopt" : "quorate join";
                 Console.WriteLine($"  {join} {token}");
+                if (LayoutChange.Advice(MachineStore.Cluster(), MachineStore.ReadOrEmpty(MachineStore.ClusterConf)) is { } advice)
+                {
+                    Console.WriteLine($"\n{advice}");
+                }
             }
         });
     }

@@ -11,14 +11,13 @@ namespace Quorate.Cli.Setup;
 /// <summary>The options of <c>quorate init</c>, and the cluster that they describe.</summary>
 internal sealed class InitOptions
 {
-    private const int ServersMax = 3;
-
     private readonly Option<string?> _nodes = Text("--nodes", "A,B,C", "All node names, for a new cluster.conf. Default: this machine.");
     private readonly Option<string?> _name = Text("--name", "NAME", "The cluster's name, for a new cluster.conf. Default: quorate.");
     private readonly Option<string?> _config = Text("--config", "FILE", $"An existing cluster.conf. Default: {MachineStore.ClusterConf}.");
     private readonly Option<string?> _node = Text("--node", "NAME", "This machine's node name. Default: its host name.");
     private readonly Option<string?> _servers =
-        Text("--servers", "1|3", "How many machines run the control plane. Default: 3, or 1 for two nodes.").AcceptOnlyFromAmong("1", "3");
+        Text("--servers", "1|3", "How many machines run the control plane. Default: 3, or both of two nodes.")
+            .AcceptOnlyFromAmong("1", "3");
 
     private readonly Option<string?> _database =
         Text("--database", "STRING|/FILE", "The connection string of an existing, empty database.");
@@ -51,23 +50,24 @@ internal sealed class InitOptions
         string? management = Read(parsed, _management);
         CheckDatabase(database);
         CheckBroker(broker, management, parsed.GetValue(_brokerNodes));
-        // Two members of etcd or RabbitMQ tolerate no failure, and fail twice as often as one.
-        bool isSingle = parsed.GetValue(_servers) is { } count ? count == "1" : nodes.Count == 2 && (database is null || broker is null);
+        // A pair needs both of its own engines. With only one, two members would tolerate no failure.
+        bool isSingle = parsed.GetValue(_servers) is { } count ? count == "1" : nodes.Count == 2 && (database is null) != (broker is null);
         (string authority, string key) = Certificates.CreateAuthority(DateTimeOffset.UtcNow);
         ClusterRecord cluster = new()
         {
             Name = configuration.ClusterName,
             Authority = authority,
             PlannedNodes = nodes,
-            Servers = [.. nodes.OrderBy(node => node != self).Take(isSingle ? 1 : ServersMax)],
-            ServersWanted = isSingle ? 1 : ServersMax,
+            Servers = [.. nodes.OrderBy(node => node != self).Take(isSingle ? 1 : ClusterRecord.ServersMax)],
+            ServersWanted = isSingle ? 1 : ClusterRecord.ServersMax,
             UsesExistingDatabase = database is not null,
             Broker = broker,
             BrokerNodes = parsed.GetValue(_brokerNodes),
             RmtabPassword = AccessToken.NewSecret(),
             Secrets = new(key, AccessToken.NewSecret(), database, management),
         };
-        return (cluster.Admit(self, AccessToken.NewSecret(), sponsor: null), text);
+        cluster = cluster.Admit(self, AccessToken.NewSecret(), sponsor: null);
+        return (cluster, cluster.IsPair ? NodeList.WithFenceDelay(text) : text);
     }
 
     private static Option<string?> Text(string name, string value, string description) =>

@@ -1,3 +1,5 @@
+using Quorate.Cli.Pair;
+
 namespace Quorate.Cli.Setup;
 
 /// <summary>Returns a removed machine to a state in which it can join again. It deletes no data.</summary>
@@ -5,7 +7,7 @@ internal static class MachineCleanup
 {
     /// <summary>In stop order.</summary>
     private static readonly string[] Units =
-        ["refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "rabbitmq", "etcd", "setup.socket"];
+        ["refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "pair", "rabbitmq", "etcd", "setup.socket"];
 
     public static async Task StopAsync(CancellationToken cancellation)
     {
@@ -26,6 +28,8 @@ internal static class MachineCleanup
 
         await HostsFile.ClearAsync(cancellation);
         string[] configuration = MachineStore.State().HadClusterConf ? [] : [MachineStore.ClusterConf];
+        PairMachine.Forget();
+
         // /etc/quorate is last, because a repeated command needs it.
         string[] paths = [.. Preflight.StateDirectories, .. configuration, "/etc/quorate"];
         Directory.CreateDirectory(archive, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -9,6 +9,11 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     /// <summary>See <see cref="ClusterRecord.PostgresVersion"/>.</summary>
     public int? PostgresVersion { get; init; }
 
+    public bool IsWitness { get; init; }
+
+    /// <summary>It is a server of a pair.</summary>
+    public bool IsPair { get; init; }
+
     /// <summary>The ports that this machine must reach on a server.</summary>
     public IReadOnlyList<int> ServerPorts { get; init; } = [];
 
@@ -17,12 +22,16 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     {
         PlannedNodes = cluster.PlannedNodes,
         PostgresVersion = cluster.PostgresVersion,
+        IsWitness = cluster.Witness == node,
+        IsPair = cluster.IsPair && cluster.IsServer(node),
+
+        // The broker's port of a pair is open on one server only, and the ports of quorate-pair may not be open yet.
         ServerPorts =
         [
             Ports.Scheduler, Ports.Quorum,
-            .. When(cluster.Broker is null, Ports.Amqp),
-            .. When(cluster.RunsBroker(node), Ports.Epmd, Ports.Erlang),
-            .. When(cluster.RunsDatabase(node), Ports.Etcd, Ports.EtcdPeer, Ports.Postgres, Ports.Patroni),
+            .. When(cluster.Broker is null && !cluster.IsPair && cluster.Find(node) is not { ChangedLayout: true }, Ports.Amqp),
+            .. When(cluster.RunsBroker(node) && !cluster.IsPair, Ports.Epmd, Ports.Erlang),
+            .. When(cluster.RunsEtcd(node), Ports.Etcd, Ports.EtcdPeer, Ports.Postgres, Ports.Patroni),
         ],
     };
 

@@ -1,3 +1,4 @@
+using Quorate.Cli.Pair;
 using Quorate.Cli.Repair;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
@@ -9,6 +10,12 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
 {
     private Member Member => MachineStore.Cluster().Get(node);
 
+    private LayoutChange Layout => new(node, steps, cancellation);
+
+    /// <summary>The sponsor is first, because the other brokers join its broker.</summary>
+    private IEnumerable<string> OtherServers =>
+        MachineStore.Cluster().JoinedServers().Except([node]).OrderBy(name => name != Member.Sponsor);
+
     public async Task RunAsync(bool isJoining)
     {
         await steps.RunAsync("write settings and credentials to /etc/quorate", WriteFilesAsync);
@@ -18,9 +25,18 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
             return;
         }
 
+        if (!steps.IsDryRun && Member.ChangedLayout)
+        {
+            await Layout.AdaptAsync(OtherServers);
+        }
+
+        if (role.RunsDatabase || role.IsWitness)
+        {
+            await steps.RunAsync("start etcd", StartEtcdAsync);
+        }
+
         if (role.RunsDatabase)
         {
-            await steps.RunAsync("start etcd", () => new EtcdCluster(Member.Sponsor ?? node, cancellation).StartAsync(node));
             await steps.RunAsync("start PostgreSQL", () => new PatroniCluster(MachineStore.Cluster(), node, cancellation).StartAsync());
         }
 
@@ -29,15 +45,17 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
             await steps.RunAsync("start RabbitMQ", StartBrokerAsync);
         }
 
-        await (isJoining
-            ? steps.RunAsync($"fetch cluster.conf, adding {node} if it is missing", FetchConfigurationAsync)
+        await (role.IsWitness ? steps.RunAsync("fetch cluster.conf", FetchConfigurationAsync)
+            : isJoining ? steps.RunAsync($"fetch cluster.conf, adding {node} if it is missing", FetchConfigurationAsync)
             : steps.RunAsync("set up access to the broker", () => BrokerAccounts.ImportAsync(MachineStore.Cluster(), cancellation)));
-        if (role.IsServer)
+        if (role.IsServer || role.IsWitness)
         {
-            await steps.RunAsync("start the quorum replica and the scheduler", () => Daemons.StartReplicasAsync(cancellation));
+            string replicas = role.IsWitness ? "the quorum replica" : "the quorum replica and the scheduler";
+            await steps.RunAsync($"start {replicas}", () => Daemons.StartReplicasAsync(cancellation));
         }
 
-        await steps.RunAsync("start the node", StartNodeAsync);
+        await (role.IsWitness
+            ? steps.RunAsync("start the hourly refresh", StartAllAsync) : steps.RunAsync("start the node", StartNodeAsync));
         if (!steps.IsDryRun)
         {
             await CompleteAsync();
@@ -48,9 +66,23 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     {
         await MachineStore.RegenerateAsync(cancellation);
         await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
-        if (role.IsServer)
+        if (role.IsServer || role.IsWitness)
         {
             await SystemProgram.EnableAsync(["quorate-setup.socket"], cancellation);
+        }
+    }
+
+    /// <summary>Without a witness, the second server of a pair gets its member from quorate-pair once its standby is in sync.</summary>
+    private async Task StartEtcdAsync()
+    {
+        ClusterRecord cluster = MachineStore.Cluster();
+        await (cluster.IsPairWithoutWitness && Member.Sponsor is not null
+            ? SystemProgram.RunAsync(["systemctl", "enable", "--quiet", EngineUnit.Etcd.Name], cancellation)
+            : new EtcdCluster(Member.Sponsor ?? node, cancellation).StartAsync(node));
+        if (role.IsPair)
+        {
+            MachineStore.Save(MachineStore.State() with { Layout = ServerLayout.Of(cluster) });
+            await SystemProgram.EnableAsync([PairService.Unit], cancellation);
         }
     }
 
@@ -65,17 +97,23 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
             await MachineStore.RegenerateAsync(cancellation);
         }
 
-        await new RabbitCluster(cancellation).StartAsync(node, Member.Sponsor);
+        await (role.IsPair && Member.Sponsor is not null
+            ? new RabbitCluster(cancellation).FoundAsync(MachineStore.Cluster(), node)
+            : new RabbitCluster(cancellation).StartAsync(node, Member.Sponsor));
     }
 
     private Task StartAllAsync()
     {
         (bool IsNeeded, string[] Names)[] units =
         [
-            (role.RunsDatabase, ["quorate-etcd", "quorate-postgresql"]),
+            (role.IsPair, [PairService.Unit]),
+            (role.IsWitness || (role.RunsDatabase && !MachineStore.Cluster().IsPairWithoutWitness), ["quorate-etcd"]),
+            (role.RunsDatabase, ["quorate-postgresql"]),
             (role.RunsBroker, ["quorate-rabbitmq"]),
             (role.IsServer, ["quorate-repair", "quorate-quorum", "quorate-scheduler"]),
-            (true, ["quorate-rmtab", "quorate-node", "quorate-refresh.timer"]),
+            (role.IsWitness, ["quorate-quorum"]),
+            (!role.IsWitness, ["quorate-rmtab", "quorate-node"]),
+            (true, ["quorate-refresh.timer"]),
         ];
         return SystemProgram.EnableAsync([.. units.Where(entry => entry.IsNeeded).SelectMany(entry => entry.Names)], cancellation);
     }
@@ -84,7 +122,7 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     {
         using RunningCluster running = new(cancellation);
         string active = await running.ReadConfigurationAsync();
-        if (!NodeList.Contains(active, node))
+        if (!role.IsWitness && !NodeList.Contains(active, node))
         {
             IEnumerable<NodeView> online = (await running.ReadAsync()).Nodes.Where(known => known.State == NodeState.Online);
             NodeList.RequireRoomForNode(active, online.Select(known => known.Name.Value));
@@ -110,14 +148,31 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     {
         using RunningCluster running = new(cancellation);
         ClusterRecord cluster = MachineStore.Cluster();
-        if (Member.ChangedServers)
+        await (role.IsPair && Member.Sponsor is not null && cluster.Witness is null ? Layout.AwaitArmedAsync() : Task.CompletedTask);
+        if (Member.ChangedLayout)
+        {
+            // This node is first, because it would lose its lease while the only replica that it knows restarts.
+            await Layout.RestartAsync(MachineStore.State().WasNode ? OtherServers.Prepend(node) : OtherServers);
+        }
+        else if (Member.ChangedServers)
         {
             await AnnounceServerAsync(cluster, await running.ReadAsync());
         }
 
         MachineStore.Save(MachineStore.State() with { IsComplete = true, AwaitsVote = false });
         await MachineStore.RegenerateAsync(cancellation);
-        Console.WriteLine($"{node} is online in cluster {cluster.Name}.");
+        Console.WriteLine($"{node} is {(role.IsWitness ? "the witness of" : "online in")} cluster {cluster.Name}.");
+        if (cluster.IsPair)
+        {
+            // init prints the advice after its join command.
+            if (Member.Sponsor is not null && LayoutChange.Advice(cluster, await running.ReadConfigurationAsync()) is { } advice)
+            {
+                Console.WriteLine(advice);
+            }
+
+            return;
+        }
+
         string[] servers = cluster.Secrets is null ? [.. cluster.Servers] : cluster.JoinedServers();
         if (servers.Length == 1 || (servers.Length == 2 && (!cluster.UsesExistingDatabase || cluster.Broker is null)))
         {

@@ -17,5 +17,11 @@ internal sealed record MachineState(string Node, string Secret)
     /// <summary>The number of the <see cref="Repair.BrokerFormation"/> that this server's broker belongs to.</summary>
     public long BrokerFormation { get; init; }
 
+    /// <summary>The <see cref="ServerLayout"/> that this server's engines run in; null unless it is a pair.</summary>
+    public string? Layout { get; init; }
+
+    /// <summary>The node ran before the machine became a server, so it must restart.</summary>
+    public bool WasNode { get; init; }
+
     public bool IsComplete { get; init; }
 }

@@ -84,7 +84,7 @@ internal static class MachineStore
         ClusterRecord cluster = await update();
         MachineState state = State();
         Write(new(RecordFile, JsonSerializer.Serialize(cluster, Json), "root"));
-        if (cluster.IsServer(state.Node) && !File.Exists(CertificateFile))
+        if (cluster.RunsReplica(state.Node) && !File.Exists(CertificateFile))
         {
             Write(new(CertificateFile, Certificates.Issue(cluster, state.Node, DateTimeOffset.UtcNow), "root"));
         }
@@ -148,7 +148,8 @@ internal static class MachineStore
         }
     }
 
-    private static T? Read<T>(string path) where T : class
+    /// <summary>Null if the file is missing.</summary>
+    public static T? Read<T>(string path) where T : class
     {
         try
         {

@@ -7,6 +7,9 @@ namespace Quorate.Cli.Setup;
 /// <param name="ChangedServers">It became a server that running processes did not know.</param>
 internal sealed record Member(string Name, string Secret, string? Sponsor, bool ChangedServers)
 {
+    /// <summary>Its admission made, changed or ended a pair, so the other servers must adapt.</summary>
+    public bool ChangedLayout { get; init; }
+
     public string NodeToken() => Secrets.Derive(Secret, "node token");
 
     public string OperatorToken() => Secrets.Derive(Secret, "operator token");

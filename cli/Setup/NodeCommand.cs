@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Display;
+using Quorate.Cli.Pair;
 using Quorate.Cli.Repair;
 
 namespace Quorate.Cli.Setup;
@@ -18,7 +19,7 @@ internal static class NodeCommand
     public static Command Create() =>
         new("node", "Manage the machines of a cluster that quorate init created.")
         {
-            Token(), Remove(), Refresh(), Serve(), Maintain(), Repair(), BeforeStop(), WriteEngineSettings(),
+            Token(), Remove(), Pair(), Refresh(), Serve(), Maintain(), Repair(), WatchPeer(), BeforeStop(), WriteEngineSettings(),
         };
 
     public static JoinToken IssueToken(int seconds)
@@ -26,6 +27,7 @@ internal static class NodeCommand
         Secrets secrets = MachineStore.Cluster().RequireSecrets();
         MachineState machine = MachineStore.State();
         using X509Certificate2 certificate = MachineStore.Certificate();
+        Preflight.Require([MachineStore.Cluster().IsServer(machine.Node) ? null : "a witness issues no tokens; run this on a server"]);
         return machine.IsComplete
             ? JoinToken.Issue(secrets, machine.Node, Certificates.Fingerprint(certificate), DateTimeOffset.UtcNow.AddSeconds(seconds))
             : throw new SetupException("the setup of this machine is incomplete; repeat quorate init or quorate join first");
@@ -60,6 +62,10 @@ internal static class NodeCommand
             });
     }
 
+    private static Command Pair() => SetupSteps.Define(
+        new("pair", "Let two servers that remain of three survive the loss of either. This relocates services. Run it on a server."),
+        (_, steps, cancellation) => new LayoutChange(MachineStore.State().Node, steps, cancellation).PairAsync());
+
     private static Command Refresh()
     {
         Option<bool> restart = new("--restart")
@@ -80,7 +86,7 @@ internal static class NodeCommand
                 await UpdateServerAsync(await new ServerPeers(cancellation).RefreshAsync(), cancellation);
             });
             // A broker that cannot join the others yet gets the permissions when it does.
-            if (MachineStore.Cluster() is { Secrets: not null } cluster && !EngineUnit.Broker.IsSuspended)
+            if (MachineStore.Cluster() is var cluster && cluster.IsServer(MachineStore.State().Node) && !EngineUnit.Broker.IsSuspended)
             {
                 await steps.RunAsync("update the broker's permissions", () => BrokerAccounts.ImportAsync(cluster, cancellation));
             }
@@ -102,6 +108,12 @@ internal static class NodeCommand
             await SystemProgram.EnableAsync(["quorate-repair"], cancellation);
         }
 
+        // Completes a change of the layout that this server missed.
+        if (cluster.IsServer(machine.Node) && machine.IsComplete && machine.Layout != ServerLayout.Of(cluster))
+        {
+            await new ServerLayout(machine.Node, cancellation).ApplyAsync();
+        }
+
         if (cluster.RunsBroker(machine.Node))
         {
             await OperatorDefinitions.SaveAsync(cancellation);
@@ -112,6 +124,13 @@ internal static class NodeCommand
     {
         Command command = new("repair", "For quorate-repair.service: check and repair this server's engines.") { Hidden = true };
         command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => RepairService.RunAsync(cancellation)));
+        return command;
+    }
+
+    private static Command WatchPeer()
+    {
+        Command command = new("watch-peer", "For quorate-pair.service: take over from the other server.") { Hidden = true };
+        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => PairService.RunAsync(cancellation)));
         return command;
     }
 

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using System.Xml.Linq;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
+using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Cli.Setup;
 
@@ -29,6 +32,28 @@ internal static class NodeList
         {
             return null;
         }
+    }
+
+    public static bool HasTieBreaker(string text) => Read(text).Quorum.TieBreaker is not null;
+
+    /// <summary>As far as the agents' names show. quorate-pair also reads their metadata.</summary>
+    public static bool HasPowerDevices(string text) => Read(text).Nodes.All(node => node.FenceMethods.Any(CutsPower));
+
+    /// <summary>Lets the first node win a fence race, unless a device has a delay already.</summary>
+    public static string WithFenceDelay(string text)
+    {
+        ImmutableArray<ClusterNode> nodes = Read(text).Nodes;
+        if (!HasPowerDevices(text) || nodes.SelectMany(node => node.FenceMethods.Where(CutsPower)).SelectMany(method => method.Devices)
+            .Any(device => device.Options.ContainsKey("delay")))
+        {
+            return text;
+        }
+
+        string name = nodes[0].FenceMethods.First(CutsPower).Devices[0].Name;
+        XDocument document = XDocument.Parse(text, LoadOptions.PreserveWhitespace);
+        Nodes(document.Elements().Single()).Where(element => IsNamed(element, nodes[0].Name.Value)).Elements("fence").Descendants("device")
+            .FirstOrDefault(device => IsNamed(device, name))?.SetAttributeValue("delay", PeerFencing.DelayDefault.TotalSeconds);
+        return document.Declaration + document.ToString(SaveOptions.DisableFormatting);
     }
 
     /// <summary>Adds a node without a vote, so that quorum does not depend on it before it is online.</summary>
@@ -73,6 +98,9 @@ internal static class NodeList
             element.Remove();
         }
     });
+
+    private static bool CutsPower(FenceMethod method) =>
+        !method.Devices.Any(device => FenceClassifier.IsFabricAgent(device.Agent) || device.Agent == "fence_kdump");
 
     private static string Edit(string text, Action<XElement> edit)
     {

@@ -1,3 +1,5 @@
+using Quorate.Cli.Fence;
+using Quorate.Cli.Repair;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -20,6 +22,7 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             await CheckServersAsync(cluster, responders);
             await RemoveFromConfigurationAsync(cluster, steps);
             await steps.RunAsync($"revoke the access of {node}", ForgetAsync);
+            Advise(cluster);
             return;
         }
 
@@ -38,6 +41,7 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
         if (cluster is not null && !isLast)
         {
             await steps.RunAsync($"revoke the access of {node}", () => _peers.SendAsync(responders[0], SetupRequest.Leave));
+            Advise(cluster);
         }
 
         await ArchiveAsync(steps);
@@ -55,18 +59,33 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
     public async Task ForgetAsync()
     {
         ClusterRecord cluster = await _peers.RefreshAsync();
-        if (cluster.RunsBroker(node))
+        if (cluster.RunsBroker(node) && !cluster.IsPair)
         {
             await new RabbitCluster(cancellation).RemoveAsync(node);
         }
 
-        if (cluster.RunsDatabase(node))
+        if (cluster.RunsEtcd(node))
         {
-            await new EtcdCluster(_machine.Node, cancellation).RemoveAsync(node);
+            // A server of a pair has resigned or was fenced, so this only waits until the other one is alone.
+            await new EtcdCluster(_machine.Node, cancellation).RemoveAsync(node, isGone: cluster.IsPairWithoutWitness);
         }
 
         await BrokerAccounts.DeleteAsync(cluster, node, cancellation);
         await _peers.ChangeAsync(newest => newest.Without(node));
+        if (cluster.Witness == node)
+        {
+            LayoutChange change = new(_machine.Node, new(isDryRun: false), cancellation);
+            await change.AdaptAsync(cluster.JoinedServers());
+            await change.RestartAsync(cluster.JoinedServers());
+        }
+    }
+
+    private void Advise(ClusterRecord cluster)
+    {
+        if (LayoutWatch.OfLayout(cluster.Without(node)) is { } problem && cluster.Secrets is not null)
+        {
+            Console.WriteLine($"{problem.Text}. {problem.Remedy}.");
+        }
     }
 
     private Task StopAsync(SetupSteps steps) => steps.RunAsync("stop and disable all units", () => MachineCleanup.StopAsync(cancellation));
@@ -80,11 +99,13 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
     private async Task CheckServersAsync(ClusterRecord cluster, string[] responders)
     {
         string[] servers = cluster.JoinedServers();
-        bool isServer = servers.Contains(node);
-        string[] silent = [.. servers.Except([node, _machine.Node, .. responders])];
+        bool isServer = servers.Contains(node) || cluster.Witness == node;
+        string[] silent = [.. cluster.WithWitness(servers).Except([node, _machine.Node, .. responders])];
         bool isNeeded = isServer && servers.Except([node]).ToArray() switch
         {
             [] => true,
+            [_] when cluster.IsPair => cluster.Witness is null && PairStatus.Read() is not ({ IsAlone: true } or { IsArmed: true })
+                && !(IsSelf && !_machine.IsComplete),
             [var other] when cluster.RunsDatabase(node) && silent.Length == 0 =>
                 await new EtcdCluster(other, cancellation).IsVoterAsync(node),
             [_] => cluster.RunsBroker(node),
@@ -95,8 +116,13 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             responders.Contains(node) ? $"{node} is running; run this command on {node}" : null,
             IsSelf && !isServer && responders.Length == 0 ? "no server responds; if the cluster no longer exists, add --force" : null,
             isServer && silent.Length > 0 ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
-            isNeeded ? $"the control plane cannot work without {node}; a server can be removed only from three. "
-                + "To dismantle the cluster, remove each machine with --force" : null,
+            isNeeded && cluster.IsPair ? $"the pair cannot continue without {node} now; see quorate status" : null,
+            cluster.IsPairWithoutWitness && IsSelf && PairStatus.Read() is { IsAlone: true } && servers.Length > 1
+                ? $"only {node} has all data; wait until the other server has rejoined" : null,
+            cluster.Witness == _machine.Node && !IsSelf ? "this machine is the witness; run the command on a server" : null,
+            isNeeded && !cluster.IsPair
+                ? $"the control plane cannot work without {node}; a server can be removed only from three or a pair. "
+                    + "To dismantle the cluster, remove each machine with --force" : null,
         ]);
     }
 

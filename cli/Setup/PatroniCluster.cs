@@ -118,7 +118,8 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
             return false;
         }
 
-        await CallAsync(HttpMethod.Patch, "config", new() { ["synchronous_mode_strict"] = true });
+        // In a pair, quorate-pair decides.
+        await (cluster.IsPair ? Task.CompletedTask : CallAsync(HttpMethod.Patch, "config", new() { ["synchronous_mode_strict"] = true }));
         return true;
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Broker;
+using Quorate.Cli.Repair;
 
 namespace Quorate.Cli.Setup;
 
@@ -47,6 +48,25 @@ internal sealed class RabbitCluster(CancellationToken cancellation, string? serv
         await Retry.UntilAsync(
             "RabbitMQ to replicate the queues", async () => await TryGrowAsync(node) is { } failed ? throw new IOException(failed) : true,
             cancellation, TimeMax);
+    }
+
+    /// <summary>Starts this server's broker without data as a cluster of its own, with all users.</summary>
+    public async Task FoundAsync(ClusterRecord cluster, string node)
+    {
+        await StartAsync(node, sponsor: null);
+
+        // Quorate's users come last: without them the broker counts as empty, so an interrupted founding is repeated.
+        await OperatorDefinitions.RestoreAsync(this);
+        await BrokerAccounts.ImportAsync(cluster, cancellation);
+    }
+
+    /// <summary>Takes this server's broker out of its cluster, as far as that works. Its data is then useless.</summary>
+    public async Task TryLeaveAsync(string node)
+    {
+        foreach (string[] command in (string[][])[["queues", "shrink", NameOf(node)], ["stop_app"], ["reset"]])
+        {
+            await SystemProgram.TryRunAsync([Control, .. command], cancellation, TimeMax);
+        }
     }
 
     /// <summary>Makes a running broker without data a member of the sponsor's cluster.</summary>

@@ -11,7 +11,10 @@ internal sealed class ServerPeers(CancellationToken cancellation)
 
     /// <summary>The servers to ask. A machine that is not a server does not know which of them have joined.</summary>
     public string[] Others(ClusterRecord cluster) =>
-        [.. (cluster.Secrets is null ? cluster.Servers.Except(cluster.Vacancies) : cluster.JoinedServers()).Except([_machine.Node])];
+    [
+        .. (cluster.Secrets is null ? cluster.Servers.Except(cluster.Vacancies) : cluster.WithWitness(cluster.JoinedServers()))
+            .Except([_machine.Node]),
+    ];
 
     public Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null) => SetupChannel.SendAsync(
         new(server, Ports.Setup), SetupChannel.Trusting(MachineStore.Cluster(), server),

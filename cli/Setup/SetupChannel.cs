@@ -82,14 +82,14 @@ internal static class SetupChannel
         await WriteAsync(stream, response, cancellation);
     }
 
-    private static async Task WriteAsync<T>(SslStream stream, T message, CancellationToken cancellation)
+    public static async Task WriteAsync<T>(SslStream stream, T message, CancellationToken cancellation)
     {
         byte[] frame = [.. new byte[sizeof(int)], .. JsonSerializer.SerializeToUtf8Bytes(message, MachineStore.Json)];
         BinaryPrimitives.WriteInt32BigEndian(frame, frame.Length - sizeof(int));
         await stream.WriteAsync(frame, cancellation);
     }
 
-    private static async Task<T> ReadAsync<T>(SslStream stream, CancellationToken cancellation)
+    public static async Task<T> ReadAsync<T>(SslStream stream, CancellationToken cancellation)
     {
         byte[] header = new byte[sizeof(int)];
         await stream.ReadExactlyAsync(header, cancellation);

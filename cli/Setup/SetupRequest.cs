@@ -1,5 +1,15 @@
 namespace Quorate.Cli.Setup;
 
+internal enum JoinKind
+{
+    /// <summary>A node, and a server if one is missing.</summary>
+    Node,
+
+    /// <summary>The second server, for a machine that is a node already.</summary>
+    Server,
+    Witness,
+}
+
 /// <summary>A request to a server's setup port.</summary>
 /// <param name="Action">One of the constants.</param>
 /// <param name="Node">The sender.</param>
@@ -20,6 +30,11 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Restart = "restart";
     public const string CheckDatabase = "check-database";
     public const string UpgradeDatabase = "upgrade-database";
+    public const string ApplyLayout = "apply-layout";
+    public const string RepairEtcd = "repair-etcd";
+
+    /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
+    public JoinKind? Kind { get; init; }
 
     public string? Token { get; init; }
 

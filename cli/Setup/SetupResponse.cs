@@ -15,6 +15,9 @@ internal sealed record SetupResponse
     /// <summary>After a check, true if the server's release supports <c>--adopt</c>.</summary>
     public bool CanAdopt { get; init; }
 
+    /// <summary>After a check or a fetch, true if the server's release supports pairs and witnesses.</summary>
+    public bool KnowsPairs { get; init; }
+
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
     public ClusterRecord? Cluster { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Cli.Repair;
 
 namespace Quorate.Cli.Setup;
 
@@ -18,7 +19,8 @@ internal static class SetupServer
         }
 
         bool isAllowed = isJoining ? request.Secret.Length is >= SecretCharactersMin and <= SecretCharactersMax
-            : IsMember(cluster, request) && (request.Action is SetupRequest.Fetch or SetupRequest.Leave || cluster.IsServer(request.Node));
+            : IsMember(cluster, request)
+                && (request.Action is SetupRequest.Fetch or SetupRequest.Leave || cluster.RunsReplica(request.Node));
         if (!isAllowed)
         {
             throw new SetupException("the sender is not authorized. If it joined recently, run on this server: quorate node refresh");
@@ -32,7 +34,10 @@ internal static class SetupServer
         if (request.Action == SetupRequest.Fetch)
         {
             // The revision alone tells a machine whether it was removed or this server is behind.
-            return new() { Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null };
+            return new()
+            {
+                Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null, KnowsPairs = true,
+            };
         }
 
         Authorize(cluster, request, DateTimeOffset.UtcNow);
@@ -48,13 +53,15 @@ internal static class SetupServer
         {
             case SetupRequest.Check:
                 string node = ClusterRecord.MatchHost(cluster.PlannedNodes, request.Node);
-                MachineRole role = MachineRole.Of(cluster.Admit(node, request.Secret, self), node);
-                Preflight.Require(role.IsServer ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, cancellation)] : []);
-                return new() { Role = role, Time = DateTimeOffset.UtcNow, CanAdopt = true };
+                MachineRole role = MachineRole.Of(Admit(cluster, request with { Node = node }, self), node);
+                Preflight.Require(role.IsServer || role.IsWitness
+                    ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, cancellation)] : []);
+                return new() { Role = role, Time = DateTimeOffset.UtcNow, CanAdopt = true, KnowsPairs = true };
             case SetupRequest.Join:
                 int lease = (int)MachineFiles.Lease(MachineStore.ReadOrEmpty).TotalMilliseconds;
+                await RequireWholePairAsync(cluster, Admit(cluster, request, self), cancellation);
                 cluster = await new ServerPeers(cancellation).ChangeAsync(
-                    newest => newest.Admit(request.Node, request.Secret, self) with { LeaseMilliseconds = lease });
+                    newest => Admit(newest, request, self) with { LeaseMilliseconds = lease });
                 await BrokerAccounts.ImportAsync(cluster, cancellation);
                 return new() { Cluster = cluster.For(request.Node) };
             case SetupRequest.CheckDatabase:
@@ -63,6 +70,30 @@ internal static class SetupServer
                 await ExecuteAsync(request, cancellation);
                 return new();
         }
+    }
+
+    private static ClusterRecord Admit(ClusterRecord cluster, SetupRequest request, string self)
+    {
+        ClusterRecord after = request.Kind == JoinKind.Server ? cluster.Promote(request.Node, request.Secret, self)
+            : cluster.Admit(request.Node, request.Secret, self, isWitness: request.Kind == JoinKind.Witness);
+        return request.Kind is not null || !(cluster.IsPair || after.IsPair) ? after
+            : throw new SetupException("this cluster needs release 0.3.0 or later on the joining machine");
+    }
+
+    /// <summary>A third etcd member must not be added while one server could still continue alone.</summary>
+    private static async Task RequireWholePairAsync(ClusterRecord before, ClusterRecord after, CancellationToken cancellation)
+    {
+        string[] voters = before.IsPairWithoutWitness && !after.IsPairWithoutWitness && before.JoinedServers() is [_, _] both ? both : [];
+        if ((await Task.WhenAll(voters.Select(server => new EtcdCluster(server, cancellation).WorksAsync()))).Contains(false))
+        {
+            throw new SetupException("both servers must be up and in sync; see quorate status") { IsTransient = true };
+        }
+    }
+
+    private static async Task ApplyLayoutAsync(CancellationToken cancellation)
+    {
+        await new ServerPeers(cancellation).RefreshAsync();
+        await new ServerLayout(MachineStore.State().Node, cancellation).ApplyAsync();
     }
 
     private static Task ExecuteAsync(SetupRequest request, CancellationToken cancellation) => request.Action switch
@@ -74,6 +105,8 @@ internal static class SetupServer
         SetupRequest.Leave => new NodeRemoval(request.Node, cancellation).ForgetAsync(),
         SetupRequest.Renew => CertificateRenewal.RenewLocalAsync(cancellation),
         SetupRequest.UpgradeDatabase => new DatabaseUpgrade(MachineStore.State().Node, cancellation).ConvertAsync(),
+        SetupRequest.ApplyLayout => ApplyLayoutAsync(cancellation),
+        SetupRequest.RepairEtcd => RepairService.RepairEtcdAsync(cancellation),
         SetupRequest.Restart => Daemons.RestartAsync(cancellation),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };

@@ -145,6 +145,11 @@ internal static class CommandLine
         catch (NoAnswerException silence)
         {
             await Console.Error.WriteLineAsync($"quorate: {silence.Message}");
+            if (InstalledCluster.IsSelected() && PairStatus.Read()?.Notice is { } notice)
+            {
+                await Console.Error.WriteLineAsync($"quorate: {notice}");
+            }
+
             return ExitCode.NoAnswer;
         }
         catch (IOException broken) when (Console.IsOutputRedirected)

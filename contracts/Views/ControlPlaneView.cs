@@ -27,6 +27,14 @@ public sealed record ControlPlaneView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ServerView>? Servers { get; init; }
 
+    /// <summary>True for two servers, either of which can run the control plane alone; omitted in other layouts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsPair { get; init; }
+
+    /// <summary>The machine that breaks ties between the servers of a pair; omitted if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ComponentView? Witness { get; init; }
+
     /// <summary>The hosts of the database's connection string; omitted unless there are several.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DatabaseHosts { get; init; }

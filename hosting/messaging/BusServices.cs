@@ -34,14 +34,9 @@ public static class BusServices
         {
             services.AddSingleton(provider => BusConnection.Create(options, provider.GetRequiredService<ILoggerFactory>()));
         }
-        services.AddMetrics();
-        services.AddSingleton(provider => new Instruments(provider.GetRequiredService<IMeterFactory>(), component));
-        services.AddSingleton<Gauges>();
-        services.AddSingleton<Exposition>();
+        AddTelemetry(services, component);
         services.AddSingleton<IBusSender, BusSender>();
         services.AddSingleton<IBusEndpoints, BusEndpoints>();
-        services.AddSingleton(static provider => new MessageRaiser(
-            provider.GetRequiredService<IBusSender>(), provider.GetRequiredService<Instruments>(), provider.GetRequiredService<TimeProvider>()));
         services.AddSingleton(provider => new RefusalFilter(
             provider.GetRequiredService<BusConnection>(), provider.GetRequiredService<MessageRaiser>(), component,
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<RefusalFilter>>()));
@@ -93,6 +88,17 @@ public static class BusServices
             console.ColorBehavior = LoggerColorBehavior.Disabled;
         });
         return Processes.Systemd.LogsToJournal() ? logging.AddSystemdConsole() : logging;
+    }
+
+    internal static void AddTelemetry(IServiceCollection services, string component)
+    {
+        services.AddMetrics();
+        services.AddSingleton(provider => new Instruments(provider.GetRequiredService<IMeterFactory>(), component));
+        services.AddSingleton<Gauges>();
+        services.AddSingleton<Exposition>();
+        services.AddSingleton(static provider => new MessageRaiser(
+            provider.GetRequiredService<IBusSender>(), provider.GetRequiredService<Instruments>(),
+            provider.GetRequiredService<TimeProvider>()));
     }
 
     internal static void AddCommon(IServiceCollection services, QuorateOptions options)

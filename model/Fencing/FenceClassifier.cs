@@ -41,6 +41,7 @@ public static class FenceClassifier
         return described with
         {
             StaysOff = staysOff,
+            CutsPower = isPower && !isFabric && !usesKeys,
             Delay = delay,
             Options = WithCurrentNames(delay > TimeSpan.Zero ? device.Options.Remove("delay") : device.Options, metadata),
             Proof = IsAgent(described, "fence_heuristics") ? FenceProof.None

@@ -18,6 +18,9 @@ public sealed record FenceDevice(string Name, string Agent, bool StaysOff, Immut
     /// <summary>The evidence that confirms a fence; set by <see cref="FenceClassifier"/>.</summary>
     public FenceProof Proof { get; init; }
 
+    /// <summary>True if it switches the machine off or resets it; set by <see cref="FenceClassifier"/>.</summary>
+    public bool CutsPower { get; init; }
+
     /// <summary>The wait before <c>off</c>; <see cref="FenceClassifier"/> moves the option <c>delay</c> here.</summary>
     public TimeSpan Delay { get; init; }
 }

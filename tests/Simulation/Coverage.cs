@@ -8,6 +8,7 @@ internal static class Coverage
     private static readonly FrozenDictionary<Mutation, Mutation[]> Parts = new Dictionary<Mutation, Mutation[]>
     {
         [Mutation.EvaluationUnguarded] = [Mutation.EvaluationUnlocked, Mutation.TokenUnchecked],
+        [Mutation.WitnessReleaseKeepsSync] = [Mutation.ReleaseKeepsSync],
         [Mutation.CommandsForgotten] = [Mutation.InboxForgotten, Mutation.CommandTakenAgain],
     }.ToFrozenDictionary();
 
@@ -24,6 +25,8 @@ internal static class Coverage
     /// <summary>The first seed whose schedule can notice this mutation.</summary>
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
+        : broken is Mutation.WitnessReleaseKeepsSync ? Schedule.FirstWitnessSeed
+        : broken is >= Mutation.ArmedAcrossBoot and <= Mutation.EtcdLeftRunning ? Schedule.FirstPairSeed
         : broken is >= Mutation.NeverReleases and <= Mutation.LeaderKeyOverwritten ? Schedule.FirstFailoverSeed
         : broken is >= Mutation.NeverExtends and <= Mutation.OldVersionFencesByTime ? Schedule.FirstFailsafeSeed : 1;
 

@@ -209,4 +209,19 @@ internal enum Mutation
 
     /// <summary>S16: Patroni renews the leader key without a comparison, as 3.0.2 does without the launcher.</summary>
     LeaderKeyOverwritten,
+
+    /// <summary>S17: a server is still armed after a boot.</summary>
+    ArmedAcrossBoot,
+
+    /// <summary>S17: a server continues alone although its peer was not found off.</summary>
+    AloneBeforeStatus,
+
+    /// <summary>S17: the peer gets a vote while strict mode is off.</summary>
+    StrictOffWithTwoVoters,
+
+    /// <summary>S17: a server's etcd member keeps running while it fences.</summary>
+    EtcdLeftRunning,
+
+    /// <summary>S16 with a witness: a release does not rewrite the sync key, so the former primary can commit alone.</summary>
+    WitnessReleaseKeepsSync,
 }

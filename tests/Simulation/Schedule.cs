@@ -2,6 +2,7 @@ using System.Globalization;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
+using Quorate.Tests.Simulation.Pair;
 
 namespace Quorate.Tests.Simulation;
 
@@ -16,6 +17,12 @@ internal static class Schedule
 
     /// <summary>From this seed on, a schedule plays the database servers and the quorum replicas' early release.</summary>
     public const ulong FirstFailoverSeed = 2_000_001;
+
+    /// <summary>From this seed on, the same with two servers and a witness.</summary>
+    public const ulong FirstWitnessSeed = 3_000_001;
+
+    /// <summary>From this seed on, a schedule plays two servers that fence each other.</summary>
+    public const ulong FirstPairSeed = 4_000_001;
 
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
@@ -37,7 +44,7 @@ internal static class Schedule
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
         if (seed >= FirstFailoverSeed)
         {
-            new FailoverSchedule(world).Play();
+            (seed >= FirstPairSeed ? new PairSchedule(world).Play : (Action)new FailoverSchedule(world, seed >= FirstWitnessSeed).Play)();
             return new Outcome(seed, world.Events, world.Now, world.Violations);
         }
 

@@ -11,6 +11,7 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S14")]
 [Trait("Rule", "S15")]
 [Trait("Rule", "S16")]
+[Trait("Rule", "S17")]
 public sealed class When_everything_goes_wrong
 {
     private const int FirstLevelSchedules = 80;
@@ -21,6 +22,8 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstSearchSeed)]
     [InlineData(Schedule.FirstFailsafeSeed)]
     [InlineData(Schedule.FirstFailoverSeed)]
+    [InlineData(Schedule.FirstWitnessSeed)]
+    [InlineData(Schedule.FirstPairSeed)]
     public void No_rule_is_violated(ulong firstSeed) => Play(firstSeed, FirstLevelSchedules);
 
     [Fact]
@@ -45,6 +48,10 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstFailoverSeed, 300, "Deleted its leader key", "not every standby is synchronous", "deleted less than", "is promoted",
         "is demoted", "retakes the leader key", "the leader key expires")]
+    [InlineData(Schedule.FirstWitnessSeed, 300, "Deleted its leader key", "is promoted", "is demoted", "synchronous standbys to []")]
+    [InlineData(
+        Schedule.FirstPairSeed, 300, "power off (fenced)", "was not fenced", "has resigned", "has continued alone", "an operator confirmed",
+        "this server is stopping", "which does not stream", "etcd has no majority", "allowing commits without")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 

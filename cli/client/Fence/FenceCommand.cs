@@ -23,7 +23,7 @@ internal static class FenceCommand
         Command command = new("fence",
             "Fence a node with its fence devices, confirm manual fencing, or show fencing attempts.") { Acknowledge(), Log() };
         command.Arguments.Add(node);
-        AddOrder(command, "fence", node, (api, name, request, wait, cancellation) => api.FenceAsync(name, request, wait, cancellation));
+        AddOrder(command, "fence", node, (_, api, name, request, wait, cancellation) => api.FenceAsync(name, request, wait, cancellation));
         return command;
     }
 
@@ -33,12 +33,24 @@ internal static class FenceCommand
         Command acknowledge = new("ack",
             "Confirm that a lost node is powered off, so that its services can start elsewhere. Check first: "
             + "if it is still running, shared data can be corrupted.") { node };
-        AddOrder(acknowledge, "fence ack", node, (api, name, request, wait, cancellation) => api.AcknowledgeFenceAsync(name, request, wait, cancellation));
+        Option<bool> alone = new("--start-alone")
+        {
+            Description = "On a server of a pair that booted without the other: start, and discard changes that only the other has.",
+        };
+        acknowledge.Options.Add(alone);
+        AddOrder(acknowledge, "fence ack", node, (parsed, api, name, request, wait, cancellation) =>
+            PeerAcknowledgement.Find(name) is { } status
+                ? PeerAcknowledgement.RunAsync(
+                    status, parsed.GetValue(alone),
+                    () => api.AcknowledgeFenceAsync(name, request with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
+                    cancellation)
+                : api.AcknowledgeFenceAsync(name, request, wait, cancellation));
         return acknowledge;
     }
 
     private static void AddOrder(
-        Command command, string words, Argument<string> node, Func<ClusterApi, NodeName, CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order)
+        Command command, string words, Argument<string> node,
+        Func<ParseResult, ClusterApi, NodeName, CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order)
     {
         Option<string?> incarnation = new("--incarnation")
         {
@@ -54,7 +66,7 @@ internal static class FenceCommand
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed), Incarnation = parsed.GetValue(incarnation) };
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await ProgressLine.WhileAsync(order(api, name, request, wait, cancellation), $"fencing {name}");
+            CommandReply reply = await ProgressLine.WhileAsync(order(parsed, api, name, request, wait, cancellation), $"fencing {name}");
             return Outcome.Of($"{words} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
     }

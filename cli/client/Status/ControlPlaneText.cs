@@ -9,6 +9,7 @@ internal static class ControlPlaneText
     [
         "Control plane",
         .. plane.Servers is { } servers ? [$"  Servers:         {List([.. servers.Select(Summary)])}"] : (string[])[],
+        .. plane.Witness is { } witness ? [$"  Witness:         {List([witness])}"] : (string[])[],
         $"  Quorum replicas: {List(plane.QuorumReplicas)}",
         $"  Schedulers:      {List(plane.Schedulers)}",
         $"  Database:        {List([plane.Database])}",

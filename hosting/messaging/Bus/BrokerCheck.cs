@@ -18,10 +18,15 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
     public async Task<IReadOnlyList<ComponentView>> ReadAsync()
     {
         ComponentView[] brokers = bus.IsRabbitMq ? await CheckAllAsync() : [new() { Name = "memory", State = ComponentState.Up }];
+
+        // A standby refuses connections.
+        brokers = bus.Options.BusNodesAreStandbys && brokers.Any(IsUp) ? [.. brokers.Where(IsUp)] : brokers;
         return [.. brokers.Select(broker => broker.State == ComponentState.Up && !probe.IsAlive
             ? broker with { State = ComponentState.Degraded, Detail = "accepts connections, but test messages do not arrive" }
             : broker)];
     }
+
+    private static bool IsUp(ComponentView broker) => broker.State == ComponentState.Up;
 
     private Task<ComponentView[]> CheckAllAsync()
     {

@@ -43,7 +43,10 @@ internal static class RabbitMqHost
     /// <summary>In a cluster, how long the queue of one process outlives its consumer.</summary>
     private static readonly TimeSpan TemporaryExpiry = TimeSpan.FromMinutes(1);
 
-    public static bool IsCluster(QuorateOptions options) => options.BusNodeList().Count > 0;
+    public static bool IsCluster(QuorateOptions options) => HasOthers(options) && !options.BusNodesAreStandbys;
+
+    /// <summary>True if there is another broker to turn to, in a cluster or as a standby.</summary>
+    public static bool HasOthers(QuorateOptions options) => options.BusNodeList().Count > 0;
 
     public static void Configure(
         IRabbitMqBusFactoryConfigurator configurator, QuorateOptions options, AmqpTcpEndpoint broker,
@@ -72,7 +75,7 @@ internal static class RabbitMqHost
             }
             host.PublisherConfirmation = true;
             host.MaxMessageSize(BodyBytesTaken);
-            host.Heartbeat(IsCluster(options) && !IsLocal(options, broker) ? RemoteHeartbeatInterval : HeartbeatInterval);
+            host.Heartbeat(HasOthers(options) && !IsLocal(options, broker) ? RemoteHeartbeatInterval : HeartbeatInterval);
             host.RequestedConnectionTimeout(ConnectWait);
             host.OnRefreshConnectionFactory = beforeConnect;
         });
@@ -83,7 +86,7 @@ internal static class RabbitMqHost
     {
         UriBuilder address = new(options.Bus);
         address.Scheme = IsEncrypted(address.Uri) ? "amqps" : "amqp";
-        TimeSpan timeout = IsCluster(options) ? ClusterConnectWait : ConnectWait;
+        TimeSpan timeout = HasOthers(options) ? ClusterConnectWait : ConnectWait;
         ConnectionFactory factory = new()
         {
             Uri = address.Uri, AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = timeout,

@@ -18,6 +18,9 @@ public sealed class QuorateOptions
     /// <summary>Further nodes of a RabbitMQ cluster, <c>host:port</c> separated by commas; empty for a single broker.</summary>
     public string BusNodes { get; set; } = "";
 
+    /// <summary>The brokers of <see cref="Bus"/> and <see cref="BusNodes"/> are independent; one at a time accepts connections.</summary>
+    public bool BusNodesAreStandbys { get; set; }
+
     /// <summary>Put before every queue and exchange name, so that several clusters can share one broker; 0 to 40 of a-z 0-9 - _ .</summary>
     public string BusPrefix { get; set; } = "";
 
@@ -95,6 +98,12 @@ public sealed class QuorateOptions
 
     /// <summary>Quorum: seconds between checks of the fence devices; 0 disables the checks.</summary>
     public int FenceMonitorIntervalSeconds { get; set; } = 60;
+
+    /// <summary>Quorum: the file in which quorate-pair records a fence. If set, all nodes keep their services without a lease.</summary>
+    public string PairFenceFile { get; set; } = "";
+
+    /// <summary>Quorum: the replica uses no bus and runs no fence agent. It only renews and extends leases, and observes.</summary>
+    public bool IsWitness { get; set; }
 
     /// <summary>Scheduler: the file in which quorate-repair reports on this machine; empty where that service is not installed.</summary>
     public string ServerReportFile { get; set; } = "";

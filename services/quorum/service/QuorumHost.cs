@@ -14,6 +14,7 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Pair;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
@@ -63,23 +64,7 @@ public static class QuorumHost
         ApiAccess.Add(services, options);
         int firstOwn = services.Count;
         services.AddQuorateDatabase(options, QuorumTables.Prefix, QuorumTables.Migrations, database);
-        services.AddQuorateEndpoint(Queue, static endpoint => endpoint
-            .Consumer<AcknowledgeFenceConsumer, AcknowledgeFence>()
-            .Consumer<FenceNodeConsumer, FenceNode>()
-            .Consumer<SetMaintenanceConsumer, SetMaintenance>()
-            .Consumer<LockServicesConsumer, LockServices>()
-            .Consumer<UnlockServicesConsumer, UnlockServices>()
-            .Consumer<DrainNodeConsumer, DrainNode>()
-            .Consumer<UndrainNodeConsumer, UndrainNode>()
-            .Consumer<ConfigurationConsumer, ConfigurationPublished>()
-            .Consumer<AcceptArbiterConsumer, AcceptArbiter>());
-        services.AddQuorateEndpoint(HintQueue, static endpoint => endpoint
-            .Hints()
-            .Handler<HeartbeatHandler, NodeHeartbeat>()
-            .Handler<RequestMembershipHandler, RequestMembership>()
-            .Bounds(Prefetch, Concurrency));
-        services.AddQuorateFanOut("quorum.arbiter", endpoint => endpoint.Handler<PeerPositionHandler, ArbiterSeen>());
-        services.AddSingleton(new ActiveConfiguration(cluster, text));
+        services.AddSingleton(new ActiveConfiguration(cluster, text, isPair: options.PairFenceFile.Length > 0));
         services.AddHostedService<ConfigurationStartup>();
         services.AddSingleton(timing);
         PositionFile file = new(options.StateDirectory);
@@ -97,8 +82,8 @@ public static class QuorumHost
         services.AddSingleton<IGaugeSource, QuorumGauges>();
         services.AddSingleton(static provider =>
         {
-            BusProbe probe = provider.GetRequiredService<BusProbe>();
-            return ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe.IsAlive);
+            BusProbe? probe = provider.GetService<BusProbe>();
+            return ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe is { IsAlive: true });
         });
         AddFencing(services, options);
         PeerServices.Add(services, options);
@@ -106,15 +91,46 @@ public static class QuorumHost
         services.AddSingleton<OrderKeeper>();
         services.AddSingleton<RestraintKeeper>();
         services.AddHostedService(provider => provider.GetRequiredService<HeartbeatIntake>());
-        services.AddHostedService(provider => provider.GetRequiredService<FencingWorker>());
         services.AddHostedService(provider => provider.GetRequiredService<FailsafeKeeper>());
         services.AddHostedService<MembershipTicker>();
+        services.AddHostedService(provider => provider.GetRequiredService<PositionKeeper>());
+        if (options.IsWitness)
+        {
+            BuslessServices.Add(services, QuorumTables.Prefix);
+        }
+        else
+        {
+            AddBus(services, options, bus);
+        }
+
+        AddFailsafe(builder, options, firstOwn);
+    }
+
+    /// <summary>All that a witness does without.</summary>
+    private static void AddBus(IServiceCollection services, QuorateOptions options, BusConnection? bus)
+    {
+        services.AddQuorateEndpoint(Queue, static endpoint => endpoint
+            .Consumer<AcknowledgeFenceConsumer, AcknowledgeFence>()
+            .Consumer<FenceNodeConsumer, FenceNode>()
+            .Consumer<SetMaintenanceConsumer, SetMaintenance>()
+            .Consumer<LockServicesConsumer, LockServices>()
+            .Consumer<UnlockServicesConsumer, UnlockServices>()
+            .Consumer<DrainNodeConsumer, DrainNode>()
+            .Consumer<UndrainNodeConsumer, UndrainNode>()
+            .Consumer<ConfigurationConsumer, ConfigurationPublished>()
+            .Consumer<AcceptArbiterConsumer, AcceptArbiter>());
+        services.AddQuorateEndpoint(HintQueue, static endpoint => endpoint
+            .Hints()
+            .Handler<HeartbeatHandler, NodeHeartbeat>()
+            .Handler<RequestMembershipHandler, RequestMembership>()
+            .Bounds(Prefetch, Concurrency));
+        services.AddQuorateFanOut("quorum.arbiter", endpoint => endpoint.Handler<PeerPositionHandler, ArbiterSeen>());
+        services.AddHostedService(provider => provider.GetRequiredService<FencingWorker>());
+        services.AddHostedService<FenceMonitor>();
         services.AddHostedService<MembershipRepublisher>();
         services.AddSingleton<ReplicaReporter>().AddHostedService(provider => provider.GetRequiredService<ReplicaReporter>());
         services.AddHostedService<RecordCleaning>();
-        services.AddHostedService(provider => provider.GetRequiredService<PositionKeeper>());
         services.AddQuorateBus(options, QuorumTables.Prefix, bus);
-        AddFailsafe(builder, options, firstOwn);
     }
 
     private static void AddFencing(IServiceCollection services, QuorateOptions options)
@@ -123,7 +139,10 @@ public static class QuorumHost
         services.AddSingleton<IFenceAgents, FenceAgents>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();
-        services.AddHostedService<FenceMonitor>();
+        if (options.PairFenceFile.Length > 0)
+        {
+            services.AddHostedService<PairFenceRecorder>();
+        }
     }
 
     /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>

@@ -15,7 +15,8 @@ public sealed class When_init_plans_a_cluster : IDisposable
     [Theory]
     [InlineData("a,b,c,d", "--node d", "d,a,b")]
     [InlineData("a,b,c", "--node a --servers 1", "a")]
-    [InlineData("a,b", "--node b", "b")]
+    [InlineData("a,b", "--node b", "b,a")]
+    [InlineData("a,b", "--node b --servers 1", "b")]
     [InlineData("a,b", "--node a --database Host=db --broker amqps://u:p@mq/v", "a,b")]
     [InlineData("a,b", "--node a --database Host=localhost", "a")]
     public void This_machine_is_the_first_server(string nodes, string arguments, string servers) =>
@@ -38,6 +39,25 @@ public sealed class When_init_plans_a_cluster : IDisposable
 
         Assert.Contains(reason, refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("fence_ipmilan", "", "5", null)]
+    [InlineData("fence_ipmilan", "delay='2'", null, "2")]
+    [InlineData("fence_scsi", "", null, null)]
+    public void The_first_node_gets_a_fence_delay_if_no_power_device_has_one(string agent, string option, string? first, string? second)
+    {
+        string text = $"""
+            <cluster name="c" config_version="4"><cman two_node="1" expected_votes="1"/><clusternodes>
+            <clusternode name="a" nodeid="1"><fence><method name="1"><device name="d" plug="a"/></method></fence></clusternode>
+            <clusternode name="b" nodeid="2"><fence><method name="1"><device name="d" plug="b" {option}/></method></fence></clusternode>
+            </clusternodes><fencedevices><fencedevice name="d" agent="{agent}"/></fencedevices><rm/></cluster>
+            """;
+
+        ClusterConfiguration edited =
+            ClusterConfigurationReader.Read(NodeList.WithFenceDelay(text), ResourceTypeCatalog.BuiltIn).Configuration!;
+
+        Assert.Equal([first, second], edited.Nodes.Select(node => node.FenceMethods[0].Devices[0].Options.GetValueOrDefault("delay")));
     }
 
     [Fact]

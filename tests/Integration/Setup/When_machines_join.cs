@@ -27,6 +27,35 @@ public sealed class When_machines_join
     }
 
     [Fact]
+    public void The_layout_follows_the_machines()
+    {
+        ClusterRecord one = Admit(Cluster("a") with { ServersWanted = 1 }, "b");
+
+        ClusterRecord pair = one.Promote("b", SecretOf("b"), "a");
+        ClusterRecord witnessed = pair.Admit("w", SecretOf("w"), "a", isWitness: true);
+        ClusterRecord three = Admit(witnessed.Without("w"), "c");
+
+        ClusterRecord[] all = [one, pair, witnessed, three, three.Without("a"), three.Without("a").AsPair()];
+        Assert.Equal([null, "a b", "a b w", null, null, "b c"], all.Select(ServerLayout.Of));
+        Assert.Throws<SetupException>(() => one.Promote("b", SecretOf("other"), "a"));
+        Assert.Throws<SetupException>(() => Admit(witnessed, "c"));
+        Assert.Throws<SetupException>(() => three.Admit("w", SecretOf("w"), "a", isWitness: true));
+        Assert.Throws<SetupException>(three.AsPair);
+    }
+
+    [Fact]
+    public void A_witness_gets_no_database_and_no_broker()
+    {
+        ClusterRecord cluster = Cluster("a", "b").Admit("w", SecretOf("w"), "a", isWitness: true);
+
+        string[] paths = [.. MachineFiles.Of(cluster.For("w"), new("w", SecretOf("w")), _ => "").Select(file => file.Path)];
+
+        Assert.Contains("/etc/quorate/etcd/environment", paths);
+        Assert.Contains(MachineFiles.DropInOf("quorum"), paths);
+        Assert.All(paths, path => Assert.DoesNotMatch("postgresql|rabbitmq|scheduler", path));
+    }
+
+    [Fact]
     public void A_repeated_join_changes_nothing_and_another_machine_cannot_take_the_name()
     {
         ClusterRecord cluster = Cluster("a", "b");

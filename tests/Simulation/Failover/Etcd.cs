@@ -19,6 +19,9 @@ internal sealed class Etcd(World world, Network network)
     /// <summary>Until this instant there is an election, and requests are lost.</summary>
     public long ElectsUntil { get; set; }
 
+    /// <summary>No lease expires without a quorum.</summary>
+    public Func<bool> HasQuorum { get; init; } = () => true;
+
     /// <summary>Raised when the leader key is created or deleted, as Patroni's watch is.</summary>
     public event Action? LeaderChanged;
 
@@ -48,6 +51,12 @@ internal sealed class Etcd(World world, Network network)
         _expiries.GetValueOrDefault(lease)?.Cancel();
         _expiries[lease] = world.After(milliseconds, null, () =>
         {
+            if (!HasQuorum())
+            {
+                Renew(lease, milliseconds);
+                return;
+            }
+
             _expiries.Remove(lease);
             foreach (string key in _leaseOfKey.Where(pair => pair.Value == lease).Select(pair => pair.Key).ToList())
             {
@@ -75,6 +84,8 @@ internal sealed class Etcd(World world, Network network)
         _leaseOfKey[key] = lease ?? "";
         Notify(key);
     }
+
+    public void Attach(string key, string lease) => _leaseOfKey[key] = lease;
 
     public void Delete(string key)
     {

@@ -4,7 +4,7 @@ namespace Quorate.Tests.Simulation.Failover;
 
 /// <summary>One schedule of the database servers: they form a cluster, suffer faults, heal, and must commit again.</summary>
 /// <remarks>Pauses are shorter than Patroni's ttl, which Patroni itself assumes between an election and the promotion.</remarks>
-internal sealed class FailoverSchedule(World world)
+internal sealed class FailoverSchedule(World world, bool hasWitness)
 {
     private const int FormedAt = 5_000;
     private const int TakeoverMax = 5_500;
@@ -12,7 +12,7 @@ internal sealed class FailoverSchedule(World world)
     private const int FaultMax = 9_000;
     private const int SettledWithin = 40_000;
 
-    private readonly DatabaseCluster _cluster = new(world);
+    private readonly DatabaseCluster _cluster = new(world, hasWitness);
 
     private Chance Chance => world.Chance;
 
@@ -23,7 +23,7 @@ internal sealed class FailoverSchedule(World world)
         {
             PowerOff(_cluster.Servers[0], TakeoverMax);
             world.RunUntil(FormedAt + TakeoverMax - 1);
-            Require(_cluster.Judge.LastAcknowledgedAt > FormedAt + 1, $"no commit within {TakeoverMax} ms after the primary's loss");
+            Require(_cluster.Commits.LastAcknowledgedAt > FormedAt + 1, $"no commit within {TakeoverMax} ms after the primary's loss");
         }
         else if (Chance.PerThousand(300))
         {
@@ -44,12 +44,12 @@ internal sealed class FailoverSchedule(World world)
         world.Tell($"no further faults begin");
         Disturb(0, 0);
         long healedAt = world.Now + FaultMax;
-        while (world.Violations.Count == 0 && _cluster.Judge.LastAcknowledgedAt < healedAt && world.Now < healedAt + SettledWithin)
+        while (world.Violations.Count == 0 && _cluster.Commits.LastAcknowledgedAt < healedAt && world.Now < healedAt + SettledWithin)
         {
             world.RunUntil(world.Now + 500);
         }
 
-        Require(world.Violations.Count > 0 || _cluster.Judge.LastAcknowledgedAt >= healedAt, "no commit long after everything healed");
+        Require(world.Violations.Count > 0 || _cluster.Commits.LastAcknowledgedAt >= healedAt, "no commit long after everything healed");
     }
 
     private void Disturb(int messagesPerThousand, int stallsPerThousand)
@@ -62,10 +62,11 @@ internal sealed class FailoverSchedule(World world)
     {
         PostgresServer primary = _cluster.Primary ?? _cluster.Servers[0];
         PostgresServer standby = Chance.OneOf([.. _cluster.Servers.Where(server => server != primary)]);
+        PostgresServer third = hasWitness ? Chance.OneOf([standby, _cluster.Machines[2]]) : standby;
         int duration = Chance.Between(200, FaultMax);
         switch (Chance.Below(13))
         {
-            case 0: PowerOff(Chance.OneOf([primary, primary, standby]), Chance.OneOf([duration, 3 * duration])); break;
+            case 0: PowerOff(Chance.OneOf([primary, primary, third]), Chance.OneOf([duration, 3 * duration])); break;
             case 1: Pause(_cluster.Patronis[Chance.Below(3)]?.Life, duration); break;
             case 2: Cut(primary.Host, [.. Enum.GetValues<Host>().Where(host => host != primary.Host)], duration); break;
             case 3: Cut(primary.Host, DatabaseCluster.ReplicaHosts, duration); break;
@@ -106,7 +107,7 @@ internal sealed class FailoverSchedule(World world)
             world.Tell($"{server.Name}: power off for {duration} ms");
             world.Kill(server.Machine);
             _cluster.Etcd.ElectsUntil = world.Now + Chance.Between(0, 1_000);
-            world.After(duration, null, () => _cluster.Boot(_cluster.Servers.IndexOf(server)));
+            world.After(duration, null, () => _cluster.Boot(_cluster.Machines.IndexOf(server)));
         }
     }
 

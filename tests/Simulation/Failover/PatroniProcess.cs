@@ -4,8 +4,8 @@ using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Failover;
 
-/// <summary>Patroni's loop in strict synchronous mode, as release 3.1 has it. The process can stall between any two steps.</summary>
-internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer server)
+/// <summary>Patroni's loop in synchronous mode, as release 3.1 has it. The process can stall between any two steps.</summary>
+internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer server)
 {
     private const int Ttl = 20_000;
     private const int LoopWait = 1_000;
@@ -15,7 +15,6 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
     private const int StallMax = 4_000;
 
     private readonly World _world = cluster.World;
-    private readonly Etcd _etcd = cluster.Etcd;
     private readonly Dictionary<PostgresServer, int> _namedAt = [];
     private TaskCompletionSource _woken = new();
     private bool _wasLeader;
@@ -30,7 +29,7 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
 
     public void Start()
     {
-        _etcd.LeaderChanged += () => cluster.Network.Post(Host.Database, Life, RequestTimeout, () => _woken.TrySetResult());
+        cluster.WatchLeader(Life, () => _woken.TrySetResult());
         _world.Begin(Life, RunAsync);
     }
 
@@ -60,22 +59,27 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
 
     private async Task CycleAsync()
     {
-        PatroniKeys keys = await CallAsync(() =>
+        PatroniKeys keys = await CallAsync(etcd =>
         {
-            _etcd.Renew(server.Name, Ttl);
-            _etcd.TryPut(PatroniKeys.MemberPrefix + server.Name, $$"""{"conn_url":"postgres://{{server.Address}}/db"}""", 0, server.Name);
-            if (_wasLeader && _etcd.Keys.Leader != server.Name && _world.Breaks(Mutation.LeaderKeyOverwritten))
+            etcd.Renew(server.Name, Ttl);
+            etcd.TryPut(PatroniKeys.MemberPrefix + server.Name, $$"""{"conn_url":"postgres://{{server.Address}}/db"}""", 0, server.Name);
+            if (_wasLeader && etcd.Keys.Leader != server.Name && _world.Breaks(Mutation.LeaderKeyOverwritten))
             {
-                _etcd.Put(PatroniKeys.LeaderKey, server.Name, server.Name);
+                etcd.Put(PatroniKeys.LeaderKey, server.Name, server.Name);
             }
 
-            return _etcd.Keys;
+            if (etcd.Keys.Leader == server.Name)
+            {
+                etcd.Attach(PatroniKeys.LeaderKey, server.Name);
+            }
+
+            return etcd.Keys;
         });
         if (keys.Leader is null && await IsHealthiestAsync(keys)
-            && await CallAsync(() => _etcd.TryPut(PatroniKeys.LeaderKey, server.Name, 0, server.Name)))
+            && await CallAsync(etcd => etcd.TryPut(PatroniKeys.LeaderKey, server.Name, 0, server.Name)))
         {
             _world.Tell($"{Life}: {(server.IsPrimary ? "retakes" : "takes")} the leader key");
-            (_wasLeader, keys) = (true, await CallAsync(() => _etcd.Keys));
+            (_wasLeader, keys) = (true, await CallAsync(etcd => etcd.Keys));
             await LeadAsync(keys);
         }
         else if (_wasLeader = keys.Leader == server.Name)
@@ -115,6 +119,7 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
         {
             _namedAt.Clear();
             cluster.Promote(server);
+            server.CommitsAlone = !keys.IsStrict;
         }
     }
 
@@ -133,18 +138,21 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
             _namedAt[added] = server.Log.Count;
         }
 
+        // Without a change of the standbys, Patroni 3.0.2 leaves the setting as it is.
+        bool isChanged = !picked.Select(standby => standby.Name).SequenceEqual(keys.Synchronous);
+        server.CommitsAlone = picked.IsEmpty && (isChanged ? !keys.IsStrict : server.CommitsAlone);
         server.SynchronousNames = picked;
         string[] allowed = [.. kept.Union(
             picked.Where(standby => server.FlushedBy(standby) >= _namedAt.GetValueOrDefault(standby)).Select(standby => standby.Name))];
-        if (allowed.Length > kept.Length && await CallAsync(() => _etcd.Keys) is var fresh && fresh.SyncLeader == server.Name)
+        if (allowed.Length > kept.Length && await CallAsync(etcd => etcd.Keys) is var fresh && fresh.SyncLeader == server.Name)
         {
             await WriteSyncAsync(allowed, fresh);
         }
     }
 
-    private Task<bool> WriteSyncAsync(string[] standbys, PatroniKeys read) => CallAsync(() =>
+    private Task<bool> WriteSyncAsync(string[] standbys, PatroniKeys read) => CallAsync(etcd =>
     {
-        bool isWritten = _etcd.TryPut(PatroniKeys.SyncKey, SyncValue(server.Name, standbys), read.RevisionOf(PatroniKeys.SyncKey));
+        bool isWritten = etcd.TryPut(PatroniKeys.SyncKey, SyncValue(server.Name, standbys), read.RevisionOf(PatroniKeys.SyncKey));
         _world.Tell($"{Life}: {(isWritten ? "sets" : "cannot set")} the synchronous standbys to [{string.Join(',', standbys)}]");
         return isWritten;
     });
@@ -159,9 +167,9 @@ internal sealed class PatroniProcess(DatabaseCluster cluster, PostgresServer ser
         server.Follow(primary);
     }
 
-    private async Task<T> CallAsync<T>(Func<T> request)
+    private async Task<T> CallAsync<T>(Func<Etcd, T> request)
     {
         await _world.Delay(_world.Chance.PerThousand(Stalls) ? _world.Chance.Between(1, StallMax) : 0, Life);
-        return await _etcd.CallAsync(Life, RequestTimeout, request);
+        return await cluster.CallEtcdAsync(Life, RequestTimeout, request);
     }
 }

@@ -34,6 +34,9 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     /// <summary>The standbys that must all confirm a commit. Empty stands for '*', where any one does.</summary>
     public ImmutableArray<PostgresServer> SynchronousNames { get; set; } = [];
 
+    /// <summary>synchronous_standby_names is empty.</summary>
+    public bool CommitsAlone { get; set; }
+
     public IEnumerable<PostgresServer> Streaming =>
         _senders.Where(pair => world.Now - pair.Value.At < WalSenderTimeout).Select(pair => pair.Key).OrderBy(server => server.Host);
 
@@ -70,7 +73,8 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     public IEnumerable<long> Confirm()
     {
         int before = _confirmed;
-        int flushed = SynchronousNames.IsEmpty ? _senders.Keys.Select(FlushedBy).DefaultIfEmpty().Max() : SynchronousNames.Min(FlushedBy);
+        int flushed = CommitsAlone ? Log.Count
+            : SynchronousNames.IsEmpty ? _senders.Keys.Select(FlushedBy).DefaultIfEmpty().Max() : SynchronousNames.Min(FlushedBy);
         _confirmed = Math.Max(before, flushed);
         return Log.GetRange(before, _confirmed - before);
     }

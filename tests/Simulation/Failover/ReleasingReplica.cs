@@ -27,7 +27,8 @@ internal sealed class ReleasingReplica : IPatroniStore
         SimulatedTime time = new(_world, Life, () => SimulatedCluster.Epoch);
         _witness = new SilenceWitness(DatabaseCluster.Timing, new QuorateOptions { Replica = $"{Life}" }, Silence, _world.Now, time);
         PeerNetwork peers = new(
-            _world, cluster.Network, Life, Servers, peer => cluster.Replicas[peer] is { } other ? (other.Life, other._witness) : null);
+            _world, cluster.Network, Life, cluster.Replicas.Length,
+            peer => cluster.Replicas[peer] is { } other ? (other.Life, other._witness) : null);
         LeaderReleaser releaser = new(
             _world.Breaks(Mutation.NeverReleases) ? null : this, DatabaseCluster.Timing, new ReplicaLog<LeaderReleaser>(_world, Life));
         _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, DatabaseCluster.Timing, time).RunAsync(default));

@@ -82,6 +82,20 @@ public sealed class When_redundancy_is_lost
     }
 
     [Theory]
+    [InlineData("n2", "takeover", "critical")]
+    [InlineData("n2", "witness", "critical")]
+    [InlineData("n2", "database", "critical")]
+    [InlineData("n2", "fan", "ok")]
+    [InlineData("n1", "takeover", "ok")]
+    public void A_pair_tolerates_a_loss_if_the_other_server_can_take_over(string server, string kind, string severity)
+    {
+        DoctorView view = Examine([.. "n1 n2".Split(' ').Select(name => new SchedulerReport(
+            $"scheduler-{name}", new(name, ["n1", "n2"], Engines, name == server ? [Problem(server, kind)] : []) { IsPair = true }, []))]);
+
+        Assert.Equal(severity, LossOf(view).Severity);
+    }
+
+    [Theory]
     [InlineData("n1 n2 n3", 2, 0, "ok")]
     [InlineData("n1 n2 n3", 1, 0, "critical")]
     [InlineData("db1 db2 db3", 1, 0, "warning")]
@@ -134,7 +148,7 @@ public sealed class When_redundancy_is_lost
     private static DoctorView Examine(params SchedulerReport[] reports)
     {
         ReportHistory history = ReportHistory.Empty.Play(ReportHistory.SilentRounds, reports);
-        return Examine(Plane with { Servers = history.Servers() }, history.All());
+        return Examine(Plane with { Servers = history.Servers(), IsPair = history.IsPair() }, history.All());
     }
 
     private static DoctorView Examine(ControlPlaneView plane, IEnumerable<ProblemView> problems) => Doctor.Examine(

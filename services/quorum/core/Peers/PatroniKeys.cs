@@ -13,6 +13,8 @@ internal sealed record PatroniKeys(ImmutableSortedDictionary<string, StoredKey> 
     public const string LeaderKey = "leader";
     public const string SyncKey = "sync";
     public const string ConfigKey = "config";
+    public const string SystemKey = "initialize";
+    public const string StrictSetting = "synchronous_mode_strict";
     public const string MemberPrefix = "members/";
 
     /// <summary>Quorate's own key, which exists for a while after a release. Patroni ignores it.</summary>
@@ -37,6 +39,15 @@ internal sealed record PatroniKeys(ImmutableSortedDictionary<string, StoredKey> 
     public bool IsSynchronous => IsOn("synchronous_mode");
 
     public bool IsPaused => IsOn("pause");
+
+    /// <summary>True if the primary commits nothing without a standby.</summary>
+    public bool IsStrict => IsSynchronous && IsOn(StrictSetting);
+
+    /// <summary>The dynamic configuration; null unless it is one that Quorate can use.</summary>
+    public string? Settings => IsSynchronous ? ValueOf(ConfigKey) : null;
+
+    /// <summary>Empty for a missing key.</summary>
+    public string ValueOf(string key) => All.TryGetValue(key, out StoredKey stored) ? stored.Value : "";
 
     /// <summary>0 for a missing key, as in etcd's comparisons.</summary>
     public long RevisionOf(string key) => All.GetValueOrDefault(key).Revision;

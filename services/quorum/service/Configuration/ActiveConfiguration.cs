@@ -3,9 +3,12 @@ using Quorate.Model.Configuration;
 namespace Quorate.Quorum.Service.Configuration;
 
 /// <summary>The <c>cluster.conf</c> this replica decides by. Replaced whole, never changed.</summary>
-internal sealed class ActiveConfiguration(ClusterConfiguration first, string text)
+/// <param name="first">From the file.</param>
+/// <param name="text">The text of that file.</param>
+/// <param name="isPair">Every node keeps its services without a lease, because one replica of two cannot extend one (rule S17).</param>
+internal sealed class ActiveConfiguration(ClusterConfiguration first, string text, bool isPair = false)
 {
-    private volatile ClusterConfiguration _current = first;
+    private volatile ClusterConfiguration _current = Adapt(first, isPair);
 
     /// <summary>The configuration in force.</summary>
     public ClusterConfiguration Current => _current;
@@ -13,5 +16,8 @@ internal sealed class ActiveConfiguration(ClusterConfiguration first, string tex
     /// <summary>The text of the file that this replica was started with.</summary>
     public string FileText => text;
 
-    public void Replace(ClusterConfiguration configuration) => _current = configuration;
+    public void Replace(ClusterConfiguration configuration) => _current = Adapt(configuration, isPair);
+
+    private static ClusterConfiguration Adapt(ClusterConfiguration configuration, bool isPair) => !isPair ? configuration
+        : configuration with { Nodes = [.. configuration.Nodes.Select(node => node with { KeepsOnLeaseLoss = true })] };
 }

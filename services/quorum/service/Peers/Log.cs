@@ -17,4 +17,8 @@ internal static partial class Log
         Message = "Cannot ask the quorum replica at {Address} what it hears: {Reason}. Takeovers after a database failover take longer. "
             + "Quorate:TokenFile must name a file with a token of role node")]
     public static partial void PeerRefuses(this ILogger logger, Uri address, string reason);
+
+    [LoggerMessage(EventId = 1193, Level = LogLevel.Warning,
+        Message = "Cannot yet store that the other server was fenced: {Reason}. Its services wait for that")]
+    public static partial void PairFenceNotRecorded(this ILogger logger, string reason);
 }

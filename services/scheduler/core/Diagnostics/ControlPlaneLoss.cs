@@ -11,9 +11,19 @@ internal static class ControlPlaneLoss
 
     /// <summary>Why recovery would stop, and the remedy; null if it would continue.</summary>
     public static (string Effect, string Remedy)? Of(NodeName node, ClusterView cluster) => cluster.ControlPlane is not { } plane ? null
+        : plane.IsPair == true ? OfPair(node, plane.Servers ?? []) ?? OfOutage(cluster, plane)
         : OfServers(node, plane.Servers ?? [])
             ?? (ReplicaHosts.EffectOfLosing(node, plane) is { } effect ? (effect, ThreeMachines) : OfStandbys(node, plane))
             ?? OfOutage(cluster, plane);
+
+    private static (string, string)? OfPair(NodeName node, IReadOnlyList<ServerView> servers)
+    {
+        string[] needs = [Problems.Takeover, Problems.Witness, Problems.Etcd, Problems.Database, Problems.Broker, Problems.Quorum];
+        return servers.FirstOrDefault(server => !IsHost(server.Name, node)) is not { } other
+            ? ("recovery stops: the cluster has only one server", "Join the second machine.")
+            : other.Problems.FirstOrDefault(problem => needs.Any(need => Problems.Disables(problem, need))) is { } cause
+                ? ($"recovery stops: {cause.Text}", cause.Remedy ?? "") : null;
+    }
 
     private static (string, string)? OfServers(NodeName node, IReadOnlyList<ServerView> servers)
     {
@@ -42,7 +52,8 @@ internal static class ControlPlaneLoss
             .Where(problem => unmet.Exists(need => Problems.Disables(problem, need.Component)))];
         string effect = $"recovery stops, with {Problems.Enumerate([.. unmet.Select(need => need.Text)])}";
         return causes is []
-            ? ($"{effect}: the cluster has only {(servers.Count == 1 ? "one server" : $"{servers.Count} servers")}", ThreeMachines)
+            ? ($"{effect}: the cluster has only {(servers.Count == 1 ? "one server" : $"{servers.Count} servers")}",
+                lost.Problems.FirstOrDefault(problem => problem.Kind == Problems.Layout)?.Remedy ?? ThreeMachines)
             : ($"{effect}: {string.Join("; ", causes.Select(cause => cause.Text))}",
                 $"Keep {node} running during the repair of {Problems.Enumerate([.. causes.Select(cause => $"{cause.Server}").Distinct()])}.");
     }

@@ -15,6 +15,15 @@ public static class Problems
     public const string Broker = "broker";
     public const string Quorum = "quorum";
 
+    /// <summary>The server of a pair would not take over from the other.</summary>
+    internal const string Takeover = "takeover";
+
+    /// <summary>The server cannot use the pair's witness.</summary>
+    internal const string Witness = "witness";
+
+    /// <summary>Two machines are not a pair.</summary>
+    internal const string Layout = "layout";
+
     /// <summary>The server's report is not renewed.</summary>
     public const string Silent = "silent";
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Scheduler.Core.Redundancy;
@@ -59,6 +60,19 @@ public sealed class ReportHistory
                select new ServerView { Name = server, State = Problems.StateOf(problems), Engines = engines, Problems = problems },
         ];
     }
+
+    /// <summary>True if the servers are a pair.</summary>
+    public bool IsPair() => Authorities().Any(report => report.IsPair);
+
+    /// <summary>The pair's witness as the servers see it; null if there is none.</summary>
+    public ComponentView? Witness() => Authorities().Select(report => report.Witness).OfType<string>().FirstOrDefault() is not { } name
+        ? null
+        : new()
+        {
+            Name = name,
+            State = Authorities().SelectMany(report => report.Problems).Any(problem => problem.Kind == Problems.Witness)
+                ? ComponentState.Unreachable : ComponentState.Up,
+        };
 
     /// <summary>The problems of the servers, and those that the schedulers observe and no server's report explains.</summary>
     public IReadOnlyList<ProblemView> All()

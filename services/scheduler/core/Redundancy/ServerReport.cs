@@ -8,4 +8,11 @@ namespace Quorate.Scheduler.Core.Redundancy;
 /// <param name="Engines">The engines that Quorate runs on them.</param>
 /// <param name="Problems">The problems of this server.</param>
 public sealed record ServerReport(
-    string Server, IReadOnlyList<string> Servers, IReadOnlyList<string> Engines, IReadOnlyList<ProblemView> Problems);
+    string Server, IReadOnlyList<string> Servers, IReadOnlyList<string> Engines, IReadOnlyList<ProblemView> Problems)
+{
+    /// <summary>The servers are a pair.</summary>
+    public bool IsPair { get; init; }
+
+    /// <summary>The pair's witness, if it has one.</summary>
+    public string? Witness { get; init; }
+}

@@ -41,6 +41,8 @@ internal sealed class StatusQuery(
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
             Servers = redundancy.Servers() is [_, ..] servers ? servers : null,
+            IsPair = redundancy.IsPair() ? true : null,
+            Witness = redundancy.Witness(),
             DatabaseHosts = hosts.Count > 1 ? hosts : null,
             StreamingStandbys = stored.Standbys?.Count(standby => standby.IsStreaming),
         };
@@ -52,7 +54,9 @@ internal sealed class StatusQuery(
             .. stored.Cluster.Warnings ?? [],
             .. health.SelectMany(part => part.Degradations).Select(reason =>
                 new WarningView { Kind = "health", Subject = options.Replica, Text = $"Scheduler {options.Replica}: {reason}" }),
-            .. ControlPlaneWarnings.SinglePoints(plane, stored.Standbys?.Count, areReplicasKnown),
+
+            // The servers of a pair report what they lack.
+            .. plane.IsPair == true ? [] : ControlPlaneWarnings.SinglePoints(plane, stored.Standbys?.Count, areReplicasKnown),
         ];
         return stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
     }

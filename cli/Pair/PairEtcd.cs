@@ -1,0 +1,129 @@
+using System.Collections.Immutable;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Quorate.Cli.Repair;
+using Quorate.Cli.Setup;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Service.Pair;
+
+namespace Quorate.Cli.Pair;
+
+/// <summary>Controls this server's etcd member through its unit and its JSON API.</summary>
+internal sealed class PairEtcd(PairNames names, TimeSpan timeout) : IPairEtcd, IDisposable
+{
+    private const string Prefix = "/service/quorate/";
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan StartPoll = TimeSpan.FromMilliseconds(20);
+
+    private readonly HttpClient _client = EngineApi.CreateClient(timeout);
+
+    private static EngineUnit Unit => EngineUnit.Etcd;
+
+    public async Task<EtcdReading?> ReadAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            JsonNode[] members = await MembersAsync(cancellation);
+            JsonObject range = new() { ["key"] = Key(""), ["range_end"] = EtcdCluster.Encode(Prefix[..^1] + (char)('/' + 1)) };
+            PatroniKeys keys = new(EngineApi.Items((await CallAsync("kv/range", range, cancellation))["kvs"]).ToImmutableSortedDictionary(
+                pair => EtcdCluster.Decode(pair["key"])[Prefix.Length..],
+                pair => new StoredKey(
+                    EtcdCluster.Decode(pair["value"]), long.Parse($"{pair["mod_revision"]}", CultureInfo.InvariantCulture)),
+                StringComparer.Ordinal));
+            ILookup<bool, string> byRole = members.ToLookup(EtcdCluster.IsLearner, NameOf);
+            return new([.. byRole[false]], [.. byRole[true]], keys);
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure))
+        {
+            return null;
+        }
+    }
+
+    public Task ChangeAsync(KeyChange change, CancellationToken cancellation) => CallAsync(
+        "kv/txn",
+        new()
+        {
+            ["compare"] = new JsonArray([.. change.Unchanged.Select(entry =>
+                new JsonObject { ["key"] = Key(entry.Key), ["target"] = "MOD", ["mod_revision"] = entry.Revision })]),
+            ["success"] = new JsonArray([.. change.Values.Select(entry => new JsonObject
+            {
+                ["request_put"] = new JsonObject { ["key"] = Key(entry.Key), ["value"] = EtcdCluster.Encode(entry.Value) },
+            })]),
+        },
+        cancellation);
+
+    public Task AddLearnerAsync(CancellationToken cancellation) => CallAsync(
+        "cluster/member/add", new() { ["peerURLs"] = new JsonArray(EtcdCluster.PeerUrl(names.Peer)), ["isLearner"] = true }, cancellation);
+
+    public async Task PromoteLearnerAsync(CancellationToken cancellation)
+    {
+        foreach (JsonNode learner in (await MembersAsync(cancellation)).Where(EtcdCluster.IsLearner))
+        {
+            await CallAsync("cluster/member/promote", new() { ["ID"] = (string?)learner["ID"] }, cancellation);
+        }
+    }
+
+    public async Task StartAsync(CancellationToken cancellation)
+    {
+        await WriteBootstrapAsync([names.Self, names.Peer], "existing", "", cancellation);
+        await Unit.StartAsync(cancellation);
+    }
+
+    public Task StopAsync(CancellationToken cancellation) => Unit.KillAsync(cancellation);
+
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        await StopAsync(cancellation);
+
+        // Without this file, the unit does not start at the next boot.
+        File.Delete(EtcdCluster.BootstrapFile);
+        if (Directory.Exists(Unit.Directory))
+        {
+            Directory.Delete(Unit.Directory, recursive: true);
+        }
+    }
+
+    public async Task FoundAsync(long term, KeyChange keys, CancellationToken cancellation)
+    {
+        // A new token gives a new cluster id, so that the peer's old member cannot take part.
+        await WriteBootstrapAsync([names.Self], "new", $"ETCD_INITIAL_CLUSTER_TOKEN={term}-{Guid.NewGuid():N}\n", cancellation);
+        await Unit.StartAsync(cancellation);
+        for (Stopwatch waited = Stopwatch.StartNew(); ; await Task.Delay(StartPoll, cancellation))
+        {
+            try
+            {
+                await ChangeAsync(keys, cancellation);
+                break;
+            }
+            catch (Exception failure) when (SetupException.IsExpected(failure) && waited.Elapsed < StartTimeMax)
+            {
+                // It is still starting.
+            }
+        }
+
+        // A member that later loses its data must not found a cluster without keys.
+        await WriteBootstrapAsync([names.Self, names.Peer], "existing", "", cancellation);
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private static string Key(string name) => EtcdCluster.Encode(Prefix + name);
+
+    private static Task WriteBootstrapAsync(string[] servers, string state, string more, CancellationToken cancellation) =>
+        EtcdCluster.WriteBootstrapAsync(
+            string.Join(',', servers.Select(server => $"{server}={EtcdCluster.PeerUrl(server)}")), state, cancellation, more);
+
+    /// <summary>A learner has no name until it has started.</summary>
+    private string NameOf(JsonNode member) =>
+        new[] { names.Self, names.Peer }.FirstOrDefault(server => EtcdCluster.PeerUrl(server) == EtcdCluster.UrlOf(member))
+        ?? EtcdCluster.UrlOf(member);
+
+    private async Task<JsonNode[]> MembersAsync(CancellationToken cancellation) =>
+        EngineApi.Items((await CallAsync("cluster/member/list", [], cancellation))["members"]);
+
+    private async Task<JsonNode> CallAsync(string method, JsonObject body, CancellationToken cancellation) =>
+        JsonNode.Parse(await EngineApi.RequestAsync(
+            _client, HttpMethod.Post, $"https://127.0.0.1:{Ports.Etcd}/v3/{method}", body, cancellation)) ?? new JsonObject();
+}

@@ -1,0 +1,109 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using Quorate.Cli.Fence;
+using Quorate.Cli.Repair;
+using Quorate.Cli.Setup;
+using Quorate.Contracts;
+using Quorate.Hosting.Files;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Service.Pair;
+
+namespace Quorate.Cli.Pair;
+
+/// <summary>The files and the network of this server, for the <see cref="PairLoop"/>.</summary>
+internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel channel, Forwarder route) : IPairMachine
+{
+    public const string StateDirectory = "/var/lib/quorate-pair";
+    public const string FenceFile = $"{PairStatus.Directory}/fenced.json";
+
+    private const string StateFile = $"{StateDirectory}/state.json";
+    private const string ArmedFile = $"{PairStatus.Directory}/armed";
+
+    /// <summary>etcd allocates two files of 64 MB for its log.</summary>
+    private const long BytesMin = 200 * MachineChecks.Megabyte;
+    private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private static readonly TimeSpan SpaceInterval = TimeSpan.FromSeconds(1);
+
+    private Stopwatch? _sinceSpace;
+    private bool _hasSpace;
+
+    public bool WasArmed
+    {
+        get;
+        set
+        {
+            if (value && !field)
+            {
+                File.WriteAllBytes(ArmedFile, []);
+            }
+            else if (field && !value)
+            {
+                File.Delete(ArmedFile);
+            }
+
+            field = value;
+        }
+    } = File.Exists(ArmedFile);
+
+    public bool HasSpace
+    {
+        get
+        {
+            if (!(_sinceSpace?.Elapsed < SpaceInterval))
+            {
+                (_hasSpace, _sinceSpace) = (MachineChecks.FreeBytes(EngineUnit.Etcd) > BytesMin, Stopwatch.StartNew());
+            }
+
+            return _hasSpace;
+        }
+    }
+
+    public PeerFencing Fencing => facts.Fencing;
+
+    public Incarnation? PeerIncarnation => facts.Incarnation;
+
+    /// <summary>Without a file, a server that has etcd data is a member.</summary>
+    public static PairState ReadState() => MachineStore.Read<PairState>(StateFile)
+        ?? (Directory.Exists(EngineUnit.Etcd.Directory) ? PairState.OfMember : PairState.OfNewcomer);
+
+    /// <summary>In another layout the state does not follow etcd, so it must not be used again.</summary>
+    public static void Forget() => Array.ForEach([.. new[] { StateFile, ArmedFile }.Where(File.Exists)], File.Delete);
+
+    public void Save(PairState state) =>
+        DurableFile.Replace(StateFile, JsonSerializer.SerializeToUtf8Bytes(state, MachineStore.Json), Private);
+
+    public void Record(PairFence fence) => Publish(FenceFile, JsonSerializer.Serialize(fence));
+
+    /// <summary>Writes a file that other users may read.</summary>
+    public static void Publish(string path, string text) =>
+        DurableFile.Replace(path, Encoding.UTF8.GetBytes(text), Private | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
+
+    public PeerConfirmation TakeConfirmation()
+    {
+        if (MachineStore.ReadOrEmpty(PairStatus.ConfirmationFile) is not { Length: > 0 } word)
+        {
+            return PeerConfirmation.None;
+        }
+
+        File.Delete(PairStatus.ConfirmationFile);
+        if (DatabasePrograms.DataVersion() is null)
+        {
+            Log($"cannot continue alone: {names.Self} has no copy of the database; start {names.Peer}");
+            return PeerConfirmation.None;
+        }
+
+        return word == PairStatus.StartAlone ? PeerConfirmation.StartAlone : PeerConfirmation.PoweredOff;
+    }
+
+    public void Route(EtcdRoute target) => route.Use(target switch
+    {
+        EtcdRoute.Local => new("127.0.0.1", Ports.Etcd),
+        EtcdRoute.Peer => new(names.Peer, Ports.EtcdRoute),
+        _ => null,
+    });
+
+    public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
+
+    public void Log(string text) => RepairLog.Write(RepairLog.Warning, text);
+}

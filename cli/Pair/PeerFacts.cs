@@ -1,0 +1,87 @@
+using System.Diagnostics;
+using System.Text;
+using Npgsql;
+using Quorate.Cli.Fence;
+using Quorate.Cli.Setup;
+using Quorate.Contracts;
+using Quorate.Hosting.Files;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Service.Fencing;
+
+namespace Quorate.Cli.Pair;
+
+/// <summary>Copies what fencing needs from this server's database, which cannot be relied on when the peer is lost.</summary>
+internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAgents agents) : IAsyncDisposable
+{
+    /// <summary>For a restart of this process. The file that init wrote may name devices that have been replaced.</summary>
+    private const string Copy = $"{PairStatus.Directory}/cluster.conf";
+
+    private const string Query = """
+        SELECT (SELECT incarnation FROM quorum_lease WHERE node = $1 AND state IN ('live', 'lost')),
+            digest, CASE WHEN digest <> $2 THEN text END
+        FROM quorum_configuration ORDER BY version DESC LIMIT 1
+        """;
+
+    /// <summary>An agent may be installed later than its device is configured.</summary>
+    private static readonly TimeSpan ClassifyInterval = TimeSpan.FromSeconds(30);
+
+    private readonly NpgsqlDataSource _database = new NpgsqlDataSourceBuilder(
+            PatroniCluster.WriterConnection(cluster, names.Self) + EngineApi.DatabaseTimeouts + ";Pooling=true;No Reset On Close=true")
+        .ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
+
+    private readonly Stopwatch _sinceClassified = new();
+    private string _digest = "";
+    private volatile PeerFencing _fencing = PeerFencing.None;
+    private volatile string? _incarnation;
+
+    public PeerFencing Fencing => _fencing;
+
+    public Incarnation? Incarnation => _incarnation is { } known ? new(known) : null;
+
+    public async Task RefreshAsync(CancellationToken cancellation)
+    {
+        if (!_sinceClassified.IsRunning || (_fencing.Delay is null && _sinceClassified.Elapsed > ClassifyInterval))
+        {
+            await ClassifyAsync(MachineStore.ReadOrEmpty(Copy), cancellation);
+        }
+
+        try
+        {
+            await using NpgsqlCommand command = _database.CreateCommand(Query);
+            command.Parameters.AddRange(new NpgsqlParameter<string>[] { new() { Value = names.Peer }, new() { Value = _digest } });
+            await using NpgsqlDataReader row = await command.ExecuteReaderAsync(cancellation);
+            if (!await row.ReadAsync(cancellation))
+            {
+                return;
+            }
+
+            _incarnation = row.IsDBNull(0) ? null : row.GetString(0);
+            if (!row.IsDBNull(2))
+            {
+                DurableFile.Replace(Copy, Encoding.UTF8.GetBytes(row.GetString(2)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+                await ClassifyAsync(row.GetString(2), cancellation);
+                _digest = row.GetString(1);
+            }
+        }
+        catch (Exception failure) when (failure is NpgsqlException or TimeoutException)
+        {
+            // quorate-repair reports the database. The facts that were read last remain.
+        }
+    }
+
+    public ValueTask DisposeAsync() => _database.DisposeAsync();
+
+    private async Task ClassifyAsync(string text, CancellationToken cancellation)
+    {
+        _sinceClassified.Restart();
+        _fencing = text.Length > 0 && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } active
+            && active.FindNode(new(names.Peer)) is { } peer && active.FindNode(new(names.Self)) is { } self
+                ? PeerFencing.Of(
+                    await agents.MethodsOfAsync(peer with { KeepsOnLeaseLoss = true }, cancellation),
+                    await agents.MethodsOfAsync(self with { KeepsOnLeaseLoss = true }, cancellation),
+                    active.Nodes.IndexOf(peer) < active.Nodes.IndexOf(self), active.Fencing.PostFailDelay)
+                : PeerFencing.None;
+    }
+}

@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using Quorate.Cli.Fence;
+using Quorate.Cli.Pair;
+using Quorate.Cli.Setup;
+using Quorate.Quorum.Core.Pair;
+
+namespace Quorate.Cli.Repair;
+
+/// <summary>The checks of a cluster with fewer than three servers: quorate-pair, the witness, and what a layout lacks.</summary>
+internal sealed class LayoutWatch(string node, CancellationToken cancellation)
+{
+    private const string WitnessKind = "witness";
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HangTimeMax = TimeSpan.FromSeconds(30);
+
+    private readonly Stopwatch _sinceStatus = Stopwatch.StartNew();
+    private volatile ServerProblem? _witness;
+    private Task _witnessRepair = Task.CompletedTask;
+
+    /// <summary>The command that gives two machines a second server; null if they have one, or cannot use it.</summary>
+    public static ServerProblem? OfLayout(ClusterRecord cluster) =>
+        cluster.IsPair || !cluster.HasOwnEngines || cluster.Members.Count != 2 ? null : new(
+            "layout", ServerProblem.Note, $"All services stop while {string.Join(" or ", cluster.JoinedServers())} is down",
+            cluster.JoinedServers().Length == 2
+                ? "Join a third machine, or run on a server: quorate node pair"
+                : $"Run quorate node token here, and on {cluster.Members.First(member => !cluster.IsServer(member.Name)).Name}: "
+                    + "quorate join --server TOKEN");
+
+    public IEnumerable<ServerProblem> Problems(ClusterRecord cluster) =>
+        cluster.IsPair ? [.. OfPair(), .. _witness is { } witness ? [witness] : Array.Empty<ServerProblem>()]
+        : OfLayout(cluster) is { } problem ? [problem] : [];
+
+    public async Task CheckAsync()
+    {
+        ClusterRecord cluster = MachineStore.Cluster();
+        await (cluster.IsPair ? RestartHungServiceAsync() : Task.CompletedTask);
+        _witness = cluster.Witness is { } witness ? await CheckWitnessAsync(witness) : null;
+    }
+
+    private IEnumerable<ServerProblem> OfPair() =>
+        PairStatus.Read()?.Problems.Select(problem => new ServerProblem(
+            problem.Kind, problem.Kind == PairProblem.Takeover ? ServerProblem.Down : ServerProblem.Warning, problem.Text, problem.Remedy))
+        ?? (_sinceStatus.Elapsed < StartTimeMax ? [] :
+        [
+            new(PairProblem.Takeover, ServerProblem.Down,
+                $"{PairService.Unit} does not run on {node}, so its database and broker are unused",
+                $"Run on {node}: systemctl start {PairService.Unit}"),
+        ]);
+
+    private async Task RestartHungServiceAsync()
+    {
+        if (PairStatus.Read() is not null)
+        {
+            _sinceStatus.Restart();
+        }
+        else if (_sinceStatus.Elapsed > HangTimeMax && File.Exists(PairStatus.Path))
+        {
+            RepairLog.Write(RepairLog.Warning, $"restarting {PairService.Unit}, which hangs");
+            File.Delete(PairStatus.Path);
+            await SystemProgram.TryRunAsync(["systemctl", "kill", "--signal=KILL", PairService.Unit], cancellation);
+        }
+    }
+
+    private async Task<ServerProblem?> CheckWitnessAsync(string witness)
+    {
+        Task<bool> etcd = new EtcdCluster(witness, cancellation).WorksAsync();
+        bool hasReplica = await EngineApi.ProbeAsync($"https://{witness}:{Ports.Quorum}/health/live", null, cancellation) is not null;
+        bool hasEtcd = await etcd;
+
+        // The witness runs no repair service, which would need more memory than its other processes.
+        if (hasReplica && !hasEtcd && _witness is not null && _witnessRepair.IsCompleted)
+        {
+            _witnessRepair = new ServerPeers(cancellation).TrySendAsync(witness, SetupRequest.RepairEtcd);
+        }
+
+        string parts = hasEtcd ? "quorum replica" : hasReplica ? "etcd member" : "etcd member and the quorum replica";
+        return hasEtcd && hasReplica ? null : new(
+            WitnessKind, ServerProblem.Down, $"{node} cannot use the {parts} of the witness {witness}",
+            "Check that machine, and run there: systemctl status quorate-etcd quorate-quorum");
+    }
+}

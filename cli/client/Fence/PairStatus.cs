@@ -1,0 +1,60 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Quorate.Cli.Fence;
+
+/// <summary>The file in which quorate-pair shows its state. It is readable while the database is not.</summary>
+/// <param name="Peer">The other server.</param>
+internal sealed record PairStatus(string Peer)
+{
+    public const string Directory = "/run/quorate-pair";
+    public const string Path = $"{Directory}/status.json";
+
+    /// <summary>Written by <c>quorate fence ack</c>, with one of the next two words.</summary>
+    public const string ConfirmationFile = $"{Directory}/confirmation";
+    public const string PoweredOff = "powered-off";
+    public const string StartAlone = "start-alone";
+
+    /// <summary>The service rewrites the file every two seconds.</summary>
+    private static readonly TimeSpan AgeMax = TimeSpan.FromSeconds(20);
+
+    /// <summary>This server may take over from its peer.</summary>
+    public bool IsArmed { get; init; }
+
+    /// <summary>This server is the only member of etcd.</summary>
+    public bool IsAlone { get; init; }
+
+    public bool IsBrokerActive { get; init; }
+
+    public bool PeerBrokerWorks { get; init; }
+
+    /// <summary>Nothing commits until the peer returns or is known to be off.</summary>
+    public bool AwaitsPeer { get; init; }
+
+    public IReadOnlyList<Problem> Problems { get; init; } = [];
+
+    /// <summary>Why the cluster stands still, and the next step.</summary>
+    public string? Notice => AwaitsPeer && Problems is [.., var last] ? $"{last.Text}. {last.Remedy}." : null;
+
+    /// <summary>Null if the service does not run on this machine.</summary>
+    public static PairStatus? Read()
+    {
+        try
+        {
+            return DateTime.UtcNow - File.GetLastWriteTimeUtc(Path) < AgeMax
+                ? JsonSerializer.Deserialize(File.ReadAllText(Path), PairStatusJson.Default.PairStatus) : null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return null;
+        }
+    }
+
+    public string ToJson() => JsonSerializer.Serialize(this, PairStatusJson.Default.PairStatus);
+
+    internal sealed record Problem(string Kind, string Text, string Remedy);
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(PairStatus))]
+internal sealed partial class PairStatusJson : JsonSerializerContext;

@@ -1,0 +1,64 @@
+using System.Diagnostics;
+using Quorate.Cli.Api;
+using Quorate.Contracts;
+
+namespace Quorate.Cli.Fence;
+
+/// <summary><c>quorate fence ack</c> on a server of a pair, whose database is down until its peer is known to be off.</summary>
+internal static class PeerAcknowledgement
+{
+    private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(3);
+
+    /// <summary>A node counts as online until the restarted replica has missed its heartbeats for a lease.</summary>
+    private static readonly TimeSpan LossTimeMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The status, if this machine waits for that node.</summary>
+    public static PairStatus? Find(NodeName node) =>
+        InstalledCluster.IsSelected() && PairStatus.Read() is { AwaitsPeer: true } status && status.Peer == node.Value ? status : null;
+
+    /// <summary>Lets this server continue alone, and then stores the acknowledgement as in any cluster.</summary>
+    /// <param name="status">From <see cref="Find"/>.</param>
+    /// <param name="startsAlone">The operator accepts the loss of commits that only the peer has.</param>
+    /// <param name="acknowledge">Sends the command; after a refusal it needs a new request id.</param>
+    /// <param name="cancellation">Ends the waits.</param>
+    public static async Task<CommandReply> RunAsync(
+        PairStatus status, bool startsAlone, Func<Task<CommandReply>> acknowledge, CancellationToken cancellation)
+    {
+        if (!status.IsArmed && !startsAlone)
+        {
+            return new() { Result = ResultCode.Invalid, Reasons = [status.Notice ?? ""] };
+        }
+
+        if (!Environment.IsPrivilegedProcess)
+        {
+            throw new AccessRefusedException("the database is down, so this command must be run as root");
+        }
+
+        string written = $"{PairStatus.ConfirmationFile}.new";
+        await File.WriteAllTextAsync(written, startsAlone ? PairStatus.StartAlone : PairStatus.PoweredOff, cancellation);
+        File.Move(written, PairStatus.ConfirmationFile, overwrite: true);
+        for (Stopwatch waited = Stopwatch.StartNew(), refused = new(); ; await Task.Delay(Pause, cancellation))
+        {
+            try
+            {
+                CommandReply? reply = PairStatus.Read() is { AwaitsPeer: false } ? await acknowledge() : null;
+                if (reply is not null && (reply.Result != ResultCode.Invalid || refused.Elapsed > LossTimeMax))
+                {
+                    return reply;
+                }
+
+                (reply is null ? waited : refused).Start();
+            }
+            catch (NoAnswerException)
+            {
+                // The database and the scheduler are starting.
+            }
+
+            if (waited.Elapsed > StartTimeMax)
+            {
+                throw new NoAnswerException("the cluster did not start on this machine; see journalctl -u quorate-pair");
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+namespace Quorate.Quorum.Core.Pair;
+
+/// <summary>An operator's statement about the peer.</summary>
+internal enum PeerConfirmation
+{
+    None,
+
+    /// <summary>The peer is powered off.</summary>
+    PoweredOff,
+
+    /// <summary>The peer is powered off, and commits that only the peer has may be lost.</summary>
+    StartAlone,
+}
+
+/// <summary>All that a server of a pair decides by. The durations leave out pauses of its own process.</summary>
+internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairState State)
+{
+    private static readonly TimeSpan RepairWaitMin = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan RepairWaitMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>With a witness, etcd has its own majority, and no server fences or founds.</summary>
+    public bool HasWitness { get; init; }
+
+    /// <summary>The result of the last read; null if it failed, or began before this server last changed etcd.</summary>
+    public EtcdReading? Etcd { get; init; }
+
+    /// <summary>The last report, however old.</summary>
+    public PairReport? Peer { get; init; }
+
+    public TimeSpan PeerAge { get; init; }
+
+    /// <summary>The time since the peer last reported, or took part in a read.</summary>
+    public TimeSpan Silence { get; init; }
+
+    /// <summary>For how long reads have failed although the peer reports.</summary>
+    public TimeSpan WithoutQuorum { get; init; }
+
+    /// <summary>For how long commits have waited for this server's standby.</summary>
+    public TimeSpan OutOfSync { get; init; }
+
+    /// <summary>Since this machine booted, a reading has shown that it has all commits.</summary>
+    public bool WasArmed { get; init; }
+
+    public bool HasSpace { get; init; }
+
+    public bool IsLeader { get; init; }
+
+    /// <summary>The service is stopping.</summary>
+    public bool IsLeaving { get; init; }
+
+    /// <summary>The wait before the peer is switched off; null if it has no power device.</summary>
+    public TimeSpan? FenceDelay { get; init; }
+
+    public bool IsFencing { get; init; }
+
+    /// <summary>The time since fencing failed; null if it has not during this silence.</summary>
+    public TimeSpan? SinceFenceFailure { get; init; }
+
+    public PeerConfirmation Confirmation { get; init; }
+
+    /// <summary>True if this server may take over without an operator.</summary>
+    public bool IsArmed => !HasWitness && WasArmed && State is { Phase: PairPhase.Member, HasAllCommits: true };
+
+    /// <summary>The peer's report, unless two heartbeats have been missed.</summary>
+    public PairReport? RecentPeer => PeerAge < Timing.HeartbeatInterval * 2 ? Peer : null;
+
+    public TimeSpan SilenceMax => Timing.Ttl + Timing.Margin;
+
+    /// <summary>True while the database cannot commit until the peer returns or is known to be off.</summary>
+    public bool AwaitsPeer => !HasWitness && Silence >= SilenceMax && State.Phase != PairPhase.Founding && (Etcd is null || IsArmed);
+
+    /// <summary>How long etcd or the standby may fail before a server resigns. A restart usually takes less.</summary>
+    public TimeSpan RepairWait => TimeSpan.FromTicks(Math.Clamp(Timing.Ttl.Ticks * 2, RepairWaitMin.Ticks, RepairWaitMax.Ticks));
+
+    /// <summary>This server's report, without the facts about its broker.</summary>
+    public PairReport Report => new(State.Phase, State.Term)
+    {
+        HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
+    };
+}

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Model.Fencing;
+
+namespace Quorate.Quorum.Core.Pair;
+
+/// <summary>How a server of a pair switches its peer off.</summary>
+/// <param name="Methods">The peer's methods that cut its power. A server that only loses its disks could still commit.</param>
+/// <param name="Delay">The wait before the first method; null if there is no method.</param>
+internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan? Delay)
+{
+    /// <summary>Decides a race where the configuration does not. Longer than most devices need to cut the power.</summary>
+    public static readonly TimeSpan DelayDefault = TimeSpan.FromSeconds(5);
+
+    public static PeerFencing None { get; } = new([], null);
+
+    /// <param name="ofPeer">The peer's classified methods.</param>
+    /// <param name="own">This server's.</param>
+    /// <param name="isPeerFirst">cluster.conf lists the peer first, so the peer wins if the delays are equal.</param>
+    /// <param name="postFailDelay">From cluster.conf.</param>
+    public static PeerFencing Of(
+        ImmutableArray<FenceMethod> ofPeer, ImmutableArray<FenceMethod> own, bool isPeerFirst, TimeSpan postFailDelay)
+    {
+        if (ofPeer.Where(CutsPower).ToArray() is not [var first, .. var rest])
+        {
+            return None;
+        }
+
+        bool isTie = own.FirstOrDefault(CutsPower) is { } opposite && DelayOf(opposite) == DelayOf(first);
+        FenceMethod immediate = first with { Devices = [.. first.Devices.Select(device => device with { Delay = TimeSpan.Zero })] };
+        return new([immediate, .. rest], postFailDelay + DelayOf(first) + (isTie && isPeerFirst ? DelayDefault : TimeSpan.Zero));
+    }
+
+    private static bool CutsPower(FenceMethod method) =>
+        method.Devices.Where(device => device.Proof != FenceProof.None).ToArray() is [_, ..] devices
+        && devices.All(device => device.CutsPower);
+
+    private static TimeSpan DelayOf(FenceMethod method) => method.Devices.Max(device => device.Delay);
+}
+
+/// <summary>Proof that an incarnation of the peer's node has ended. The quorum replica stores it when the database is back.</summary>
+/// <param name="Node">The peer.</param>
+/// <param name="Incarnation">Read before the peer was switched off, so that it cannot be a later one.</param>
+/// <param name="Reason">Completes "fenced by ...".</param>
+/// <param name="Attempts">The runs of the agents, for the fence log.</param>
+internal sealed record PairFence(NodeName Node, Incarnation Incarnation, string Reason, IReadOnlyList<FenceAttempted> Attempts);

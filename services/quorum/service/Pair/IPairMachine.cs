@@ -1,0 +1,60 @@
+using Quorate.Contracts;
+using Quorate.Quorum.Core.Pair;
+
+namespace Quorate.Quorum.Service.Pair;
+
+/// <summary>The machine that a <see cref="PairLoop"/> runs on. Every wait has a bound.</summary>
+internal interface IPairMachine
+{
+    /// <summary>Kept in memory that a boot clears.</summary>
+    bool WasArmed { get; set; }
+
+    bool HasSpace { get; }
+
+    PeerFencing Fencing { get; }
+
+    /// <summary>The incarnation of the peer's node when the database was last read.</summary>
+    Incarnation? PeerIncarnation { get; }
+
+    /// <summary>Returns when the state is on the disk.</summary>
+    void Save(PairState state);
+
+    /// <summary>Hands the proof to the quorum replica.</summary>
+    void Record(PairFence fence);
+
+    /// <summary>Each statement of an operator is returned once.</summary>
+    PeerConfirmation TakeConfirmation();
+
+    /// <summary>A change ends Patroni's connections.</summary>
+    void Route(EtcdRoute route);
+
+    /// <summary>Null without a response in time.</summary>
+    Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation);
+
+    void Log(string text);
+}
+
+/// <summary>This server's etcd member.</summary>
+internal interface IPairEtcd
+{
+    /// <summary>Null unless the member votes and has a majority.</summary>
+    Task<EtcdReading?> ReadAsync(CancellationToken cancellation);
+
+    Task ChangeAsync(KeyChange change, CancellationToken cancellation);
+
+    Task AddLearnerAsync(CancellationToken cancellation);
+
+    Task PromoteLearnerAsync(CancellationToken cancellation);
+
+    /// <summary>Starts it with its data, or without any as the peer's learner.</summary>
+    Task StartAsync(CancellationToken cancellation);
+
+    /// <summary>Returns when the process has ended. It stays down until it is started.</summary>
+    Task StopAsync(CancellationToken cancellation);
+
+    /// <summary>Stops it, and deletes its data.</summary>
+    Task DeleteAsync(CancellationToken cancellation);
+
+    /// <summary>After <see cref="DeleteAsync"/>, starts a cluster of one voter and writes its first keys.</summary>
+    Task FoundAsync(long term, KeyChange keys, CancellationToken cancellation);
+}

@@ -1,0 +1,77 @@
+using System.Data.Common;
+using System.Text.Json;
+using Quorate.Contracts.Catalogue;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
+using Quorate.Hosting.Settings;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Service.Peers;
+using Quorate.Quorum.Service.Store;
+
+namespace Quorate.Quorum.Service.Pair;
+
+/// <summary>Stores the incarnation that quorate-pair has switched off as fenced, as soon as the database commits again.</summary>
+internal sealed class PairFenceRecorder(
+    IQuorumStore store, ReplicaView view, QuorateOptions options, TimeProvider time, ILogger<PairFenceRecorder> logger) : BackgroundService
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    private readonly OutageLog _outage = new(logger, "Recording the peer's fence", time);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        for (DateTime recorded = default; !stoppingToken.IsCancellationRequested;)
+        {
+            if (new FileInfo(options.PairFenceFile) is { Exists: true, LastWriteTimeUtc: var written } && written != recorded
+                && await TryRecordAsync(stoppingToken))
+            {
+                recorded = written;
+            }
+
+            await Task.Delay(Interval, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<bool> TryRecordAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            PairFence fence = JsonSerializer.Deserialize<PairFence>(await File.ReadAllTextAsync(options.PairFenceFile, cancellation))
+                ?? throw new JsonException("the file is empty");
+            if (await store.RunAsync(work => RecordAsync(work, fence), cancellation))
+            {
+                logger.NodeFenced(fence.Node.Value, fence.Reason);
+                view.Kick();
+            }
+
+            _outage.Succeeded();
+            return true;
+        }
+        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or IOException
+            or UnauthorizedAccessException or JsonException or OperationCanceledException)
+        {
+            _outage.Failed(failure).PairFenceNotRecorded(failure.Message);
+            return false;
+        }
+    }
+
+    private async Task<bool> RecordAsync(IQuorumTransaction work, PairFence fence)
+    {
+        if (await work.Leases.FindAsync(fence.Node, fence.Incarnation) is not { HasEnded: false } lease)
+        {
+            return false;
+        }
+
+        await work.Leases.ChangeStateAsync(lease, lease.Become(LeaseState.Fenced, time.GetUtcNow(), $"fenced by {fence.Reason}"));
+        foreach (FenceAttempted attempt in fence.Attempts)
+        {
+            await work.Fences.RecordAsync(attempt, position: 0);
+            await work.PublishAsync(attempt, fence.Node.Value);
+        }
+
+        await work.RaiseAsync(CatalogueMessage.NodeFenced, fence.Node, fence.Node.Value, fence.Reason);
+        return true;
+    }
+}

@@ -1,0 +1,80 @@
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Pair;
+
+namespace Quorate.Quorum.Service.Pair;
+
+/// <summary>Keeps asking the peer and reading etcd, each in its own loop, because both hang when the peer is lost.</summary>
+internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, QuorumTiming timing, TimeProvider time)
+{
+    private static readonly TimeSpan ReadIntervalMax = TimeSpan.FromSeconds(1);
+
+    private volatile Heard? _heard;
+    private volatile Read? _read;
+    private volatile bool _hasAsked;
+    private int _changes;
+    private Heard? _countedReport;
+    private Read? _countedRead;
+    private long _countedAt = time.GetTimestamp();
+
+    /// <summary>False until the first request to the peer has ended.</summary>
+    public bool HasAsked => _hasAsked;
+
+    public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(AskAsync(cancellation), ReadAsync(cancellation));
+
+    /// <summary>Call after changing etcd. Readings that began earlier no longer count.</summary>
+    public void NoteChange() => Interlocked.Increment(ref _changes);
+
+    /// <summary>Adds the newest results and the time since the last call. Not thread-safe.</summary>
+    public PairSituation Update(PairSituation before)
+    {
+        (Heard? heard, Read? read, long now) = (_heard, _read, time.GetTimestamp());
+
+        // A pause of this process is not the peer's silence.
+        TimeSpan step = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_countedAt, now).Ticks, timing.HeartbeatInterval.Ticks));
+        bool hasReport = !ReferenceEquals(heard, _countedReport);
+        EtcdReading? fresh = ReferenceEquals(read, _countedRead) ? null : read?.Reading;
+        EtcdReading? reading = read?.Changes == Volatile.Read(ref _changes) ? read.Reading : null;
+        bool isPeerAlive = hasReport || fresh is { Voters.Length: 2 };
+        bool isAwaited = reading is { Keys: { IsStrict: true, IsPaused: false } } && !reading.IsInSync(before.Names.Self);
+        (_countedReport, _countedRead, _countedAt) = (heard, read, now);
+        return before with
+        {
+            Peer = heard?.Report,
+            Etcd = reading,
+            PeerAge = hasReport ? TimeSpan.Zero : before.PeerAge + step,
+            Silence = isPeerAlive ? TimeSpan.Zero : before.Silence + step,
+            SinceFenceFailure = isPeerAlive ? null : before.SinceFenceFailure + step,
+            WithoutQuorum = fresh is not null || before.RecentPeer is null ? TimeSpan.Zero : before.WithoutQuorum + step,
+            OutOfSync = isAwaited ? before.OutOfSync + step : TimeSpan.Zero,
+            IsLeader = reading is null ? before.IsLeader : reading.Keys.Leader == before.Names.Self,
+        };
+    }
+
+    private async Task AskAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            if (await machine.AskPeerAsync(timing.Ttl, cancellation) is { } report)
+            {
+                _heard = new(report);
+            }
+
+            _hasAsked = true;
+            await Task.Delay(timing.TickInterval, time, cancellation);
+        }
+    }
+
+    private async Task ReadAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            int changes = Volatile.Read(ref _changes);
+            _read = new(await etcd.ReadAsync(cancellation), changes);
+            await Task.Delay(timing.HeartbeatInterval < ReadIntervalMax ? timing.HeartbeatInterval : ReadIntervalMax, time, cancellation);
+        }
+    }
+
+    private sealed record Heard(PairReport Report);
+
+    private sealed record Read(EtcdReading? Reading, int Changes);
+}

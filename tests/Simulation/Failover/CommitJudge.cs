@@ -1,0 +1,27 @@
+namespace Quorate.Tests.Simulation.Failover;
+
+/// <summary>Checks that the newest primary has every acknowledged commit.</summary>
+internal sealed class CommitJudge(IDatabaseServers cluster)
+{
+    private readonly HashSet<long> _acknowledged = [];
+
+    public long LastAcknowledgedAt { get; private set; }
+
+    public void Acknowledge(long[] commits)
+    {
+        _acknowledged.UnionWith(commits);
+        LastAcknowledgedAt = commits.Length > 0 ? cluster.World.Now : LastAcknowledgedAt;
+        if (commits.Length > 0 && cluster.Primary?.Log.BinarySearch(commits.Min()) < 0)
+        {
+            cluster.World.Violate($"a former primary acknowledges commit {commits.Min()}, which {cluster.Primary.Name} lacks");
+        }
+    }
+
+    public void RequireAllCommits(PostgresServer server, string occasion)
+    {
+        if (_acknowledged.Except(server.Log).Count() is > 0 and var lost)
+        {
+            cluster.World.Violate($"{server.Name} {occasion} without {lost} acknowledged commits");
+        }
+    }
+}

@@ -1,0 +1,180 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Service.Fencing;
+using Quorate.Quorum.Service.Pair;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Failover;
+
+namespace Quorate.Tests.Simulation.Pair;
+
+/// <summary>A machine of a pair. Its database, its reports and its etcd member have separate links, so that each can fail alone.</summary>
+internal sealed class PairServer : IPairMachine, IFenceAgents
+{
+    private static readonly ImmutableArray<FenceMethod> Methods =
+    [
+        new("power", [new("switch", "fence_test", StaysOff: false, ImmutableSortedDictionary<string, string>.Empty) { CutsPower = true }]),
+    ];
+
+    private readonly PairCluster _cluster;
+    private readonly World _world;
+    private PairState? _state;
+    private EtcdRoute _route;
+    private int _boots;
+
+    public PairServer(PairCluster cluster, Host database, Host reports, Host etcd)
+    {
+        (_cluster, _world, ReportHost, EtcdHost) = (cluster, cluster.World, reports, etcd);
+        Database = new(_world, cluster.Network, database);
+        Member = new(cluster, this);
+        Process = Database.Machine;
+    }
+
+    /// <summary>Raised when this server's agent has found the peer off, before the result arrives.</summary>
+    public event Action? Verified;
+
+    public string Name => Database.Name;
+
+    public Host ReportHost { get; }
+
+    public Host EtcdHost { get; }
+
+    public PostgresServer Database { get; }
+
+    public EtcdMember Member { get; }
+
+    public PatroniProcess? Patroni { get; private set; }
+
+    /// <summary>quorate-pair.</summary>
+    public Life Process { get; private set; }
+
+    public PairLoop? Loop { get; private set; }
+
+    public PairServer Peer => _cluster.Machines.Single(other => other != this);
+
+    public bool IsRunning => _boots > 0 && Database.IsRunning;
+
+    public bool ReachesDevice { get; set; } = true;
+
+    public PeerConfirmation Confirmation { get; set; }
+
+    public bool WasArmed { get; set; }
+
+    public bool HasSpace => true;
+
+    public PeerFencing Fencing => PeerFencing.Of(Methods, Methods, isPeerFirst: Peer == _cluster.Machines[0], TimeSpan.Zero);
+
+    /// <summary>Each boot is one incarnation.</summary>
+    public Incarnation? PeerIncarnation => new($"{Peer._boots}");
+
+    public void Boot()
+    {
+        if (IsRunning)
+        {
+            return;
+        }
+
+        _world.Tell($"{Name} boots");
+        _boots++;
+        WasArmed &= _world.Breaks(Mutation.ArmedAcrossBoot);
+        Database.Boot();
+        Member.Boot();
+        Patroni = new(_cluster, Database);
+        Patroni.Start();
+        StartProcess();
+    }
+
+    public void PowerOff(string reason)
+    {
+        _world.Tell($"{Name}: power off ({reason})");
+        _world.Kill(Database.Machine);
+    }
+
+    public void StartProcess()
+    {
+        Life process = Process = _world.NewProcess($"pair {Name}", ReportHost, Database.Machine);
+        (_route, Loop) = (EtcdRoute.Closed, null);
+        _world.Begin(process, () =>
+        {
+            PairState state = _state ?? (Member.Group is null ? PairState.OfNewcomer : PairState.OfMember);
+            SimulatedTime time = new(_world, process, () => SimulatedCluster.Epoch);
+            Loop = new(new(new(Name, Peer.Name), DatabaseCluster.Timing, state), this, Member, this, time);
+            return Loop.RunAsync(default);
+        });
+    }
+
+    /// <summary>The cluster that serves this server's Patroni now.</summary>
+    public EtcdGroup? FindRoutedGroup() => Routed switch
+    {
+        EtcdRoute.Local => Member.Serving,
+        EtcdRoute.Peer when Peer.Routed == EtcdRoute.Local && _cluster.Network.Connects(EtcdHost, Peer.EtcdHost) => Peer.Member.Serving,
+        _ => null,
+    };
+
+    public void Save(PairState state) => _state = state;
+
+    public void Record(PairFence fence)
+    {
+        if (Peer.IsRunning && fence.Incarnation == PeerIncarnation)
+        {
+            _world.Violate($"two owners: {Name} releases the services of {Peer.Name}, which still runs them");
+        }
+    }
+
+    public PeerConfirmation TakeConfirmation()
+    {
+        (PeerConfirmation given, Confirmation) = (Confirmation, PeerConfirmation.None);
+        return given;
+    }
+
+    public void Route(EtcdRoute route) => _route = route;
+
+    public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation)
+    {
+        TaskCompletionSource<PairReport?> response = new();
+        (Life process, PairLoop? asked) = (Process, Peer.Loop);
+        World.Event timer = _world.After((long)timeout.TotalMilliseconds, process, () => response.TrySetResult(null));
+        _cluster.Network.Post(ReportHost, Peer.Process, 900, () =>
+        {
+            PairReport? report = asked?.Report;
+            _cluster.Network.Post(Peer.ReportHost, process, 900, () =>
+            {
+                timer.Cancel();
+                response.TrySetResult(report);
+            });
+        });
+        return response.Task;
+    }
+
+    public void Log(string text) => _world.Tell($"{Process}: {text}");
+
+    public Task<ImmutableArray<FenceMethod>> MethodsOfAsync(ClusterNode node, CancellationToken cancellation) => Task.FromResult(Methods);
+
+    public TimeSpan LimitOf(FenceDevice device, FenceAction action) => TimeSpan.FromMinutes(1);
+
+    public async Task<(FenceOutcome Outcome, string Detail)> RunAsync(
+        NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
+    {
+        Life process = Process;
+        await _world.Delay(_world.Chance.Between(50, 700), process);
+        FenceOutcome outcome = action == FenceAction.Status && _world.Breaks(Mutation.AloneBeforeStatus) ? FenceOutcome.IsOff
+            : !ReachesDevice || cancellation.IsCancellationRequested ? FenceOutcome.Failed
+            : action != FenceAction.Status ? FenceOutcome.Done
+            : Peer.IsRunning ? FenceOutcome.IsOn : FenceOutcome.IsOff;
+        Action? effect = (action, outcome) switch
+        {
+            (FenceAction.Off, FenceOutcome.Done) => () => Peer.PowerOff("fenced"),
+            (FenceAction.On, FenceOutcome.Done) => Peer.Boot,
+            (_, FenceOutcome.IsOff) => Verified,
+            _ => null,
+        };
+        effect?.Invoke();
+        await _world.Delay(_world.Chance.Between(1, 100), process);
+        return (outcome, "");
+    }
+
+    private EtcdRoute Routed => Process is { IsDead: false, IsPaused: false } ? _route : EtcdRoute.Closed;
+}

@@ -106,6 +106,9 @@ internal static class PairRules
             { Peer: { Phase: PairPhase.Resigned } resigned } when resigned.Term == state.Term && state.HasAllCommits
                 && (state.Phase == PairPhase.Member || !resigned.HasAllCommits || now.Names.IsFirst) =>
                 (PairAction.Found, $"{peer} has resigned"),
+            { RecentPeer: { Phase: PairPhase.Resigned } earlier, State: { Phase: PairPhase.Member, HasAllCommits: true } }
+                when earlier.Term < state.Term && now.WithoutQuorum >= now.RepairWait =>
+                (PairAction.Found, $"etcd has failed, and {peer} has not joined it"),
             { AwaitsPeer: false } => null,
             { Confirmation: PeerConfirmation.StartAlone } or { Confirmation: PeerConfirmation.PoweredOff, IsArmed: true } =>
                 (PairAction.Found, $"an operator confirmed that {peer} is off"),
@@ -121,6 +124,12 @@ internal static class PairRules
         if (now.State.Phase != PairPhase.Resigned && IsOutdated(now))
         {
             return (PairAction.Resign, $"{now.Names.Peer} has continued alone");
+        }
+
+        if (now.State is { Phase: PairPhase.Member, HasAllCommits: false }
+            && now.RecentPeer is { Phase: PairPhase.Resigned, HasAllCommits: true } resigned && resigned.Term == now.State.Term)
+        {
+            return (PairAction.Resign, $"{now.Names.Peer} has resigned, and only it is known to have all commits");
         }
 
         if (now.State.Phase is PairPhase.Resigned or PairPhase.Founding

@@ -11,13 +11,13 @@ using Quorate.Quorum.Service.Pair;
 namespace Quorate.Cli.Pair;
 
 /// <summary>Controls this server's etcd member through its unit and its JSON API.</summary>
-internal sealed class PairEtcd(PairNames names, TimeSpan timeout) : IPairEtcd, IDisposable
+internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairEtcd, IDisposable
 {
     private const string Prefix = "/service/quorate/";
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartPoll = TimeSpan.FromMilliseconds(20);
 
-    private readonly HttpClient _client = EngineApi.CreateClient(timeout);
+    private readonly HttpClient _client = EngineApi.CreateClient(StartTimeMax);
 
     private static EngineUnit Unit => EngineUnit.Etcd;
 
@@ -123,7 +123,18 @@ internal sealed class PairEtcd(PairNames names, TimeSpan timeout) : IPairEtcd, I
     private async Task<JsonNode[]> MembersAsync(CancellationToken cancellation) =>
         EngineApi.Items((await CallAsync("cluster/member/list", [], cancellation))["members"]);
 
-    private async Task<JsonNode> CallAsync(string method, JsonObject body, CancellationToken cancellation) =>
-        JsonNode.Parse(await EngineApi.RequestAsync(
-            _client, HttpMethod.Post, $"https://127.0.0.1:{Ports.Etcd}/v3/{method}", body, cancellation)) ?? new JsonObject();
+    private async Task<JsonNode> CallAsync(string method, JsonObject body, CancellationToken cancellation)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout());
+        try
+        {
+            return JsonNode.Parse(await EngineApi.RequestAsync(
+                _client, HttpMethod.Post, $"https://127.0.0.1:{Ports.Etcd}/v3/{method}", body, limit.Token)) ?? new JsonObject();
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            throw new SetupException("etcd did not respond in time");
+        }
+    }
 }

@@ -6,6 +6,7 @@ using Quorate.Cli.Repair;
 using Quorate.Cli.Setup;
 using Quorate.Contracts;
 using Quorate.Hosting.Files;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service.Pair;
 
@@ -60,6 +61,8 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     }
 
     public PeerFencing Fencing => facts.Fencing;
+
+    public QuorumTiming Timing => facts.Timing;
 
     public Incarnation? PeerIncarnation => facts.Incarnation;
 

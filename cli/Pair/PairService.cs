@@ -4,7 +4,6 @@ using Quorate.Cli.Fence;
 using Quorate.Cli.Repair;
 using Quorate.Cli.Setup;
 using Quorate.Hosting.Settings;
-using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Pair;
@@ -35,15 +34,14 @@ internal static class PairService
         }
 
         PairNames names = new(node, cluster.Servers.Single(server => server != node));
-        QuorumTiming timing = QuorumTiming.For(MachineFiles.Lease(MachineStore.ReadOrEmpty));
         FenceAgents agents = new(AgentSettings());
-        using PairEtcd etcd = new(names, timing.Ttl);
         using Forwarder route = new(Ports.EtcdRoute, holds: true);
         await using PeerFacts facts = new(cluster, names, agents);
+        using PairEtcd etcd = new(names, () => facts.Timing.Ttl);
         await using PeerChannel channel = new(names.Peer);
         await using BrokerGate gate = new(names);
         route.Use(null);
-        PairSituation first = new(names, timing, PairMachine.ReadState()) { HasWitness = cluster.Witness is not null };
+        PairSituation first = new(names, facts.Timing, PairMachine.ReadState()) { HasWitness = cluster.Witness is not null };
         PairLoop loop = new(first, new PairMachine(names, facts, channel, route), etcd, agents, TimeProvider.System);
         StatusFile status = new();
 

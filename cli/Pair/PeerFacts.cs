@@ -7,6 +7,7 @@ using Quorate.Contracts;
 using Quorate.Hosting.Files;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service.Fencing;
 
@@ -35,6 +36,9 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
     private string _digest = "";
     private volatile PeerFencing _fencing = PeerFencing.None;
     private volatile string? _incarnation;
+    private volatile QuorumTiming _timing = QuorumTiming.For(MachineFiles.Lease(MachineStore.ReadOrEmpty));
+
+    public QuorumTiming Timing => _timing;
 
     public PeerFencing Fencing => _fencing;
 
@@ -76,6 +80,8 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
     private async Task ClassifyAsync(string text, CancellationToken cancellation)
     {
         _sinceClassified.Restart();
+        _timing = QuorumTiming.For(
+            MachineFiles.Lease(path => path == MachineStore.ClusterConf && text.Length > 0 ? text : MachineStore.ReadOrEmpty(path)));
         _fencing = text.Length > 0 && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } active
             && active.FindNode(new(names.Peer)) is { } peer && active.FindNode(new(names.Self)) is { } self
                 ? PeerFencing.Of(

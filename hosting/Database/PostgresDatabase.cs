@@ -173,12 +173,12 @@ public sealed class PostgresDatabase : IDatabase
     }
 
     /// <summary>Describes a current setting that can lose committed transactions; null when there is none.</summary>
-    internal async Task<string?> FindUnsafeSettingAsync(CancellationToken cancellationToken)
+    internal async Task<string?> FindUnsafeSettingAsync(CancellationToken cancellationToken, bool mayCommitAlone = false)
     {
         await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
         PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(PostgresSettings.Query);
         bool hasStandbys = _primary.Hosts.Count > 1 || await Standbys.CountAsync(connection, cancellationToken) > 0;
-        return server.DurabilityProblem ?? server.ReplicationProblem(hasStandbys);
+        return server.DurabilityProblem ?? server.ReplicationProblem(hasStandbys && !mayCommitAlone);
     }
 
     /// <summary>In transaction mode a pooler gives the second client the session of the first, which the pool then refuses.</summary>

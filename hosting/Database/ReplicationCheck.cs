@@ -1,12 +1,14 @@
 using System.Data.Common;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 
 namespace Quorate.Hosting.Database;
 
 /// <summary>Reports PostgreSQL settings that can lose commits. Refusing such replication settings would stop healthy services.</summary>
-internal sealed class ReplicationCheck(IDatabase database, ILogger<ReplicationCheck> logger) : BackgroundService, IDegradation
+internal sealed class ReplicationCheck(IDatabase database, QuorateOptions options, ILogger<ReplicationCheck> logger)
+    : BackgroundService, IDegradation
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
@@ -25,7 +27,8 @@ internal sealed class ReplicationCheck(IDatabase database, ILogger<ReplicationCh
         {
             try
             {
-                string? problem = await postgres.FindUnsafeSettingAsync(stoppingToken);
+                // In a pair, a primary without a standby commits alone on purpose, and the status reports the single copy.
+                string? problem = await postgres.FindUnsafeSettingAsync(stoppingToken, options.BusNodesAreStandbys || options.IsWitness);
                 if (problem is not null && problem != _problem)
                 {
                     logger.UnsafeDatabaseSetting(problem);

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service.Fencing;
@@ -65,6 +66,8 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool HasSpace => true;
 
+    public QuorumTiming Timing => DatabaseCluster.Timing;
+
     public PeerFencing Fencing => PeerFencing.Of(Methods, Methods, isPeerFirst: Peer == _cluster.Machines[0], TimeSpan.Zero);
 
     /// <summary>Each boot is one incarnation.</summary>
@@ -101,7 +104,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         {
             PairState state = _state ?? (Member.Group is null ? PairState.OfNewcomer : PairState.OfMember);
             SimulatedTime time = new(_world, process, () => SimulatedCluster.Epoch);
-            Loop = new(new(new(Name, Peer.Name), DatabaseCluster.Timing, state), this, Member, this, time);
+            Loop = new(new(new(Name, Peer.Name), Timing, state), this, Member, this, time);
             return Loop.RunAsync(default);
         });
     }

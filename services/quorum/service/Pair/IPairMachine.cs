@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Quorum.Service.Pair;
@@ -12,6 +13,9 @@ internal interface IPairMachine
     bool HasSpace { get; }
 
     PeerFencing Fencing { get; }
+
+    /// <summary>Follows the configuration, which a joining server gets only after the loop has started.</summary>
+    QuorumTiming Timing { get; }
 
     /// <summary>The incarnation of the peer's node when the database was last read.</summary>
     Incarnation? PeerIncarnation { get; }

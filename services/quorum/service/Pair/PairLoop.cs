@@ -20,7 +20,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     /// <summary>A server whose loop hangs for this long stops reporting, so that its peer can take over.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
 
-    private readonly PairSensors _sensors = new(machine, etcd, first.Timing, time);
+    private readonly PairSensors _sensors = new(machine, etcd, time);
     private volatile PairSituation _now = first;
     private volatile string? _fenceFailure;
     private volatile bool _isLeaving;
@@ -76,6 +76,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         {
             WasArmed = machine.WasArmed,
             HasSpace = machine.HasSpace,
+            Timing = machine.Timing,
             FenceDelay = machine.Fencing.Delay,
             Confirmation = machine.TakeConfirmation(),
             IsLeaving = _isLeaving,

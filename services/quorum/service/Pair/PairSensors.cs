@@ -1,10 +1,9 @@
-using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Quorum.Service.Pair;
 
 /// <summary>Keeps asking the peer and reading etcd, each in its own loop, because both hang when the peer is lost.</summary>
-internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, QuorumTiming timing, TimeProvider time)
+internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProvider time)
 {
     private static readonly TimeSpan ReadIntervalMax = TimeSpan.FromSeconds(1);
 
@@ -30,7 +29,7 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, QuorumTi
         (Heard? heard, Read? read, long now) = (_heard, _read, time.GetTimestamp());
 
         // A pause of this process is not the peer's silence.
-        TimeSpan step = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_countedAt, now).Ticks, timing.HeartbeatInterval.Ticks));
+        TimeSpan step = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(_countedAt, now).Ticks, before.Timing.HeartbeatInterval.Ticks));
         bool hasReport = !ReferenceEquals(heard, _countedReport);
         EtcdReading? fresh = ReferenceEquals(read, _countedRead) ? null : read?.Reading;
         EtcdReading? reading = read?.Changes == Volatile.Read(ref _changes) ? read.Reading : null;
@@ -54,13 +53,13 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, QuorumTi
     {
         while (true)
         {
-            if (await machine.AskPeerAsync(timing.Ttl, cancellation) is { } report)
+            if (await machine.AskPeerAsync(machine.Timing.Ttl, cancellation) is { } report)
             {
                 _heard = new(report);
             }
 
             _hasAsked = true;
-            await Task.Delay(timing.TickInterval, time, cancellation);
+            await Task.Delay(machine.Timing.TickInterval, time, cancellation);
         }
     }
 
@@ -70,7 +69,8 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, QuorumTi
         {
             int changes = Volatile.Read(ref _changes);
             _read = new(await etcd.ReadAsync(cancellation), changes);
-            await Task.Delay(timing.HeartbeatInterval < ReadIntervalMax ? timing.HeartbeatInterval : ReadIntervalMax, time, cancellation);
+            TimeSpan interval = machine.Timing.HeartbeatInterval;
+            await Task.Delay(interval < ReadIntervalMax ? interval : ReadIntervalMax, time, cancellation);
         }
     }
 

@@ -1149,6 +1149,11 @@ components:
                 severity: severity in words
                 text: <cluster name="alpha" config_version="42">...</cluster>
                 remedy: remedy in words
+            isPair: true
+            witness:
+              name: name in words
+              state: state in words
+              detail: detail in words
             databaseHosts:
             - 'n1: it runs there already'
             streamingStandbys: 3
@@ -2669,6 +2674,31 @@ components:
                 - problems
                 description: A machine that runs the control plane of a cluster that quorate init created.
               description: The servers of a cluster that quorate init created; omitted in other layouts.
+            isPair:
+              type:
+              - boolean
+              - "null"
+              description: True for two servers, either of which can run the control plane alone; omitted in other layouts.
+            witness:
+              type:
+              - object
+              - "null"
+              properties:
+                name:
+                  type: string
+                  description: The replica's name, the broker's host and port, or the database engine.
+                state:
+                  type: string
+                  description: up, degraded, unreachable or unknown.
+                detail:
+                  type:
+                  - string
+                  - "null"
+                  description: An explanation for people; may be null.
+              required:
+              - name
+              - state
+              description: The machine that breaks ties between the servers of a pair; omitted if there is none.
             databaseHosts:
               type:
               - array

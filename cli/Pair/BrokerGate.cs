@@ -41,9 +41,9 @@ internal sealed class BrokerGate(PairNames names) : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        _port.Dispose();
-        return _probe.DisposeAsync();
+        await _port.DisposeAsync();
+        await _probe.DisposeAsync();
     }
 }

@@ -6,7 +6,7 @@ namespace Quorate.Cli.Pair;
 /// <summary>Passes TCP connections on to a target that can change. TLS is between the client and the target.</summary>
 /// <param name="port">Listened to on all addresses.</param>
 /// <param name="holds">Without a target, connections wait for one. Otherwise they are refused.</param>
-internal sealed class Forwarder(int port, bool holds) : IDisposable
+internal sealed class Forwarder(int port, bool holds) : IAsyncDisposable
 {
     private const int ConnectionsMax = 1000;
     private const int BufferBytes = 16 * 1024;
@@ -16,7 +16,7 @@ internal sealed class Forwarder(int port, bool holds) : IDisposable
 
     private volatile Period _period = new(null);
     private TcpListener? _listener;
-    private int _connections;
+    private Task _accepting = Task.CompletedTask;
 
     public bool IsOpen => _period.Target is not null;
 
@@ -37,14 +37,14 @@ internal sealed class Forwarder(int port, bool holds) : IDisposable
             ended.End.Cancel();
         }
 
-        // It ends with the listener, and handles its own failures.
-        _ = opened is null ? null : AcceptAsync(opened);
+        _accepting = opened is null ? _accepting : Task.WhenAll(_accepting, AcceptAsync(opened));
     }
 
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
         _listener?.Dispose();
-        _period.End.Cancel();
+        await _period.End.CancelAsync();
+        await _accepting;
     }
 
     private static async Task CopyAsync(Socket from, Socket to, CancellationToken cancellation)
@@ -63,11 +63,13 @@ internal sealed class Forwarder(int port, bool holds) : IDisposable
 
     private async Task AcceptAsync(TcpListener listener)
     {
-        while (true)
+        for (List<Task> open = []; ;)
         {
             try
             {
-                _ = ForwardAsync(await listener.AcceptSocketAsync());
+                Socket client = await listener.AcceptSocketAsync();
+                open.RemoveAll(forwarding => forwarding.IsCompleted);
+                open.Add(ForwardAsync(client, hasRoom: open.Count < ConnectionsMax));
             }
             catch (SocketException failure) when (failure.SocketErrorCode != SocketError.OperationAborted)
             {
@@ -75,16 +77,17 @@ internal sealed class Forwarder(int port, bool holds) : IDisposable
             }
             catch (Exception closed) when (closed is SocketException or ObjectDisposedException or InvalidOperationException)
             {
+                await Task.WhenAll(open).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 return;
             }
         }
     }
 
-    private async Task ForwardAsync(Socket client)
+    private async Task ForwardAsync(Socket client, bool hasRoom)
     {
         try
         {
-            if (Interlocked.Increment(ref _connections) <= ConnectionsMax && await AwaitTargetAsync() is { Target: { } target } period)
+            if (hasRoom && await AwaitTargetAsync() is { Target: { } target } period)
             {
                 using Socket server = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
                 client.NoDelay = true;
@@ -99,7 +102,6 @@ internal sealed class Forwarder(int port, bool holds) : IDisposable
         }
         finally
         {
-            Interlocked.Decrement(ref _connections);
             client.Dispose();
         }
     }

@@ -61,7 +61,14 @@ internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairE
     {
         foreach (JsonNode learner in (await MembersAsync(cancellation)).Where(EtcdCluster.IsLearner))
         {
-            await CallAsync("cluster/member/promote", new() { ["ID"] = (string?)learner["ID"] }, cancellation);
+            try
+            {
+                await CallAsync("cluster/member/promote", new() { ["ID"] = (string?)learner["ID"] }, cancellation);
+            }
+            catch (IOException refusal) when (refusal.Message.Contains("in sync with leader", StringComparison.Ordinal))
+            {
+                // The learner is still catching up. The loop asks again after its next reading.
+            }
         }
     }
 

@@ -35,7 +35,7 @@ internal static class PairService
 
         PairNames names = new(node, cluster.Servers.Single(server => server != node));
         FenceAgents agents = new(AgentSettings());
-        using Forwarder route = new(Ports.EtcdRoute, holds: true);
+        await using Forwarder route = new(Ports.EtcdRoute, holds: true);
         await using PeerFacts facts = new(cluster, names, agents);
         using PairEtcd etcd = new(names, () => facts.Timing.Ttl);
         await using PeerChannel channel = new(names.Peer);

@@ -57,7 +57,8 @@ internal static class CommandForms
             "config history", "config rollback", "service set", "service remove", "resource add", "resource set", "resource remove",
             "domain add", "domain set", "domain remove"),
 
-        .. Shell(OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "broker users"),
+        .. Shell(OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair"),
+        .. Shell(OnServer, "broker users"),
         .. Shell(OnMachine, "init", "join", "node refresh", "health"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo"),
     ];

@@ -22,8 +22,13 @@ internal sealed class LayoutChange(string node, SetupSteps steps, CancellationTo
     {
         foreach (string server in servers)
         {
-            await steps.RunAsync($"adapt the engines on {server} to the new layout", () => server == node
-                ? new ServerLayout(node, cancellation).ApplyAsync() : _peers.SendAsync(server, SetupRequest.ApplyLayout));
+            // The server's hourly refresh may be making the same change.
+            await steps.RunAsync($"adapt the engines on {server} to the new layout", () => Retry.UntilAsync(server, async () =>
+            {
+                await (server == node
+                    ? new ServerLayout(node, cancellation).ApplyAsync() : _peers.SendAsync(server, SetupRequest.ApplyLayout));
+                return true;
+            }, cancellation));
         }
     }
 

@@ -18,16 +18,19 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public const string StateDirectory = "/var/lib/quorate-pair";
     public const string FenceFile = $"{PairStatus.Directory}/fenced.json";
 
+    /// <summary>Exists while <see cref="PairSituation.OutlivesPeer"/> holds.</summary>
+    public const string PermitFile = $"{PairStatus.Directory}/may-fence";
+
     private const string StateFile = $"{StateDirectory}/state.json";
     private const string ArmedFile = $"{PairStatus.Directory}/armed";
 
     /// <summary>etcd allocates two files of 64 MB for its log.</summary>
     private const long BytesMin = 200 * MachineChecks.Megabyte;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private static readonly TimeSpan SpaceInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DiskInterval = TimeSpan.FromSeconds(1);
 
-    private Stopwatch? _sinceSpace;
-    private bool _hasSpace;
+    private Stopwatch? _sinceDisk;
+    private (bool HasSpace, bool HasDatabase) _disk;
 
     public bool WasArmed
     {
@@ -47,18 +50,9 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
         }
     } = File.Exists(ArmedFile);
 
-    public bool HasSpace
-    {
-        get
-        {
-            if (!(_sinceSpace?.Elapsed < SpaceInterval))
-            {
-                (_hasSpace, _sinceSpace) = (MachineChecks.FreeBytes(EngineUnit.Etcd) > BytesMin, Stopwatch.StartNew());
-            }
+    public bool HasSpace => ReadDisk().HasSpace;
 
-            return _hasSpace;
-        }
-    }
+    public bool HasDatabase => ReadDisk().HasDatabase;
 
     public PeerFencing Fencing => facts.Fencing;
 
@@ -109,4 +103,26 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
 
     public void Log(string text) => RepairLog.Write(RepairLog.Warning, text);
+
+    private (bool HasSpace, bool HasDatabase) ReadDisk()
+    {
+        if (!(_sinceDisk?.Elapsed < DiskInterval))
+        {
+            _sinceDisk = Stopwatch.StartNew();
+            try
+            {
+                _disk.HasDatabase = DatabasePrograms.DataVersion() is not null;
+
+                // Fails on a file system that has become read-only.
+                Directory.SetLastWriteTimeUtc(StateDirectory, DateTime.UtcNow);
+                _disk.HasSpace = MachineChecks.FreeBytes(EngineUnit.Etcd) > BytesMin;
+            }
+            catch (Exception failure) when (SetupException.IsExpected(failure))
+            {
+                _disk.HasSpace = false;
+            }
+        }
+
+        return _disk;
+    }
 }

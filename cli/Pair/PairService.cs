@@ -60,6 +60,7 @@ internal static class PairService
         await stop.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         File.Delete(PairStatus.Path);
+        Permit(false);
         await (stopping.IsCancellationRequested ? Task.CompletedTask : ended);
     }
 
@@ -96,6 +97,8 @@ internal static class PairService
         {
             IsArmed = now.IsArmed,
             IsAlone = now.Etcd?.IsOnly(now.Names.Self) == true,
+            IsPeerInSync = now.Etcd?.IsInSync(now.Names.Peer) == true,
+            OutlivesPeer = now.OutlivesPeer,
             IsBrokerActive = gate.IsActive,
             PeerBrokerWorks = now.RecentPeer is { BrokerWorks: true },
             AwaitsPeer = now.AwaitsPeer,
@@ -103,6 +106,9 @@ internal static class PairService
         gate.Review(now);
         return Task.CompletedTask;
     }
+
+    private static void Permit(bool mayFence) =>
+        (mayFence ? path => File.WriteAllBytes(path, []) : (Action<string>)File.Delete)(PairMachine.PermitFile);
 
     /// <summary>Writes the status when a flag changes, and regularly to show that the service runs.</summary>
     private sealed class StatusFile
@@ -117,6 +123,7 @@ internal static class PairService
                 PairStatus.Problem[] problems =
                     [.. loop.Problems.Select(problem => new PairStatus.Problem(problem.Kind, problem.Text, problem.Remedy))];
                 PairMachine.Publish(PairStatus.Path, (flags with { Problems = problems }).ToJson());
+                Permit(flags.OutlivesPeer);
                 _written = flags;
                 _sinceWritten.Restart();
             }

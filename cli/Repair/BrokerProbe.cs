@@ -138,6 +138,12 @@ internal sealed class BrokerProbe(string server) : IAsyncDisposable
         IChannel channel = await connection.CreateChannelAsync(new(true, publisherConfirmationTrackingEnabled: true), cancellation);
         await channel.QueueDeclareAsync(
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
+        if (MachineStore.Cluster().IsPair)
+        {
+            // The processes of a pair also use classic queues, whose storage can be damaged on its own.
+            await channel.QueueDeclareAsync($"{Queue}.{Guid.NewGuid():N}", cancellationToken: cancellation);
+        }
+
         return _channel = channel;
     }
 

@@ -27,8 +27,8 @@ internal sealed class LayoutWatch(string node, CancellationToken cancellation)
                     + "quorate join --server TOKEN");
 
     public IEnumerable<ServerProblem> Problems(ClusterRecord cluster) =>
-        cluster.IsPair ? [.. OfPair(), .. _witness is { } witness ? [witness] : Array.Empty<ServerProblem>()]
-        : OfLayout(cluster) is { } problem ? [problem] : [];
+        cluster.IsPair ? [.. OfPair(), .. OfDaemons(), .. _witness is { } witness ? [witness] : Array.Empty<ServerProblem>()]
+        : OfLayout(cluster) is { } problem ? [problem] : OfDaemons();
 
     public async Task CheckAsync()
     {
@@ -36,6 +36,12 @@ internal sealed class LayoutWatch(string node, CancellationToken cancellation)
         await (cluster.IsPair ? RestartHungServiceAsync() : Task.CompletedTask);
         _witness = cluster.Witness is { } witness ? await CheckWitnessAsync(witness) : null;
     }
+
+    private ServerProblem[] OfDaemons() => !File.Exists(Daemons.OutdatedFile) ? [] :
+    [
+        new(PairProblem.Takeover, ServerProblem.Down, $"Quorate on {node} still has the settings of the previous layout",
+            $"Unless the layout is being changed, run on {node}: quorate node refresh --restart"),
+    ];
 
     private IEnumerable<ServerProblem> OfPair() =>
         PairStatus.Read()?.Problems.Select(problem => new ServerProblem(

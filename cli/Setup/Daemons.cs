@@ -6,6 +6,9 @@ namespace Quorate.Cli.Setup;
 /// <summary>Starts and restarts Quorate's own units on this machine.</summary>
 internal static class Daemons
 {
+    /// <summary>Exists from a change of the layout until the daemons or the machine have restarted.</summary>
+    public const string OutdatedFile = "/run/quorate-layout.changed";
+
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
     private static readonly (string Unit, int Port)[] Replicas =
@@ -52,6 +55,7 @@ internal static class Daemons
         }
 
         await SystemProgram.RunAsync(["systemctl", "try-restart", "quorate-rmtab"], cancellation);
+        File.Delete(OutdatedFile);
         await SystemProgram.RunAsync(["systemctl", "start", "quorate-node"], cancellation);
         using RunningCluster running = new(cancellation);
         await running.AwaitOnlineAsync(node);

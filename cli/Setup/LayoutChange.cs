@@ -35,6 +35,8 @@ internal sealed class LayoutChange(string node, SetupSteps steps, CancellationTo
     /// <summary>Processes read the layout at their start.</summary>
     public async Task RestartAsync(IEnumerable<string> servers)
     {
+        ClusterRecord cluster = MachineStore.Cluster();
+        await (cluster.IsPairWithoutWitness && cluster.IsServer(node) ? AwaitArmedAsync() : Task.CompletedTask);
         foreach (string server in servers)
         {
             await steps.RunAsync($"restart Quorate on {server}, which relocates its services", () => server == node
@@ -44,7 +46,7 @@ internal sealed class LayoutChange(string node, SetupSteps steps, CancellationTo
 
     /// <summary>Waits until this server could take over from its peer.</summary>
     public Task AwaitArmedAsync() => steps.RunAsync("wait until both servers have all data", () => Retry.UntilAsync(
-        "quorate-pair", () => Task.FromResult(PairStatus.Read() is { IsArmed: true }), cancellation));
+        "quorate-pair", () => Task.FromResult(PairStatus.Read() is { IsArmed: true, IsPeerInSync: true }), cancellation));
 
     /// <summary><c>quorate node pair</c>.</summary>
     public async Task PairAsync()

@@ -65,6 +65,7 @@ internal static class MachineFiles
             $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}", $"Quorate__TokenFile={SecretsDirectory}/quorum-token",
             .. When(cluster.RunsEtcd(node), $"Quorate__EtcdUrls=https://{node}:{Ports.Etcd}"),
             .. When(cluster.IsPairWithoutWitness, $"Quorate__PairFenceFile={PairMachine.FenceFile}"),
+            .. When(cluster.IsPair && cluster.IsServer(node), $"Quorate__FencePermitFile={PairMachine.PermitFile}"),
             .. When(cluster.Witness == node, ["Quorate__IsWitness=true", "Quorate__BusFile=", .. SmallRuntime]),
         ]),
     ];

@@ -148,7 +148,8 @@ internal sealed class MachineSetup(string node, MachineRole role, SetupSteps ste
     {
         using RunningCluster running = new(cancellation);
         ClusterRecord cluster = MachineStore.Cluster();
-        await (role.IsPair && Member.Sponsor is not null && cluster.Witness is null ? Layout.AwaitArmedAsync() : Task.CompletedTask);
+        bool hasJoinedPair = role.IsPair && Member.Sponsor is not null && cluster.Witness is null;
+        await (hasJoinedPair && !Member.ChangedLayout ? Layout.AwaitArmedAsync() : Task.CompletedTask);
         if (Member.ChangedLayout)
         {
             // This node is first, because it would lose its lease while the only replica that it knows restarts.

@@ -117,7 +117,7 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
             IsSelf && !isServer && responders.Length == 0 ? "no server responds; if the cluster no longer exists, add --force" : null,
             isServer && silent.Length > 0 ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
             isNeeded && cluster.IsPair ? $"the pair cannot continue without {node} now; see quorate status" : null,
-            cluster.IsPairWithoutWitness && IsSelf && PairStatus.Read() is { IsAlone: true } && servers.Length > 1
+            IsSelf && servers.Length > 1 && PairStatus.Read() is { IsAlone: true } or { IsPeerInSync: false }
                 ? $"only {node} has all data; wait until the other server has rejoined" : null,
             cluster.Witness == _machine.Node && !IsSelf ? "this machine is the witness; run the command on a server" : null,
             isNeeded && !cluster.IsPair

@@ -36,6 +36,7 @@ internal sealed class ServerLayout(string node, CancellationToken cancellation)
             await (before is null ? RestartDatabaseAsync(cluster) : Task.CompletedTask);
         }
 
+        await (cluster.JoinedServers().Length > 1 ? File.WriteAllBytesAsync(Daemons.OutdatedFile, [], cancellation) : Task.CompletedTask);
         MachineStore.Save(MachineStore.State() with { Layout = Of(cluster) });
     }
 

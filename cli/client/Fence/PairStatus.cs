@@ -24,6 +24,11 @@ internal sealed record PairStatus(string Peer)
     /// <summary>This server is the only member of etcd.</summary>
     public bool IsAlone { get; init; }
 
+    /// <summary>The peer is the primary or its synchronous standby.</summary>
+    public bool IsPeerInSync { get; init; }
+
+    public bool OutlivesPeer { get; init; }
+
     public bool IsBrokerActive { get; init; }
 
     public bool PeerBrokerWorks { get; init; }

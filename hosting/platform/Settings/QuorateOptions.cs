@@ -102,6 +102,9 @@ public sealed class QuorateOptions
     /// <summary>Quorum: the file in which quorate-pair records a fence. If set, all nodes keep their services without a lease.</summary>
     public string PairFenceFile { get; set; } = "";
 
+    /// <summary>Quorum: if set, the replica begins to fence only while this file exists, and never fences its own node.</summary>
+    public string FencePermitFile { get; set; } = "";
+
     /// <summary>Quorum: the replica uses no bus and runs no fence agent. It only renews and extends leases, and observes.</summary>
     public bool IsWitness { get; set; }
 

@@ -66,6 +66,8 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool HasSpace => true;
 
+    public bool HasDatabase => true;
+
     public QuorumTiming Timing => DatabaseCluster.Timing;
 
     public PeerFencing Fencing => PeerFencing.Of(Methods, Methods, isPeerFirst: Peer == _cluster.Machines[0], TimeSpan.Zero);

@@ -68,6 +68,43 @@ public sealed class When_two_servers_are_a_pair
     }
 
     [Theory]
+    [InlineData("a b", "b", "a", true, false, true)]
+    [InlineData("a", "a", "", false, false, true)]
+    [InlineData("a b", "b", "", true, false, false)]
+    [InlineData("a b", "b", "a", false, false, false)]
+    [InlineData("a b w", "b", "a", false, true, true)]
+    [InlineData("a b w", "b", "", false, true, false)]
+    public void A_replica_fences_the_peer_only_if_the_database_would_continue(
+        string voters, string leader, string standby, bool wasArmed, bool hasWitness, bool mayFence) => Assert.Equal(
+        mayFence, (Silent with { Etcd = Reading(voters, leader, standby), WasArmed = wasArmed, HasWitness = hasWitness }).OutlivesPeer);
+
+    [Fact]
+    public void With_a_witness_a_stale_server_starts_only_if_the_operator_accepts_the_loss()
+    {
+        PairSituation stale = Silent with { HasWitness = true, Etcd = Reading("a b w", "b", "") };
+        PairSituation forced = stale with { Confirmation = PeerConfirmation.StartAlone };
+
+        Assert.Contains("quorate fence ack b --start-alone", PairProblem.Of(stale, null).Single().Remedy, StringComparison.Ordinal);
+        Assert.Equal(PairAction.None, ActionOf(stale with { Confirmation = PeerConfirmation.PoweredOff }));
+        Assert.Equal(PairAction.Claim, ActionOf(forced));
+        Assert.Equal(PairAction.None, ActionOf(forced with { Etcd = Reading("a b w", "b", "a") }));
+        Assert.Equal(PairAction.None, ActionOf(forced with { Silence = TimeSpan.Zero }));
+    }
+
+    [Fact]
+    public void The_only_voter_restarts_its_hung_member()
+    {
+        PairSituation alone = Silent with { State = PairState.OfMember, WasArmed = false };
+
+        Assert.Equal(PairAction.None, ActionOf(alone));
+        Assert.Equal(PairAction.Restart, ActionOf(alone with { Unread = Long }));
+    }
+
+    [Fact]
+    public void A_server_without_all_commits_leaves_the_founding_to_its_resigned_peer() => Assert.Equal(PairAction.Resign, ActionOf(
+        Silent with { State = PairState.OfMember, Peer = new(PairPhase.Resigned, 1) { HasAllCommits = true }, PeerAge = TimeSpan.Zero }));
+
+    [Theory]
     [InlineData(0, 0, true, 5)]
     [InlineData(0, 0, false, 0)]
     [InlineData(15, 15, true, 20)]
@@ -110,6 +147,11 @@ public sealed class When_two_servers_are_a_pair
     }
 
     private static PairAction ActionOf(PairSituation situation) => PairRules.Decide(situation).Action;
+
+    private static EtcdReading Reading(string voters, string leader, string standby) => new(
+        [.. voters.Split(' ')], [],
+        new(ImmutableSortedDictionary<string, StoredKey>.Empty.Add(
+            PatroniKeys.SyncKey, new($$"""{"leader":"{{leader}}","sync_standby":"{{standby}}"}""", 2))));
 
     private static FenceMethod Method(int delay) => new(
         "1",

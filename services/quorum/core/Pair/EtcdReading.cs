@@ -39,6 +39,11 @@ internal sealed record KeyChange(ImmutableArray<(string Key, long Revision)> Unc
             (PatroniKeys.LeaderKey, server),
         ]);
 
+    /// <summary>Makes the server the leader, unless another one has become that since the reading.</summary>
+    public static KeyChange Claim(PatroniKeys keys, string server) => new(
+        [(PatroniKeys.LeaderKey, keys.RevisionOf(PatroniKeys.LeaderKey)), (PatroniKeys.SyncKey, keys.RevisionOf(PatroniKeys.SyncKey))],
+        [(PatroniKeys.SyncKey, SyncOfOne(server)), (PatroniKeys.LeaderKey, server)]);
+
     /// <summary>Turns strict mode on or off. The sync key gets a new revision, which fails a change that Patroni has under way.</summary>
     public static KeyChange SetStrict(EtcdReading reading, PairNames names, bool isStrict)
     {

@@ -27,7 +27,7 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
                 $"Bring {peer} back; it rejoins by itself. Until then, protect the disk of {self}");
         }
 
-        if (!now.HasWitness && OfTakeover(now, fenceFailure) is var (text, remedy))
+        if ((!now.HasWitness || now.AwaitsPeer) && OfTakeover(now, fenceFailure) is var (text, remedy))
         {
             yield return new(Takeover, text, remedy);
         }

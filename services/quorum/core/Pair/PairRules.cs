@@ -18,6 +18,12 @@ internal enum PairAction
 
     /// <summary>Start the learner that the peer has added.</summary>
     Join,
+
+    /// <summary>Stop the own member and keep its data. The loop then starts it.</summary>
+    Restart,
+
+    /// <summary>With a witness, let Patroni promote this server although it may lack commits.</summary>
+    Claim,
     SetStrict,
     ClearStrict,
     AddLearner,
@@ -45,6 +51,8 @@ internal static class PairRules
     /// <summary>The preferred server resigns this much later, in case its peer cannot.</summary>
     private const int PreferredWaits = 3;
 
+    private static readonly TimeSpan HangTimeMax = TimeSpan.FromSeconds(30);
+
     /// <summary>The state after a reading.</summary>
     public static PairState Observe(PairState state, EtcdReading reading, PairNames names) =>
         state.Phase is PairPhase.Founding or PairPhase.Resigned ? state : state with
@@ -57,7 +65,7 @@ internal static class PairRules
         };
 
     public static (PairAction Action, string Reason) Decide(PairSituation now) =>
-        (now.HasWitness ? WithWitness(now) : Takeover(now) ?? Resignation(now) ?? Rejoin(now)) ?? (PairAction.None, "");
+        (now.HasWitness ? WithWitness(now) : Takeover(now) ?? Resignation(now) ?? Hang(now) ?? Rejoin(now)) ?? (PairAction.None, "");
 
     /// <summary>The state with which a founding begins.</summary>
     public static PairState Founding(PairSituation now)
@@ -89,9 +97,19 @@ internal static class PairRules
 
     private static bool IsOutdated(PairSituation now) => now.Peer?.Term > now.State.Term;
 
-    private static (PairAction, string)? WithWitness(PairSituation now) =>
-        now.Etcd is { Voters.Length: > 2, Keys.IsStrict: true }
-            ? (PairAction.ClearStrict, "the witness now decides which server may commit alone") : null;
+    private static (PairAction, string)? WithWitness(PairSituation now) => now switch
+    {
+        { AwaitsPeer: true, Confirmation: PeerConfirmation.StartAlone } =>
+            (PairAction.Claim, $"an operator confirmed that {now.Names.Peer} is off"),
+        { Etcd: { Voters.Length: > 2, Keys.IsStrict: true } } =>
+            (PairAction.ClearStrict, "the witness now decides which server may commit alone"),
+        _ => null,
+    };
+
+    /// <summary>The only voter has no peer to resign to.</summary>
+    private static (PairAction, string)? Hang(PairSituation now) =>
+        now is { State: { Phase: PairPhase.Member, HasAllCommits: false }, IsLeaving: false } && now.Unread >= HangTimeMax
+            ? (PairAction.Restart, "it does not respond") : null;
 
     private static (PairAction, string)? Takeover(PairSituation now)
     {

@@ -35,6 +35,9 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>For how long reads have failed although the peer reports.</summary>
     public TimeSpan WithoutQuorum { get; init; }
 
+    /// <summary>The time since a read last succeeded, or this server last changed etcd.</summary>
+    public TimeSpan Unread { get; init; }
+
     /// <summary>For how long commits have waited for this server's standby.</summary>
     public TimeSpan OutOfSync { get; init; }
 
@@ -67,7 +70,12 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public TimeSpan SilenceMax => Timing.Ttl + Timing.Margin;
 
     /// <summary>True while the database cannot commit until the peer returns or is known to be off.</summary>
-    public bool AwaitsPeer => !HasWitness && Silence >= SilenceMax && State.Phase != PairPhase.Founding && (Etcd is null || IsArmed);
+    public bool AwaitsPeer => Silence >= SilenceMax && (HasWitness
+        ? Etcd is { Keys.Leader: null } keys && !keys.IsInSync(Names.Self)
+        : State.Phase != PairPhase.Founding && (Etcd is null || IsArmed));
+
+    /// <summary>True if the database would continue on this server after the peer was switched off.</summary>
+    public bool OutlivesPeer => Etcd is { } etcd && etcd.IsInSync(Names.Self) && (HasWitness || IsArmed || etcd.IsOnly(Names.Self));
 
     /// <summary>How long etcd or the standby may fail before a server resigns. A restart usually takes less.</summary>
     public TimeSpan RepairWait => TimeSpan.FromTicks(Math.Clamp(Timing.Ttl.Ticks * 2, RepairWaitMin.Ticks, RepairWaitMax.Ticks));

@@ -43,7 +43,7 @@ internal sealed record PairReport(PairPhase Phase, long Term)
     /// <inheritdoc cref="PairState.HasAllCommits"/>
     public bool HasAllCommits { get; init; }
 
-    /// <summary>Its disk has room for an etcd member.</summary>
+    /// <summary>Its disk is writable, and has room for an etcd member.</summary>
     public bool HasSpace { get; init; }
 
     /// <summary>As of the last reading, it has Patroni's leader key.</summary>

@@ -42,7 +42,7 @@ internal sealed class FencingWorker(
     /// <summary>Takes note of what is due; what this replica works on already is left alone.</summary>
     public void Offer(ImmutableArray<FencingClaim> due)
     {
-        foreach (FencingClaim claim in due.Where(claim => !IsWorkingOn(claim.Node)))
+        foreach (FencingClaim claim in due.Where(claim => !IsWorkingOn(claim.Node) && IsPermitted(claim.Node)))
         {
             _claims.Writer.TryWrite(claim);
         }
@@ -104,6 +104,10 @@ internal sealed class FencingWorker(
     private async Task<string?> TraceAsync(FenceRow row, CancellationToken cancellationToken) => (await RunAsync(
         work => work.Leases.TracesAsync([(row.Node, row.Incarnation)]), cancellationToken))
         .GetValueOrDefault(row.Node);
+
+    /// <summary>In a pair, nobody could switch on a machine that has taken the only current database with it.</summary>
+    private bool IsPermitted(NodeName node) =>
+        options.FencePermitFile.Length == 0 || (node.Value != options.Node && File.Exists(options.FencePermitFile));
 
     /// <summary>Asked of the task itself: one that ends before it is noted down would stay noted, and the node never be fenced again.</summary>
     private bool IsWorkingOn(NodeName node) => _working.TryGetValue(node, out Task? task) && !task.IsCompleted;

@@ -10,7 +10,11 @@ internal interface IPairMachine
     /// <summary>Kept in memory that a boot clears.</summary>
     bool WasArmed { get; set; }
 
+    /// <inheritdoc cref="PairReport.HasSpace"/>
     bool HasSpace { get; }
+
+    /// <summary>False if the data directory of PostgreSQL is missing or empty.</summary>
+    bool HasDatabase { get; }
 
     PeerFencing Fencing { get; }
 

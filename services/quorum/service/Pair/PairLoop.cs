@@ -24,6 +24,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private volatile PairSituation _now = first;
     private volatile string? _fenceFailure;
     private volatile bool _isLeaving;
+    private volatile bool _cannotReplace;
     private long _tickedAt = time.GetTimestamp();
     private PairState? _saved;
     private Attempt? _fence;
@@ -34,8 +35,8 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
 
     public PairSituation Current => _now;
 
-    /// <summary>Null while the loop hangs.</summary>
-    public PairReport? Report => time.GetElapsedTime(Volatile.Read(ref _tickedAt)) < StallMax ? _now.Report : null;
+    /// <summary>Null while the loop hangs or its disk fails, so that the peer fences this server.</summary>
+    public PairReport? Report => !_cannotReplace && time.GetElapsedTime(Volatile.Read(ref _tickedAt)) < StallMax ? _now.Report : null;
 
     public IEnumerable<PairProblem> Problems => PairProblem.Of(_now, _fenceFailure);
 
@@ -82,6 +83,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             IsLeaving = _isLeaving,
         };
         Observe();
+        _now = machine.HasDatabase ? _now : _now with { State = _now.State with { HasAllCommits = false } };
         await ReviewFenceAsync(cancellation);
         machine.Route(PairRules.RouteOf(_now));
         (PairAction action, string reason) = PairRules.Decide(_now);
@@ -101,6 +103,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             return;
         }
 
+        _cannotReplace = false;
         PairState observed = PairRules.Observe(_now.State, reading, _now.Names);
         _now = _now with { State = observed, WasArmed = machine.WasArmed = observed.HasAllCommits };
         try
@@ -118,6 +121,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         if (state != _saved)
         {
             machine.Save(state);
+            _cannotReplace = false;
         }
 
         _now = _now with { State = _saved = state };
@@ -134,6 +138,8 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
                 PairAction.Found => FoundAsync(cancellation),
                 PairAction.Resign => ResignAsync(cancellation),
                 PairAction.Join => JoinAsync(cancellation),
+                PairAction.Restart => StopEtcdAsync(cancellation),
+                PairAction.Claim => etcd.ChangeAsync(KeyChange.Claim(_now.Etcd!.Keys, _now.Names.Self), cancellation),
                 PairAction.AddLearner => etcd.AddLearnerAsync(cancellation),
                 PairAction.PromoteLearner => etcd.PromoteLearnerAsync(cancellation),
                 _ => etcd.ChangeAsync(KeyChange.SetStrict(_now.Etcd!, _now.Names, action == PairAction.SetStrict), cancellation),
@@ -142,7 +148,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         finally
         {
             _sensors.NoteChange();
-            _now = _now with { Etcd = null };
+            _now = _now with { Etcd = null, Unread = TimeSpan.Zero };
         }
 
         machine.Route(PairRules.RouteOf(_now));
@@ -162,13 +168,18 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     /// <summary>The member is stopped first, so that a peer which boots before the founding can neither arm nor commit.</summary>
     private async Task BeginFenceAsync(CancellationToken cancellation)
     {
-        machine.Route(EtcdRoute.Closed);
-        _isEtcdRunning = null;
-        await etcd.StopAsync(cancellation);
+        await StopEtcdAsync(cancellation);
         PeerFencer fencer = new(_now.Names, machine, agents, time);
         CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         _fence = new(fencer, fencer.SwitchOffAsync(stop.Token), stop);
         _now = _now with { IsFencing = true };
+    }
+
+    private Task StopEtcdAsync(CancellationToken cancellation)
+    {
+        machine.Route(EtcdRoute.Closed);
+        _isEtcdRunning = null;
+        return etcd.StopAsync(cancellation);
     }
 
     private async Task ReviewFenceAsync(CancellationToken cancellation)
@@ -248,9 +259,17 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         await EndFenceAsync();
         machine.Route(EtcdRoute.Closed);
         _isEtcdRunning = null;
-        await etcd.DeleteAsync(cancellation);
-        _isEtcdRunning = false;
-        Save(next);
+        try
+        {
+            await etcd.DeleteAsync(cancellation);
+            _isEtcdRunning = false;
+            Save(next);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _cannotReplace = true;
+            throw;
+        }
     }
 
     private async Task JoinAsync(CancellationToken cancellation)
@@ -264,9 +283,10 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private string Describe(PairAction action) => action switch
     {
         PairAction.Fence => $"fencing {_now.Names.Peer}",
-        PairAction.Found => "continuing alone",
+        PairAction.Found or PairAction.Claim => "continuing alone",
         PairAction.Resign => "resigning from etcd",
         PairAction.Join => "joining etcd",
+        PairAction.Restart => "restarting etcd",
         PairAction.SetStrict => "requiring the standby for each commit",
         PairAction.ClearStrict => "allowing commits without the standby",
         PairAction.AddLearner => $"adding {_now.Names.Peer} to etcd",

@@ -44,6 +44,7 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
             Silence = isPeerAlive ? TimeSpan.Zero : before.Silence + step,
             SinceFenceFailure = isPeerAlive ? null : before.SinceFenceFailure + step,
             WithoutQuorum = fresh is not null || before.RecentPeer is null ? TimeSpan.Zero : before.WithoutQuorum + step,
+            Unread = fresh is null ? before.Unread + step : TimeSpan.Zero,
             OutOfSync = isAwaited ? before.OutOfSync + step : TimeSpan.Zero,
             IsLeader = reading is null ? before.IsLeader : reading.Keys.Leader == before.Names.Self,
         };

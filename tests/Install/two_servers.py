@@ -18,6 +18,7 @@ OFF_SECONDS = 3  # until the records of a machine's services are too old to coun
 UNFENCED_SECONDS = 20  # longer than a takeover with a fence delay
 STALE_SECONDS = 25
 WITNESS_ABSENCE_SECONDS = 25  # Patroni's ttl and a loop
+WITNESS_MB_MAX = 120
 NOT_ON_A_WITNESS = "quorate-{node,scheduler,rmtab,postgresql,rabbitmq,repair,pair}.service"
 
 
@@ -145,6 +146,8 @@ def _check_footprint(scene: Scene, machine: Machine) -> None:
         with contextlib.suppress(FileNotFoundError, ProcessLookupError, IndexError):  # the process has exited
             kilobytes += int(Path(f"/proc/{pid}/smaps_rollup").read_text().partition("\nPss:")[2].split()[0])
     say(f"  its units have a proportional set size of {kilobytes / 1024:.0f} MB")
+    if not 0 < kilobytes / 1024 < WITNESS_MB_MAX:
+        scene.judge.report(f"the witness uses {kilobytes / 1024:.0f} MB; the limit is {WITNESS_MB_MAX} MB")
     if units := machine.run(f'for unit in {NOT_ON_A_WITNESS}; do if systemctl is-active -q "$unit"; then echo "$unit"; fi; done').split():
         scene.judge.report(f"the witness runs {', '.join(units)}")
 

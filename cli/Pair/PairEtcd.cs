@@ -1,19 +1,18 @@
-using System.Collections.Immutable;
 using System.Diagnostics;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Repair;
 using Quorate.Cli.Setup;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Core.Peers;
 using Quorate.Quorum.Service.Pair;
+using Quorate.Quorum.Service.Peers;
 
 namespace Quorate.Cli.Pair;
 
 /// <summary>Controls this server's etcd member through its unit and its JSON API.</summary>
 internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairEtcd, IDisposable
 {
-    private const string Prefix = "/service/quorate/";
+    private static readonly PatroniKeyJson Json = new("quorate");
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartPoll = TimeSpan.FromMilliseconds(20);
 
@@ -26,12 +25,7 @@ internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairE
         try
         {
             JsonNode[] members = await MembersAsync(cancellation);
-            JsonObject range = new() { ["key"] = Key(""), ["range_end"] = EtcdCluster.Encode(Prefix[..^1] + (char)('/' + 1)) };
-            PatroniKeys keys = new(EngineApi.Items((await CallAsync("kv/range", range, cancellation))["kvs"]).ToImmutableSortedDictionary(
-                pair => EtcdCluster.Decode(pair["key"])[Prefix.Length..],
-                pair => new StoredKey(
-                    EtcdCluster.Decode(pair["value"]), long.Parse($"{pair["mod_revision"]}", CultureInfo.InvariantCulture)),
-                StringComparer.Ordinal));
+            PatroniKeys keys = Json.Parse(await CallAsync("kv/range", Json.Range(isLocal: false), cancellation));
             ILookup<bool, string> byRole = members.ToLookup(EtcdCluster.IsLearner, NameOf);
             return new([.. byRole[false]], [.. byRole[true]], keys);
         }
@@ -42,17 +36,7 @@ internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairE
     }
 
     public Task ChangeAsync(KeyChange change, CancellationToken cancellation) => CallAsync(
-        "kv/txn",
-        new()
-        {
-            ["compare"] = new JsonArray([.. change.Unchanged.Select(entry =>
-                new JsonObject { ["key"] = Key(entry.Key), ["target"] = "MOD", ["mod_revision"] = entry.Revision })]),
-            ["success"] = new JsonArray([.. change.Values.Select(entry => new JsonObject
-            {
-                ["request_put"] = new JsonObject { ["key"] = Key(entry.Key), ["value"] = EtcdCluster.Encode(entry.Value) },
-            })]),
-        },
-        cancellation);
+        "kv/txn", Json.Transaction(change.Unchanged, change.Values.Select(entry => Json.Put(entry.Key, entry.Value))), cancellation);
 
     public Task AddLearnerAsync(CancellationToken cancellation) => CallAsync(
         "cluster/member/add", new() { ["peerURLs"] = new JsonArray(EtcdCluster.PeerUrl(names.Peer)), ["isLearner"] = true }, cancellation);
@@ -115,8 +99,6 @@ internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairE
     }
 
     public void Dispose() => _client.Dispose();
-
-    private static string Key(string name) => EtcdCluster.Encode(Prefix + name);
 
     private static Task WriteBootstrapAsync(string[] servers, string state, string more, CancellationToken cancellation) =>
         EtcdCluster.WriteBootstrapAsync(

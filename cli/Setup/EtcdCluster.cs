@@ -78,9 +78,9 @@ internal sealed class EtcdCluster(string server, CancellationToken cancellation,
         return member is null || !isGone;
     }, cancellation);
 
-    public static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
-    public static string Decode(JsonNode? text) => Encoding.UTF8.GetString(Convert.FromBase64String((string?)text ?? ""));
+    private static string Decode(JsonNode? text) => Encoding.UTF8.GetString(Convert.FromBase64String((string?)text ?? ""));
 
     private string Url(string path) => $"https://{server}:{port}/{path}";
 

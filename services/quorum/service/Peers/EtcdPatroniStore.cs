@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorate.Hosting.Access;
@@ -16,13 +13,13 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
     private const int ResponseBytesMax = 4 * 1024 * 1024;
 
     private readonly IReadOnlyList<Uri> _members;
-    private readonly string _prefix;
+    private readonly PatroniKeyJson _json;
     private readonly HttpClient _client;
     private int _member;
 
     public EtcdPatroniStore(QuorateOptions options, int servers)
     {
-        (_members, _prefix, Servers) = (options.EtcdAddresses(), $"/service/{options.PatroniScope}/", servers);
+        (_members, _json, Servers) = (options.EtcdAddresses(), new(options.PatroniScope), servers);
         SocketsHttpHandler handler = new() { UseProxy = false };
         if (options.CertificateFile.Length > 0)
         {
@@ -36,40 +33,22 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
     public int Servers { get; }
 
     /// <remarks>The member's own copy, which it returns during an election too. A release compares what it depends on.</remarks>
-    public Task<PatroniKeys> ReadAsync(TimeSpan timeout, CancellationToken cancellation) => CallAsync(
-        "kv/range", new() { ["key"] = Key(""), ["range_end"] = Encode(_prefix[..^1] + (char)('/' + 1)), ["serializable"] = true },
-        response => new PatroniKeys((response["kvs"]?.AsArray().OfType<JsonNode>() ?? []).ToImmutableSortedDictionary(
-            pair => Decode(pair["key"])[_prefix.Length..],
-            pair => new StoredKey(Decode(pair["value"]), long.Parse($"{pair["mod_revision"]}", CultureInfo.InvariantCulture)),
-            StringComparer.Ordinal)),
-        timeout, cancellation);
+    public Task<PatroniKeys> ReadAsync(TimeSpan timeout, CancellationToken cancellation) =>
+        CallAsync("kv/range", _json.Range(isLocal: true), _json.Parse, timeout, cancellation);
 
     public async Task<bool> ApplyAsync(LeaderRelease release, TimeSpan timeout, CancellationToken cancellation)
     {
         string lease = await CallAsync(
             "lease/grant", new() { ["TTL"] = (long)LeaderRelease.Interval.TotalSeconds }, static granted => $"{granted["ID"]}",
             timeout, cancellation);
-        JsonObject transaction = new()
-        {
-            ["compare"] = new JsonArray([.. release.Unchanged.Select(pair =>
-                new JsonObject { ["key"] = Key(pair.Key), ["target"] = "MOD", ["mod_revision"] = pair.Value })]),
-            ["success"] = new JsonArray(
-                Operation("request_delete_range", new() { ["key"] = Key(PatroniKeys.LeaderKey) }),
-                Operation("request_put", new() { ["key"] = Key(PatroniKeys.SyncKey), ["value"] = Encode(release.Sync) }),
-                Operation("request_put", new() { ["key"] = Key(PatroniKeys.ReleasedKey), ["value"] = Encode("{}"), ["lease"] = lease })),
-        };
+        JsonObject transaction = _json.Transaction(
+            release.Unchanged.Select(pair => (pair.Key, pair.Value)),
+            _json.Delete(PatroniKeys.LeaderKey), _json.Put(PatroniKeys.SyncKey, release.Sync),
+            _json.Put(PatroniKeys.ReleasedKey, "{}", lease));
         return await CallAsync("kv/txn", transaction, static response => (bool?)response["succeeded"] == true, timeout, cancellation);
     }
 
     public void Dispose() => _client.Dispose();
-
-    private static JsonObject Operation(string kind, JsonObject request) => new() { [kind] = request };
-
-    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
-
-    private static string Decode(JsonNode? text) => Encoding.UTF8.GetString(Convert.FromBase64String($"{text}"));
-
-    private string Key(string name) => Encode(_prefix + name);
 
     private async Task<T> CallAsync<T>(
         string method, JsonObject request, Func<JsonNode, T> read, TimeSpan timeout, CancellationToken cancellation)

@@ -34,6 +34,7 @@ internal sealed class FencingWorker(
 
     private readonly Channel<FencingClaim> _claims = Channel.CreateBounded<FencingClaim>(new BoundedChannelOptions(ClaimsMax) { SingleReader = true });
     private readonly ConcurrentDictionary<NodeName, Task> _working = new();
+    private readonly FenceStepRunner _steps = new(agents, options.Replica, time);
     private readonly FenceTransactions _transactions = new(store, PatienceFor(settings.Timeout), time, logger);
 
     /// <summary>While its step stands still for no longer than this, a fencing is this replica's.</summary>
@@ -252,27 +253,10 @@ internal sealed class FencingWorker(
         FenceRow row, ImmutableArray<FenceMethod> methods, int round, FenceStep.Run run, CancellationToken cancellationToken)
     {
         FenceDevice device = methods[run.Method].Devices[run.Device];
-        DateTimeOffset at = time.GetUtcNow();
-        long began = time.GetTimestamp();
         using Activity? span = Traces.Within($"fence agent {FenceProcedure.Text(run.Action)} {device.Name}");
-        (FenceOutcome outcome, string detail) = await agents.RunAsync(row.Node, device, run.Action, cancellationToken);
-        span?.SetTag("quorate.agent", device.Agent).SetTag("quorate.outcome", outcome.ToText()).SetTag("quorate.round", round);
-        FenceResult result = new(run.Method, run.Device, run.Action, outcome, detail);
-        FenceAttempted attempt = new()
-        {
-            Node = row.Node,
-            Incarnation = row.Incarnation,
-            Round = round,
-            Method = methods[run.Method].Name,
-            Device = device.Name,
-            Agent = device.Agent,
-            Action = FenceProcedure.Text(run.Action),
-            Outcome = outcome.ToText(),
-            Detail = detail,
-            At = at,
-            DurationMilliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds,
-            Replica = options.Replica,
-        };
+        (FenceResult result, FenceAttempted attempt) =
+            await _steps.RunAsync(row.Node, row.Incarnation, round, methods, run, cancellationToken);
+        span?.SetTag("quorate.agent", device.Agent).SetTag("quorate.outcome", attempt.Outcome).SetTag("quorate.round", round);
         string told = FenceProcedure.Describe(methods, result);
         logger.FenceAgentEnded(row.Node.Value, told);
         await RunAsync(work => RecordAsync(work, attempt, run.Device, result, told), cancellationToken);

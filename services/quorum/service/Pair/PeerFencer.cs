@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Hosting.Database;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Pair;
@@ -15,6 +14,7 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
     private readonly NodeName _peer = new(names.Peer);
     private readonly ImmutableArray<FenceMethod> _methods = machine.Fencing.Methods;
     private readonly Incarnation? _incarnation = machine.PeerIncarnation;
+    private readonly FenceStepRunner _steps = new(agents, $"pair-{names.Self}", time);
     private readonly List<FenceAttempted> _attempts = [];
     private ImmutableArray<FenceTarget> _switchedOff = [];
 
@@ -59,23 +59,9 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
     {
         FenceDevice device = _methods[run.Method].Devices[run.Device];
         _switchedOff = run.Action == FenceAction.Off ? _switchedOff.Add(new(run.Method, run.Device, device.Name)) : _switchedOff;
-        (DateTimeOffset at, long began) = (time.GetUtcNow(), time.GetTimestamp());
-        (FenceOutcome outcome, string detail) = await agents.RunAsync(_peer, device, run.Action, cancellation);
-        _attempts.Add(new()
-        {
-            Node = _peer,
-            Incarnation = _incarnation ?? default,
-            Round = 1,
-            Method = _methods[run.Method].Name,
-            Device = device.Name,
-            Agent = device.Agent,
-            Action = FenceProcedure.Text(run.Action),
-            Outcome = outcome.ToText(),
-            Detail = detail,
-            At = at,
-            DurationMilliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds,
-            Replica = $"pair-{names.Self}",
-        });
-        return new(run.Method, run.Device, run.Action, outcome, detail);
+        (FenceResult result, FenceAttempted attempt) =
+            await _steps.RunAsync(_peer, _incarnation ?? default, round: 1, _methods, run, cancellation);
+        _attempts.Add(attempt);
+        return result;
     }
 }

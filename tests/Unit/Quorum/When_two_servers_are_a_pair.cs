@@ -101,6 +101,18 @@ public sealed class When_two_servers_are_a_pair
     }
 
     [Fact]
+    public void A_server_whose_new_cluster_fails_before_the_peer_has_joined_founds_again()
+    {
+        PairSituation ahead = Silent with
+        {
+            State = Silent.State with { Term = 2 }, Peer = new(PairPhase.Resigned, 1), PeerAge = TimeSpan.Zero, Silence = TimeSpan.Zero,
+        };
+
+        Assert.Equal(PairAction.None, ActionOf(ahead));
+        Assert.Equal(PairAction.Found, ActionOf(ahead with { WithoutQuorum = Long }));
+    }
+
+    [Fact]
     public void A_server_without_all_commits_leaves_the_founding_to_its_resigned_peer() => Assert.Equal(PairAction.Resign, ActionOf(
         Silent with { State = PairState.OfMember, Peer = new(PairPhase.Resigned, 1) { HasAllCommits = true }, PeerAge = TimeSpan.Zero }));
 

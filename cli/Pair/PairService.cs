@@ -64,7 +64,7 @@ internal static class PairService
         await (stopping.IsCancellationRequested ? Task.CompletedTask : ended);
     }
 
-    /// <summary>The same settings as a quorum replica's.</summary>
+    /// <summary>As for a quorum replica, but a bad setting must not stop this service, which the database needs.</summary>
     private static FenceAgentSettings AgentSettings()
     {
         QuorateOptions options = new();
@@ -107,8 +107,17 @@ internal static class PairService
         return Task.CompletedTask;
     }
 
-    private static void Permit(bool mayFence) =>
-        (mayFence ? path => File.WriteAllBytes(path, []) : (Action<string>)File.Delete)(PairMachine.PermitFile);
+    private static void Permit(bool mayFence)
+    {
+        if (mayFence)
+        {
+            File.WriteAllBytes(PairMachine.PermitFile, []);
+        }
+        else
+        {
+            File.Delete(PairMachine.PermitFile);
+        }
+    }
 
     /// <summary>Writes the status when a flag changes, and regularly to show that the service runs.</summary>
     private sealed class StatusFile

@@ -129,7 +129,7 @@ internal sealed partial record ClusterRecord
                     Members = [.. Members, new Member(node, secret, sponsor, ChangedServers: true) { ChangedLayout = true }],
                 }
                 : throw new SetupException(Witness is null
-                    ? "only a pair of two joined servers can have a witness, on a third machine"
+                    ? "a witness needs a pair of two joined servers, and a third machine. See quorate status for what the pair lacks"
                     : $"the cluster has the witness {Witness}. To replace it, first run: quorate node remove {Witness}");
         }
 
@@ -169,7 +169,8 @@ internal sealed partial record ClusterRecord
 
     /// <summary>Makes the second machine of a cluster with one server a server too. Returns this instance if it is one.</summary>
     public ClusterRecord Promote(string node, string secret, string sponsor) =>
-        !Secrets.AreEqual(Get(node).Secret, secret) ? throw new SetupException($"another machine has joined as {node}")
+        !Secrets.AreEqual(Get(node).Secret, secret)
+            ? throw new SetupException($"another machine has joined as {node}; run this command on that machine")
         : IsServer(node) ? this
         : HasOwnEngines && Servers.Count == 1 && Members.Count == 2
             ? (Without(node) with { ServersWanted = ServersMax }).Admit(node, secret, sponsor)

@@ -42,13 +42,16 @@ internal static class PeerAcknowledgement
         {
             try
             {
-                CommandReply? reply = PairStatus.Read() is { AwaitsPeer: false } ? await acknowledge() : null;
-                if (reply is not null && (reply.Result != ResultCode.Invalid || refused.Elapsed > LossTimeMax))
+                if (PairStatus.Read() is { AwaitsPeer: false })
                 {
-                    return reply;
-                }
+                    CommandReply reply = await acknowledge();
+                    if (reply.Result != ResultCode.Invalid || refused.Elapsed > LossTimeMax)
+                    {
+                        return reply;
+                    }
 
-                (reply is null ? waited : refused).Start();
+                    refused.Start();
+                }
             }
             catch (NoAnswerException)
             {

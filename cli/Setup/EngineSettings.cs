@@ -43,8 +43,17 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     /// <summary>A line for rabbitmq.conf. RabbitMQ 3.10 declares no queue until the tick has found a silent broker.</summary>
     public string BrokerTick => $"net_ticktime = {Scale(3)}";
 
-    /// <summary>advanced.config: how often the queues look for a silent leader. RabbitMQ 3.10 has no key for it in rabbitmq.conf.</summary>
-    public string BrokerAdvanced => $"{AdvancedNotice}\n[{{aten, [{{poll_interval, {Scale(500)}}}]}}].\n";
+    /// <summary>advanced.config: how often the queues check for a silent leader, and TCP_USER_TIMEOUT between the brokers.</summary>
+    /// <remarks>
+    /// Without that timeout, Erlang needs 10 s to close a TLS connection that has unsent data, and reports the lost broker only then.
+    /// </remarks>
+    public string BrokerAdvanced => $$"""
+        {{AdvancedNotice}}
+        [{aten, [{poll_interval, {{Scale(500)}}}]},
+         {kernel, [{inet_dist_listen_options, [{raw, 6, 18, <<{{Scale(3000)}}:32/native>>}]},
+                   {inet_dist_connect_options, [{raw, 6, 18, <<{{Scale(3000)}}:32/native>>}]}]}].
+
+        """;
 
     /// <summary>The values of Patroni's dynamic configuration, by their paths.</summary>
     public JsonObject Patroni() => new()

@@ -29,12 +29,39 @@ internal sealed record BrokerInspection(int Members, int Running, bool HasAlarm,
             queues => [Describe(Queue) || Queue <- rabbit_amqqueue:list(<<"/">>), amqqueue:get_type(Queue) =:= rabbit_quorum_queue]})]).
         """;
 
+    // A quorum queue that expires while it is bound ends the channels that publish to it. If a broker is down, it first blocks them for
+    // 5 s. So each queue of a process that has no consumer for 15 s is unbound before it is deleted. The broker does that by itself,
+    // because a busy machine may not run rabbitmqctl again in time.
+    private const string Cleaning = """
+        IsUnused = fun(Queue) ->
+            case catch ra:leader_query({element(1, amqqueue:get_pid(Queue)), node()}, fun rabbit_fifo:query_stat/1, 1000) of
+                {ok, {_, {_, 0}}, _} -> true;
+                _ -> false
+            end
+        end,
+        Retire = fun(Name) ->
+            true = lists:all(fun(Pause) -> timer:sleep(Pause), {ok, Queue} = rabbit_amqqueue:lookup(Name), IsUnused(Queue) end,
+                             [0, 5000, 5000, 5000]),
+            [catch rabbit_binding:remove(Binding, <<"quorate">>) || Binding <- rabbit_binding:list_for_destination(Name)],
+            timer:sleep(1000),
+            {ok, Unbound} = rabbit_amqqueue:lookup(Name),
+            rabbit_amqqueue:delete(Unbound, false, false, <<"quorate">>)
+        end,
+        [spawn(fun() -> catch Retire(Name) end)
+         || Queue <- rabbit_amqqueue:list(<<"/">>), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
+            lists:keymember(<<"x-expires">>, 1, amqqueue:get_arguments(Queue)), Name <- [amqqueue:get_name(Queue)],
+            re:run(element(4, Name), "^(scheduler|quorum|executor|rmtab|probe)[.][^_]*$") =/= nomatch],
+        """;
+
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(40);
 
     /// <summary>Null if the broker does not respond.</summary>
-    public static async Task<BrokerInspection?> ReadAsync(CancellationToken cancellation)
+    /// <param name="cancellation">Ends the wait.</param>
+    /// <param name="cleans">Also removes the queues of processes that have ended.</param>
+    public static async Task<BrokerInspection?> ReadAsync(CancellationToken cancellation, bool cleans = false)
     {
-        string? output = await SystemProgram.TryRunAsync([RabbitCluster.Control, "eval", Expression], cancellation, TimeMax);
+        string expression = cleans ? Cleaning + Expression : Expression;
+        string? output = await SystemProgram.TryRunAsync([RabbitCluster.Control, "eval", expression], cancellation, TimeMax);
         return output?.Split('\n').FirstOrDefault(line => line.StartsWith('{')) is { } json
             ? JsonSerializer.Deserialize<BrokerInspection>(json, MachineStore.Json)
             : null;

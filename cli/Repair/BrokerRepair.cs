@@ -149,7 +149,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         }
 
         BrokerInspection? before = _inspection;
-        (_inspection, _inspectedFor) = (await BrokerInspection.ReadAsync(cancellation), tests);
+        (_inspection, _inspectedFor) = (await BrokerInspection.ReadAsync(cancellation, cleans: mayChange), tests);
         _sinceInspection.Restart();
         if (mayChange && _inspection is { } seen && seen.Running > seen.Members / 2)
         {

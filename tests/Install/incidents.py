@@ -5,12 +5,13 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import partial
 
+import brokers
 import faults
 import network
 import planned
 import two_servers
 from faults import Fault
-from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, WITNESS, Layout
+from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
 from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
@@ -93,6 +94,7 @@ def _crash_service(scene: Scene, service: str) -> None:
 
 _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fence-device": two_servers.lost_fence_device}
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
+    THREE: {"broker-loss": brokers.broker_loss},
     PAIR: {
         **_TWO_SERVERS,
         "stale-boot": two_servers.stale_boot,
@@ -114,7 +116,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "planned-refresh": planned.refresh,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }
-INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS]
+INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[THREE] | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS]
 
 
 def incidents_of(layout: Layout) -> list[str]:

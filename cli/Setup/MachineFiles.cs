@@ -38,7 +38,7 @@ internal static class MachineFiles
             Secret("token", member.NodeToken(), "root"),
             Secret("executor", BrokerAccounts.Url(cluster, BusParty.Executor, node), "root"),
             Secret("rmtab", BrokerAccounts.Url(cluster, BusParty.Rmtab, node), "root"),
-            DropIn(cluster, node, "node", $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}"),
+            OfNode(cluster, node),
             DropIn(cluster, node, "rmtab"),
             .. cluster.RunsReplica(node) ? OfReplica(cluster, node, certificate, read(TokensFile)) : [],
             .. cluster.IsServer(node) ? OfServer(cluster, node) : [],
@@ -53,6 +53,16 @@ internal static class MachineFiles
         EngineSettings.LeaseOf(read(MachineStore.ClusterConf), read("/etc/quorate/environment"));
 
     public static string DropInOf(string unit) => $"/etc/systemd/system/quorate-{unit}.service.d/10-setup.conf";
+
+    /// <summary>
+    /// At boot, the node waits for the machine's engines, so that services do not return while those are starting. In a pair it must
+    /// not wait, because a server that boots faster would fence it.
+    /// </summary>
+    private static GeneratedFile OfNode(ClusterRecord cluster, string node)
+    {
+        GeneratedFile file = DropIn(cluster, node, "node", $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}");
+        return cluster.IsPair ? file : file with { Text = $"{file.Text}[Unit]\nWants=quorate-control.target\n" };
+    }
 
     private static GeneratedFile[] OfReplica(ClusterRecord cluster, string node, string certificate, string tokens) =>
     [

@@ -96,6 +96,10 @@ internal static partial class Log
         Message = "Cannot store the fence device warnings; status may be out of date until the next check: {Reason}")]
     public static partial void FenceWarningsNotStored(this ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 1163, Level = LogLevel.Warning,
+        Message = "Fencing of node {Node} waits until this server could run the database without it; see quorate doctor")]
+    public static partial void FencingNotPermitted(this ILogger logger, string node);
+
     [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A database statement for fencing failed: {Reason}. Retrying")]
     public static partial void FencingRetried(this ILogger logger, string reason);
 

@@ -34,6 +34,7 @@ internal sealed class FencingWorker(
 
     private readonly Channel<FencingClaim> _claims = Channel.CreateBounded<FencingClaim>(new BoundedChannelOptions(ClaimsMax) { SingleReader = true });
     private readonly ConcurrentDictionary<NodeName, Task> _working = new();
+    private readonly FencePermit _permit = new(options, logger);
     private readonly FenceStepRunner _steps = new(agents, options.Replica, time);
     private readonly FenceTransactions _transactions = new(store, PatienceFor(settings.Timeout), time, logger);
 
@@ -43,7 +44,7 @@ internal sealed class FencingWorker(
     /// <summary>Takes note of what is due; what this replica works on already is left alone.</summary>
     public void Offer(ImmutableArray<FencingClaim> due)
     {
-        foreach (FencingClaim claim in due.Where(claim => !IsWorkingOn(claim.Node) && IsPermitted(claim.Node)))
+        foreach (FencingClaim claim in _permit.Filter(due).Where(claim => !IsWorkingOn(claim.Node)))
         {
             _claims.Writer.TryWrite(claim);
         }
@@ -105,10 +106,6 @@ internal sealed class FencingWorker(
     private async Task<string?> TraceAsync(FenceRow row, CancellationToken cancellationToken) => (await RunAsync(
         work => work.Leases.TracesAsync([(row.Node, row.Incarnation)]), cancellationToken))
         .GetValueOrDefault(row.Node);
-
-    /// <summary>In a pair, nobody could switch on a machine that has taken the only current database with it.</summary>
-    private bool IsPermitted(NodeName node) =>
-        options.FencePermitFile.Length == 0 || (node.Value != options.Node && File.Exists(options.FencePermitFile));
 
     /// <summary>Asked of the task itself: one that ends before it is noted down would stay noted, and the node never be fenced again.</summary>
     private bool IsWorkingOn(NodeName node) => _working.TryGetValue(node, out Task? task) && !task.IsCompleted;

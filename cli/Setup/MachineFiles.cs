@@ -17,7 +17,11 @@ internal static class MachineFiles
 
     /// <summary>Trades speed for memory.</summary>
     private static readonly string[] SmallRuntime =
-        ["DOTNET_GCgen0MaxBudget=0x100000", "DOTNET_gcConcurrent=0", "DOTNET_TieredCompilation=0", "MALLOC_ARENA_MAX=1"];
+    [
+        "DOTNET_GCgen0MaxBudget=0x100000", "DOTNET_gcConcurrent=0", "DOTNET_GCConserveMemory=9", "DOTNET_TC_CallCounting=0",
+        "DOTNET_JitHostMaxSlabCache=0", "DOTNET_EnableDiagnostics=0",
+        "MALLOC_ARENA_MAX=1", "MALLOC_TRIM_THRESHOLD_=32768", "MALLOC_MMAP_THRESHOLD_=32768",
+    ];
 
     /// <param name="cluster">This machine's copy.</param>
     /// <param name="machine">This machine.</param>

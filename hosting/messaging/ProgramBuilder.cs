@@ -24,8 +24,9 @@ public static class ProgramBuilder
     /// <param name="args">The program's arguments, which override settings: <c>--Quorate:Replica=quorum1</c>.</param>
     public static WebApplicationBuilder Web(string[] args)
     {
-        WebApplicationBuilder builder = WebApplication.CreateBuilder(
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(
             new WebApplicationOptions { Args = [WithoutWatching, .. args], ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(static server => server.Limits.MaxConcurrentConnections = ConnectionsMax);
         if (builder.Configuration["Quorate:CertificateFile"] is { Length: > 0 } file)
         {

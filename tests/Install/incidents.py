@@ -101,7 +101,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "survivor-reboot": two_servers.survivor_reboot,
         "cold-start": two_servers.cold_start,
     },
-    WITNESS: {**_TWO_SERVERS, "witness-loss": two_servers.witness_loss},
+    WITNESS: {**_TWO_SERVERS, "witness-loss": two_servers.witness_loss, "witness-size": two_servers.witness_size},
 }
 NEED_FENCE_DEVICES = ("lost-fence-device",)
 
@@ -125,4 +125,4 @@ def incidents_of(layout: Layout) -> list[str]:
 
 def families_of(layout: Layout) -> list[list[str]]:
     own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
-    return [list(family) for family in faults.FAMILIES] + [[name] for name in own]
+    return [list(family) for family in faults.FAMILIES] + [[name] for name in own if name != "witness-size"]

@@ -124,7 +124,7 @@ def cold_start(scene: Scene) -> None:
 def witness_loss(scene: Scene) -> None:
     """Losing the witness alone must change nothing."""
     judge, victim, primary = scene.judge, scene.victim(WITNESS_ROLE), scene.roles["primary"]
-    _check_footprint(scene, victim)
+    _measure_footprint(scene, victim)
 
     def database() -> tuple[bool, object]:
         return judge.redundancy.primary() is primary, judge.api.request(primary, PATRONI_PORT, "/patroni")[1].get("timeline")
@@ -140,16 +140,21 @@ def witness_loss(scene: Scene) -> None:
     victim.restore_power()
 
 
-def _check_footprint(scene: Scene, machine: Machine) -> None:
+def witness_size(scene: Scene) -> None:
+    """Compares the witness's memory with its target. It injects no fault, so the storm does not choose it."""
+    if not 0 < (megabytes := _measure_footprint(scene, scene.victim(WITNESS_ROLE))) < WITNESS_MB_MAX:
+        scene.judge.report(f"the witness uses {megabytes:.0f} MB; the limit is {WITNESS_MB_MAX} MB")
+
+
+def _measure_footprint(scene: Scene, machine: Machine) -> float:
     kilobytes = 0
     for pid in machine.unit_pids():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError, IndexError):  # the process has exited
             kilobytes += int(Path(f"/proc/{pid}/smaps_rollup").read_text().partition("\nPss:")[2].split()[0])
     say(f"  its units have a proportional set size of {kilobytes / 1024:.0f} MB")
-    if not 0 < kilobytes / 1024 < WITNESS_MB_MAX:
-        scene.judge.report(f"the witness uses {kilobytes / 1024:.0f} MB; the limit is {WITNESS_MB_MAX} MB")
     if units := machine.run(f'for unit in {NOT_ON_A_WITNESS}; do if systemctl is-active -q "$unit"; then echo "$unit"; fi; done').split():
         scene.judge.report(f"the witness runs {', '.join(units)}")
+    return kilobytes / 1024
 
 
 def _lose_one(scene: Scene) -> tuple[Machine, Machine]:

@@ -69,7 +69,7 @@ public sealed partial class When_a_source_file_is_read
     private static List<string> PublicTypes(string text) =>
         [.. TypeDeclaration().Matches(text).Where(match => match.Groups["access"].Value == "public").Select(match => match.Groups["name"].Value)];
 
-    // Lifecycle.Starting.cs is a part of Lifecycle.
+    // A part of a partial type is named TYPE.PART.cs.
     private static string NameOf(string path) => Path.GetFileName(path).Split('.')[0];
 
     private static string NamespaceOf(string path)

@@ -88,7 +88,7 @@ internal sealed class Arrangements
         ImmutableArray<Piece> pieces = [.. free
             .OrderBy(pair => pair.Case.Definition.Priority)
             .ThenBy(pair => board.Situation.Configuration.PositionOf(pair.Record.Name))
-            .Select(pair => new Piece(pair.Record.Name, board.BondsOf(pair.Record.Name), Choices(board, pair.Case)))];
+            .Select(pair => new Piece(pair.Record.Name, board.BondsOf(pair.Record.Name), Choices(pair.Case)))];
         Arrangement found = Arrangement.Find(pieces, fixedPlaces);
         Keep(free, found);
     }
@@ -121,7 +121,7 @@ internal sealed class Arrangements
         && @case.Membership is { IsMaintenance: false, IsLocked: false }
         && !(@case.MustRest && Lifecycle.IsMigratory(@case.Definition));
 
-    private static ImmutableArray<Choice> Choices(Board board, Case @case)
+    private static ImmutableArray<Choice> Choices(Case @case)
     {
         ServiceRecord record = @case.Record;
         NodeName? owner = @case.Standing == OwnerStanding.Online ? record.Owner : null;
@@ -132,12 +132,13 @@ internal sealed class Arrangements
         {
             NodeScore score = @case.Scores[index];
             bool isHome = score.Node == owner;
-            if (isHome || (score.Score > Score.Illegal && board.Objection(index, record, @case.Definition, isBondCounted: false) is null))
+            if (isHome || @case.FitsWithoutConstraints(index))
             {
                 // What runs where no domain would put it may stay there; nothing else is sent there.
-                int distance = Score.Best - score.Score;
+                int distance = NodeScorers.FailoverDomain(@case, index);
                 int preference = asked is null ? distance : asked == score.Node ? 0 : missed + distance;
-                choices.Add(new Choice(score.Node, new Cost(0, owner is not null && !isHome ? 1 : 0, isHome ? 0 : preference, board.ServicesOn(index))));
+                Cost cost = new(0, owner is not null && !isHome ? 1 : 0, isHome ? 0 : preference, NodeScorers.Load(@case, index));
+                choices.Add(new Choice(score.Node, cost));
             }
         }
 

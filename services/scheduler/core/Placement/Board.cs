@@ -9,9 +9,6 @@ namespace Quorate.Scheduler.Core.Placement;
 /// </summary>
 internal sealed class Board
 {
-    private const string RunsExclusive = "runs an exclusive service";
-    private const string RunsOthers = "runs other services, and this one is exclusive";
-
     private readonly Dictionary<NodeName, int> _indexes;
     private readonly Dictionary<ServiceName, ServiceRecord> _records;
     private readonly int[] _services;
@@ -133,23 +130,6 @@ internal sealed class Board
     /// <summary>Where this plan has placed a service; null if it has not.</summary>
     public NodeName? PlannedNodeOf(ServiceRecord record) => _planned.GetValueOrDefault(record.Name);
 
-    /// <summary>Why a node cannot take a service that its failover domain would let there; null when it can.</summary>
-    /// <param name="index">The node.</param>
-    /// <param name="record">The service.</param>
-    /// <param name="definition">Its definition.</param>
-    /// <param name="isBondCounted">False where the others it is tied to are being placed as well.</param>
-    public string? Objection(int index, ServiceRecord record, ServiceDefinition definition, bool isBondCounted = true)
-    {
-        NodeName node = Nodes[index].Name;
-        return record switch
-        {
-            { Journey: { } journey } when journey.HasTried(node) => "already tried",
-            { Journey: { Intent: Intent.Relocate or Intent.Failback, Origin: { } origin } } when origin == node => "it is leaving this node",
-            { Hold: { } hold } when !IsVoid(record, hold) && hold.Node != node => $"it may still run on {hold.Node}",
-            _ => Conflict(index, definition, record) ?? (isBondCounted ? BrokenBond(record.Name, node) : null),
-        };
-    }
-
     /// <summary>True for a hold on an incarnation that has ended.</summary>
     public bool IsVoid(ServiceRecord record, Hold hold) => Situation.Membership.Of(hold.Node, hold.Incarnation, record.Generation) == OwnerStanding.Ended;
 
@@ -196,21 +176,10 @@ internal sealed class Board
         };
     }
 
-    /// <summary>Why a node cannot take the service beside what it runs; null when it can.</summary>
-    /// <remarks>Source: rgmanager.md 3.10.</remarks>
-    public string? Conflict(int index, ServiceDefinition definition, ServiceRecord record)
-    {
-        bool isThere = PlaceOf(record) == Nodes[index].Name;
-        bool isExclusive = definition.Exclusive > 0;
-        int others = _services[index] - (isThere ? 1 : 0);
-        int exclusives = _exclusives[index] - (isThere && isExclusive ? 1 : 0);
-        return exclusives > 0 ? RunsExclusive
-            : isExclusive && others > 0 ? RunsOthers
-            : Held.ObjectionTo(record, Nodes[index].Name);
-    }
-
-    /// <summary>True for an objection of <see cref="Conflict"/>.</summary>
-    public static bool IsAboutExclusive(string? objection) => objection is RunsExclusive or RunsOthers;
+    /// <summary>Counts the services on a node, and the exclusive ones among them, without the given service.</summary>
+    public (int Services, int Exclusives) OthersOn(int index, ServiceRecord record) => PlaceOf(record) == Nodes[index].Name
+        ? (_services[index] - 1, _exclusives[index] - (IsExclusive(record.Name) ? 1 : 0))
+        : (_services[index], _exclusives[index]);
 
     /// <summary>Counts a service that will run on a node from now on.</summary>
     public void Place(NodeName node, ServiceDefinition definition, ServiceRecord record)

@@ -55,29 +55,28 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         return Score.Illegal;
     }
 
-    /// <summary>The best node above a score that can take it; among equals the one with the fewest services, then the first configured.</summary>
-    /// <remarks>An unhealthy node is chosen only if no other node qualifies.</remarks>
-    public NodeName? Choose(Score above) => Choose(above, isLastResort: false) ?? Choose(above, isLastResort: true);
-
-    /// <summary>The same choice; unhealthy nodes are considered only if <paramref name="isLastResort"/> is true.</summary>
-    public NodeName? Choose(Score above, bool isLastResort)
+    /// <summary>The best node above a score that can take the service, by the <see cref="NodeScorers"/>.</summary>
+    /// <param name="above">Nodes with this score or a lower one are not considered.</param>
+    /// <param name="isLastResort">False leaves out unhealthy nodes.</param>
+    public NodeName? Choose(Score above, bool isLastResort = true)
     {
         int chosen = -1;
         for (int index = 0; index < Scores.Length; index++)
         {
             NodeScore candidate = Scores[index];
-            if (candidate.Score <= above || candidate.Objection is not null || (!isLastResort && !Membership.IsAvailable(candidate.Node)))
+            if (candidate.Score > above && candidate.Objection is null && (isLastResort || Membership.IsAvailable(candidate.Node))
+                && (chosen < 0 || NodeScorers.IsBetter(this, index, chosen)))
             {
-                continue;
+                chosen = index;
             }
-
-            bool isBetter = chosen < 0 || candidate.Score > Scores[chosen].Score
-                || (candidate.Score == Scores[chosen].Score && Board.ServicesOn(index) < Board.ServicesOn(chosen));
-            chosen = isBetter ? index : chosen;
         }
 
         return chosen < 0 ? null : Scores[chosen].Node;
     }
+
+    /// <summary>True if the failover domain and all filters but the placement constraints allow the node.</summary>
+    public bool FitsWithoutConstraints(int index) =>
+        Scores[index].Score > Score.Illegal && NodeFilters.WithoutConstraints.Objection(new(Board, Record, Definition, index)) is null;
 
     public bool CanTake(NodeName node) => Scores.Any(score => score.Node == node && score.Score > Score.Illegal && score.Objection is null);
 
@@ -85,16 +84,15 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public bool IsBarredByBondsAlone(NodeName node)
     {
         int index = Scores.Select(score => score.Node).ToList().IndexOf(node);
-        return index >= 0 && Scores[index].Score > Score.Illegal && Board.Objection(index, Record, Definition, isBondCounted: false) is null;
+        return index >= 0 && FitsWithoutConstraints(index);
     }
 
     /// <summary>The way back asks no failover domain, as in the original; only that the node is there and nothing stands beside it.</summary>
     public bool CanReturnTo(NodeName origin)
     {
         int index = Scores.Select(score => score.Node).ToList().IndexOf(origin);
-        return index >= 0 && Membership.CanStartOn(origin) && Record.Journey?.HasTried(origin) == false
-            && (Record.Hold is null || Record.Hold.Node == origin) && Board.Conflict(index, Definition, Record) is null
-            && Board.BrokenBond(Record.Name, origin) is null;
+        return index >= 0 && Membership.CanStartOn(origin)
+            && NodeFilters.ForReturn.Objection(new(Board, Record, Definition, index)) is null;
     }
 
     /// <summary>The nodes that were not weighed when it was placed, in name order. Under new rules these are all nodes.</summary>
@@ -151,7 +149,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
                 + $"or check {hold.Node} and confirm (quorate disable {Record.Name} --confirm-stopped {hold.Node})");
         }
 
-        bool allExclusive = Scores.All(score => score.Score == Score.Illegal || Board.IsAboutExclusive(score.Objection));
+        bool allExclusive = Scores.All(score => score.Score == Score.Illegal || NodeFilters.IsAboutExclusivity(score.Objection));
         return (allExclusive ? ResultCode.Exclusive : ResultCode.Fail, $"no node can take it: {Objections()}");
     }
 

@@ -68,7 +68,7 @@ internal static class Evacuation
         NodeName? planned = board.WillBe(record);
         return !record.IsFrozen && !board.IsParked(record.Name) && (planned == record.Owner || planned == node)
             && board.Situation.Configuration.FindService(record.Name) is { } definition && Allows(board, definition, node)
-            && board.Objection(index, record, definition, isBondCounted: false) is null
+            && NodeFilters.WithoutConstraints.Objection(new(board, record, definition, index)) is null
             && !board.BondsOf(record.Name)
                 .Any(bond => bond.Colocate == Colocation.Never && board.Find(bond.Other) is { } other && board.WillBe(other) == node);
     }

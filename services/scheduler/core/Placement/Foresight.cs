@@ -38,7 +38,8 @@ internal static class Foresight
 
         // Anything but a start or giving up: others make room first, so the planner has found a way.
         bool leadsBack = plan.Action == PlacementAction.GiveUp || (plan.Action == PlacementAction.Start && plan.Node == service.Owner);
-        return target is { } wanted && plan.Node != wanted && ObjectionOf(plan, wanted) is { } objection && Board.IsAboutExclusive(objection)
+        return target is { } wanted && plan.Node != wanted && ObjectionOf(plan, wanted) is { } objection
+            && NodeFilters.IsAboutExclusivity(objection)
             ? (ResultCode.Depend, $"{wanted} {objection}; it stays on {service.Owner}")
             : leadsBack ? (ResultCode.Relocated, $"no other node can take it: {Objections(plan, service.Owner)}; it stays on {service.Owner}")
             : null;

@@ -5,8 +5,8 @@ using Quorate.Model.Configuration;
 namespace Quorate.Scheduler.Core.Placement;
 
 /// <summary>
-/// Decides together where the services an event concerns shall run: by failover domain score, then exclusivity, then the fewest
-/// services, then the configured order of nodes. Exclusive services are placed first, because they are hardest to place; then in the configured order.
+/// Decides together where the services an event concerns shall run, by the <see cref="NodeFilters"/> and the
+/// <see cref="NodeScorers"/>. Exclusive services are placed first, because they are hardest to place; then in the configured order.
 /// </summary>
 /// <remarks>Source: rgmanager.md 3.10, 3.11, 4.3, 4.4; DESIGN 5 and 9.</remarks>
 public static class Planner
@@ -179,7 +179,7 @@ public static class Planner
         for (int index = 0; index < scores.Length; index++)
         {
             NodeName node = board.Nodes[index].Name;
-            string? objection = scores[index] == Score.Illegal ? null : board.Objection(index, record, definition);
+            string? objection = scores[index] == Score.Illegal ? null : NodeFilters.All.Objection(new(board, record, definition, index));
             all.Add(new NodeScore(node, scores[index], objection));
         }
 

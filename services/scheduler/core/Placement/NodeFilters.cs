@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>One node that is considered for one service.</summary>
+internal readonly record struct Candidate(Board Board, ServiceRecord Record, ServiceDefinition Definition, int Index)
+{
+    public NodeName Node => Board.Nodes[Index].Name;
+}
+
+/// <summary>Returns why the node cannot take the service, or null.</summary>
+internal delegate string? NodeFilter(Candidate candidate);
+
+/// <summary>The rules that forbid a node that is online and allowed by the failover domain. The first objection is reported.</summary>
+internal static class NodeFilters
+{
+    private const string RunsExclusive = "runs an exclusive service";
+    private const string RunsOthers = "runs other services, and this one is exclusive";
+
+    public static ImmutableArray<NodeFilter> All { get; } =
+    [
+        AlreadyTried,
+        BeingLeft,
+        UnverifiedStop,
+        Exclusivity,
+        HeldResources,
+        Constraints,
+    ];
+
+    /// <summary>For services that are placed together, and whose constraints an <see cref="Arrangement"/> checks.</summary>
+    public static ImmutableArray<NodeFilter> WithoutConstraints { get; } = All.Remove(Constraints);
+
+    /// <summary>For the node that a service has left, if no other node could start it.</summary>
+    public static ImmutableArray<NodeFilter> ForReturn { get; } = All.Remove(BeingLeft);
+
+    public static string? Objection(this ImmutableArray<NodeFilter> filters, Candidate candidate)
+    {
+        foreach (NodeFilter filter in filters)
+        {
+            if (filter(candidate) is { } objection)
+            {
+                return objection;
+            }
+        }
+
+        return null;
+    }
+
+    public static bool IsAboutExclusivity(string? objection) => objection is RunsExclusive or RunsOthers;
+
+    private static string? AlreadyTried(Candidate candidate) =>
+        candidate.Record.Journey?.HasTried(candidate.Node) == true ? "already tried" : null;
+
+    private static string? BeingLeft(Candidate candidate) =>
+        candidate.Record.Journey is { Intent: Intent.Relocate or Intent.Failback } journey && journey.Origin == candidate.Node
+            ? "it is leaving this node"
+            : null;
+
+    private static string? UnverifiedStop(Candidate candidate) =>
+        candidate.Record.Hold is { } hold && !candidate.Board.IsVoid(candidate.Record, hold) && hold.Node != candidate.Node
+            ? $"it may still run on {hold.Node}"
+            : null;
+
+    private static string? Exclusivity(Candidate candidate) => candidate.Board.OthersOn(candidate.Index, candidate.Record) switch
+    {
+        { Exclusives: > 0 } => RunsExclusive,
+        { Services: > 0 } when candidate.Definition.Exclusive > 0 => RunsOthers,
+        _ => null,
+    };
+
+    private static string? HeldResources(Candidate candidate) => candidate.Board.Held.ObjectionTo(candidate.Record, candidate.Node);
+
+    private static string? Constraints(Candidate candidate) => candidate.Board.BrokenBond(candidate.Record.Name, candidate.Node);
+}

@@ -62,6 +62,9 @@ public sealed record ClusterConfiguration
     /// <summary>The services that name this one in a dependency of any kind, in document order.</summary>
     public IEnumerable<ServiceDefinition> DependentsOf(ServiceName name) => Lookup.Dependents[name];
 
+    /// <summary>The length of a service's longest chain of preferences; null if that chain reaches a cycle.</summary>
+    public int? PreferenceDepthOf(ServiceName name) => Lookup.Depths.TryGetValue(name, out int depth) ? depth : null;
+
     /// <summary>A digest that changes only when a service's placement rules change in meaning; null if it is not configured.</summary>
     public string? PlacementRulesOf(ServiceName name) => (Lookup.Rules ??= PlacementRules.Of(this)).GetValueOrDefault(name)?.Value;
 
@@ -95,12 +98,14 @@ public sealed record ClusterConfiguration
         public FrozenDictionary<ServiceName, int> Positions { get; } =
             configuration.Services.Select((service, index) => (service.Name, index)).ToFrozenDictionary(pair => pair.Name, pair => pair.index);
 
-        /// <summary>Both ends of every dependency; empty where there is none.</summary>
+        /// <summary>Both ends of every dependency, and the service that declares a preference.</summary>
         public FrozenDictionary<ServiceName, ImmutableArray<ServiceName>> Ties { get; } = configuration.Services
             .SelectMany(service => service.Dependencies.Select(dependency => (service.Name, dependency)))
             .SelectMany(pair => pair.dependency is { Colocate: Colocation.None, Require: not Requirement.Never }
                 ? [(On: pair.dependency.Target, Tied: pair.Name)]
                 : new[] { (On: pair.dependency.Target, Tied: pair.Name), (On: pair.Name, Tied: pair.dependency.Target) })
+            .Concat(configuration.Services.SelectMany(
+                service => service.Preferences, (service, preference) => (On: preference.Target, Tied: service.Name)))
             .GroupBy(tie => tie.On)
             .ToFrozenDictionary(ties => ties.Key, ties => ties.Select(tie => tie.Tied).Distinct().Order().ToImmutableArray());
 
@@ -108,6 +113,8 @@ public sealed record ClusterConfiguration
             from service in _services
             from target in service.Dependencies.Select(dependency => dependency.Target).Distinct()
             select (target, service)).ToLookup(pair => pair.target, pair => pair.service);
+
+        public FrozenDictionary<ServiceName, int> Depths => field ??= PreferenceDepths.Of(_services);
 
         public HoldingIndex Holdings => field ??= new(_services);
 

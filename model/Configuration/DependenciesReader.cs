@@ -8,6 +8,16 @@ namespace Quorate.Model.Configuration;
 /// <remarks>Source: rgmanager.md 3.11 and 4.6: <c>dependencies/dependency[@name]/target[@name @require @colocate]</c>.</remarks>
 internal static class DependenciesReader
 {
+    /// <summary>The values of the attribute <c>colocate</c>.</summary>
+    private enum Colocate
+    {
+        None,
+        Always,
+        Never,
+        Prefer,
+        Avoid,
+    }
+
     /// <summary>The services with what stands below <c>dependencies</c> added to each, and without what names no service.</summary>
     public static ImmutableArray<ServiceDefinition> Read(XElement rm, ImmutableArray<ServiceDefinition> services, ProblemList problems)
     {
@@ -56,17 +66,22 @@ internal static class DependenciesReader
             return;
         }
 
-        List<ServiceDependency> added = [.. element.Elements().Select(target => ReadTarget(target, service.Name, byName, problems)).OfType<ServiceDependency>()];
-        byName[service.Name] = service with { Dependencies = [.. service.Dependencies, .. added] };
+        List<(ServiceDependency? Dependency, ServicePreference? Preference)> added =
+            [.. element.Elements().Select(target => ReadTarget(target, service.Name, byName, problems))];
+        byName[service.Name] = service with
+        {
+            Dependencies = [.. service.Dependencies, .. added.Select(target => target.Dependency).OfType<ServiceDependency>()],
+            Preferences = [.. service.Preferences.Union(added.Select(target => target.Preference).OfType<ServicePreference>())],
+        };
     }
 
-    private static ServiceDependency? ReadTarget(
+    private static (ServiceDependency?, ServicePreference?) ReadTarget(
         XElement element, ServiceName service, Dictionary<ServiceName, ServiceDefinition> byName, ProblemList problems)
     {
         if (element.Name.LocalName != "target" || element.Text("name") is not { } name)
         {
             problems.Error(ProblemCode.BadDependency, element, $"<{element.Name.LocalName}> below the dependency of {service} was skipped: <target name=\"SERVICE\"> is expected there");
-            return null;
+            return default;
         }
 
         ServiceName target = ServiceName.Parse(name);
@@ -76,24 +91,31 @@ internal static class DependenciesReader
                 ProblemCode.UnknownDependency,
                 element,
                 target == service ? $"{service} names itself as a target; it was skipped" : $"{service} depends on {target}, which is not configured: it starts without it; configure {target} or correct the name");
-            return null;
+            return default;
         }
 
         Requirement require = Word(element, "require", Requirement.None, problems);
-        Colocation colocate = Word(element, "colocate", Colocation.None, problems);
-        if (require == Requirement.None && colocate == Colocation.None)
+        Colocate colocate = Word(element, "colocate", Colocate.None, problems);
+        if (require == Requirement.None && colocate == Colocate.None)
         {
             problems.Warning(ProblemCode.BadDependency, element, $"the target {target} of {service} asks for nothing: give require or colocate");
-            return null;
+            return default;
         }
 
-        if (require == Requirement.Never && colocate == Colocation.Always)
+        if (require == Requirement.Never && colocate == Colocate.Always)
         {
             problems.Warning(ProblemCode.BadDependency, element,
                 $"{service} never runs at the same time as {target}, so colocate=\"always\" has no meaning");
         }
 
-        return new ServiceDependency(target, require, colocate);
+        ServiceDependency dependency = new(target, require, Colocation.None);
+        return colocate switch
+        {
+            Colocate.None => (dependency, null),
+            Colocate.Always => (dependency with { Colocate = Colocation.Always }, null),
+            Colocate.Never => (dependency with { Colocate = Colocation.Never }, null),
+            _ => (require == Requirement.None ? null : dependency, new(target, IsApart: colocate == Colocate.Avoid)),
+        };
     }
 
     private static T Word<T>(XElement element, string attribute, T ifAbsent, ProblemList problems) where T : struct, Enum

@@ -26,8 +26,12 @@ internal static class PlacementRules
             domains.GetValueOrDefault(service.Domain ?? "")?.Value ?? "",
             service.Exclusive > 0,
             service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Always),
-            service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Never)))));
+            service.Dependencies.Count(dependency => dependency.Colocate == Colocation.Never)) + Meaning(service.Preferences))));
     }
+
+    /// <summary>Empty without preferences, so that the digests of earlier releases stay valid.</summary>
+    private static string Meaning(IEnumerable<ServicePreference> preferences) =>
+        string.Concat(preferences.Select(preference => preference.IsApart ? "\navoid" : "\nprefer").Order(StringComparer.Ordinal));
 
     private static string Meaning(FailoverDomain domain)
     {

@@ -35,6 +35,9 @@ public sealed record ServiceDefinition
     /// <summary>What it asks of other services, in document order: <c>@depend</c> first, then <c>dependencies</c>.</summary>
     public ImmutableArray<ServiceDependency> Dependencies { get; init; } = [];
 
+    /// <summary>The services whose nodes it prefers or avoids, in document order.</summary>
+    public ImmutableArray<ServicePreference> Preferences { get; init; } = [];
+
     /// <summary>The services that must run before this one starts.</summary>
     public IEnumerable<ServiceName> Needs =>
         Dependencies.Where(dependency => dependency.Require is Requirement.Start or Requirement.Always).Select(dependency => dependency.Target);

@@ -114,18 +114,21 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
     {
         foreach (ServiceDefinition old in before.Services)
         {
-            if (after.FindService(old.Name) is { } present && !old.Dependencies.ToHashSet().SetEquals(present.Dependencies))
+            if (after.FindService(old.Name) is { } present && !Targets(old).ToHashSet().SetEquals(Targets(present)))
             {
                 string[] differences =
                 [
-                    .. old.Dependencies.Except(present.Dependencies).Select(dependency => $"{Shown(dependency)} is removed"),
-                    .. present.Dependencies.Except(old.Dependencies).Select(dependency => $"{Shown(dependency)} is added"),
+                    .. Targets(old).Except(Targets(present)).Select(target => $"{target} is removed"),
+                    .. Targets(present).Except(Targets(old)).Select(target => $"{target} is added"),
                 ];
                 yield return new(DeltaKind.Changed, $"dependencies of {old.Name}",
                     $"{string.Join("; ", differences)}. The service may be started, moved or stopped as a result");
             }
         }
     }
+
+    private static IEnumerable<string> Targets(ServiceDefinition service) => service.Dependencies.Select(Shown).Concat(
+        service.Preferences.Select(preference => $"{preference.Target} (colocate {(preference.IsApart ? "avoid" : "prefer")})"));
 
     private static string Shown(ServiceDependency dependency) =>
         $"{dependency.Target} (require {Word(dependency.Require)}, colocate {Word(dependency.Colocate)})";

@@ -17,6 +17,9 @@ internal sealed class Arrangements
     /// <summary>The cost of a dependent not returning to its node: above a domain's preference, below a request.</summary>
     private const int ResumeCost = 10;
 
+    /// <summary>The cost of an unmet colocation preference: above a domain's order, below the return to a node.</summary>
+    private const int PreferenceCost = 4;
+
     private readonly Dictionary<ServiceName, NodeName?> _places = [];
     private readonly Dictionary<ServiceName, string> _notes = [];
 
@@ -137,6 +140,7 @@ internal sealed class Arrangements
                 // What runs where no domain would put it may stay there; nothing else is sent there.
                 int distance = NodeScorers.FailoverDomain(@case, index);
                 int preference = asked is null ? distance : asked == score.Node ? 0 : missed + distance;
+                preference += asked == score.Node ? 0 : NodeScorers.Preference(@case, index) * PreferenceCost;
                 Cost cost = new(0, owner is not null && !isHome ? 1 : 0, isHome ? 0 : preference, NodeScorers.Load(@case, index));
                 choices.Add(new Choice(score.Node, cost));
             }

@@ -64,6 +64,7 @@ internal static class Concern
         || (record.Owner is not null && situation.Changes.ContainsKey(record.Name))
         || MissingDependency(board, record) is not null
         || IsMisplaced(board, record)
+        || Preferences.HasTargetMoved(board, record)
         || record.IncompleteReason != IncompleteServices.Describe(situation.Configuration.FindService(record.Name))
         || (record.State == ServiceState.Started && HasNewRules(situation, record))
         || (record.State == ServiceState.Started && (!record.Newcomers.IsEmpty || situation.Configuration.ResourceManager.IsDisabled));
@@ -74,6 +75,8 @@ internal static class Concern
 
     private static bool IsConcernedBy(PlacementSituation situation, ServiceRecord record, PlacementEvent.NodeChanged change) =>
         IsOutOfPlace(situation, record)
+        || (record.Owner is not null && !change.Up.IsEmpty
+            && situation.Configuration.FindService(record.Name) is { Preferences.IsEmpty: false })
         || (record.Owner is not null && DomainOf(situation, record) is { } domain
             && (HasMember(domain, change.Up) || (record.State == ServiceState.Started && HasMember(domain, change.Down))));
 

@@ -11,6 +11,7 @@ internal static class NodeScorers
     private static readonly ImmutableArray<NodeScorer> All =
     [
         Health,
+        Preference,
         FailoverDomain,
         Load,
         ConfiguredOrder,
@@ -28,6 +29,8 @@ internal static class NodeScorers
 
         return false;
     }
+
+    public static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node);
 
     public static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 

@@ -13,7 +13,7 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
     /// <summary>True if other services can rule a node out by their mere presence. Otherwise load only breaks ties.</summary>
     public bool HasExclusiveServices => !_exclusive.IsEmpty;
 
-    /// <summary>The given services, all exclusive services, and every service that their constraints reach.</summary>
+    /// <summary>The given services, all exclusive services, and every service that their constraints and preferences reach.</summary>
     public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services)
     {
         HashSet<ServiceName> found = [];
@@ -23,6 +23,7 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
             if (found.Add(name))
             {
                 Bond.Of(configuration, name).ToList().ForEach(constraint => next.Enqueue(constraint.Other));
+                configuration.FindService(name)?.Preferences.ToList().ForEach(preference => next.Enqueue(preference.Target));
                 configuration.Holdings.RivalsOf(name).ToList().ForEach(next.Enqueue);
             }
         }

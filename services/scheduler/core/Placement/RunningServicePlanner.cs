@@ -51,6 +51,16 @@ internal static class RunningServicePlanner
         }
 
         bool isDrained = @case.Membership.IsDrained(owner);
+        if (!isDrained && @case.ScoreOf(owner) > Score.Illegal)
+        {
+            if (Concern.MissingDependency(@case.Board, record) is null && Preferences.Plan(@case, owner) is { } preferred)
+            {
+                return preferred;
+            }
+
+            @case = Preferences.WithoutWorseNodes(@case, owner);
+        }
+
         bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed
             || @case.HasNewRules || !@case.Newcomers.IsEmpty;
         if (!nodesChanged && !isDrained)

@@ -10,6 +10,7 @@ import faults
 import network
 import planned
 import two_servers
+from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
 from scene import Scene
@@ -46,6 +47,21 @@ def stale_standby(scene: Scene) -> None:
     faults.long_absence(scene, scene.layout.server_roles[-1])
     scene.judge.expect_recovery()
     faults.power_loss(replace(scene, roles=scene.judge.redundancy.roles()), "primary")
+
+
+def brief_standby(scene: Scene) -> None:
+    """A standby returns, and fails again before Patroni has recorded it as synchronous. Commits must continue."""
+    victim, primary = scene.victim(scene.layout.server_roles[-1]), scene.roles["primary"]
+    scene.forbid_fencing()
+    is_awaited = f"{PSQL} -c 'show synchronous_standby_names' | grep -qw {victim.name}"
+    victim.run("systemctl stop quorate-postgresql")
+    primary.run(f"cd /; while {is_awaited}; do sleep 0.1; done")
+    victim.run("systemctl start --no-block quorate-postgresql")
+    primary.run(f"cd /; until {is_awaited}; do :; done")
+    victim.run("systemctl kill --signal=KILL quorate-postgresql; systemctl stop quorate-postgresql")
+    scene.judge.hold(5)
+    scene.judge.expect_service()
+    victim.run("systemctl start --no-block quorate-postgresql")
 
 
 def two_return(scene: Scene) -> None:
@@ -94,14 +110,19 @@ def _crash_service(scene: Scene, service: str) -> None:
 
 _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fence-device": two_servers.lost_fence_device}
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
-    THREE: {"broker-loss": brokers.broker_loss},
+    THREE: {"broker-loss": brokers.broker_loss, "brief-standby": brief_standby},
     PAIR: {
         **_TWO_SERVERS,
         "stale-boot": two_servers.stale_boot,
         "survivor-reboot": two_servers.survivor_reboot,
         "cold-start": two_servers.cold_start,
     },
-    WITNESS: {**_TWO_SERVERS, "witness-loss": two_servers.witness_loss, "witness-size": two_servers.witness_size},
+    WITNESS: {
+        **_TWO_SERVERS,
+        "brief-standby": brief_standby,
+        "witness-loss": two_servers.witness_loss,
+        "witness-size": two_servers.witness_size,
+    },
 }
 NEED_FENCE_DEVICES = ("lost-fence-device",)
 

@@ -87,6 +87,7 @@ public sealed class When_redundancy_is_lost
     [InlineData("n2", "database", "critical")]
     [InlineData("n2", "fan", "ok")]
     [InlineData("n1", "takeover", "ok")]
+    [InlineData("n1", "one-copy", "critical")]
     public void A_pair_tolerates_a_loss_if_the_other_server_can_take_over(string server, string kind, string severity)
     {
         DoctorView view = Examine([.. "n1 n2".Split(' ').Select(name => new SchedulerReport(

@@ -19,10 +19,15 @@ internal static class ControlPlaneLoss
     private static (string, string)? OfPair(NodeName node, IReadOnlyList<ServerView> servers)
     {
         string[] needs = [Problems.Takeover, Problems.Witness, Problems.Etcd, Problems.Database, Problems.Broker, Problems.Quorum];
-        return servers.FirstOrDefault(server => !IsHost(server.Name, node)) is not { } other
-            ? ("recovery stops: the cluster has only one server", "Join the second machine.")
-            : other.Problems.FirstOrDefault(problem => needs.Any(need => Problems.Disables(problem, need))) is { } cause
-                ? ($"recovery stops: {cause.Text}", cause.Remedy ?? "") : null;
+        if (servers.FirstOrDefault(server => !IsHost(server.Name, node)) is not { } other)
+        {
+            return ("recovery stops: the cluster has only one server", "Join the second machine.");
+        }
+
+        ProblemView? cause = other.Problems.FirstOrDefault(problem => needs.Any(need => Problems.Disables(problem, need)))
+            ?? servers.Where(server => server.Name != other.Name).SelectMany(server => server.Problems)
+                .FirstOrDefault(problem => problem.Kind == Problems.OneCopy);
+        return cause is null ? null : ($"recovery stops: {cause.Text}", cause.Remedy ?? "");
     }
 
     private static (string, string)? OfServers(NodeName node, IReadOnlyList<ServerView> servers)

@@ -46,7 +46,7 @@ internal static class Preferences
             : @case.LeaveBusy($"it runs on {owner}, and its move is delayed: {stable.Objections()}");
     }
 
-    /// <summary>The case with an objection to each node that meets fewer preferences than the owner, so that a failback keeps them.</summary>
+    /// <summary>Objects to each node that meets fewer preferences than the owner, so that a failback keeps them.</summary>
     public static Case WithoutWorseNodes(Case @case, NodeName owner) =>
         @case.Definition.Preferences.IsEmpty ? @case : Within(@case, Unmet(@case.Board, @case.Definition, owner));
 

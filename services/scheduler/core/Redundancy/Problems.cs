@@ -18,6 +18,9 @@ public static class Problems
     /// <summary>The server of a pair would not take over from the other.</summary>
     internal const string Takeover = "takeover";
 
+    /// <summary>Only this server of a pair has the newest commits.</summary>
+    internal const string OneCopy = "one-copy";
+
     /// <summary>The server cannot use the pair's witness.</summary>
     internal const string Witness = "witness";
 

@@ -192,7 +192,11 @@ internal sealed class ExecutingNode : IAsyncDisposable
         builder.Logging.ClearProviders().AddProvider(Logs);
         ExecutorHost.Configure(builder, guard, _bus);
         _executor = builder.Build();
+        const int QueueConnected = 1321;
+        int connections = Logs.Logged(QueueConnected).Count;
         await _executor.StartAsync();
+        // An order that is sent before the queue exists is lost, and only a real scheduler repeats it.
+        await UntilAsync(() => !CanServe || Logs.Logged(QueueConnected).Count > connections, "the executor receives orders");
         await UntilAsync(() => !CanServe || (View.Incarnation is not null && (!GrantsLeases || !AnswersHeartbeats || View.HasLease)), "the executor has its lease");
     }
 

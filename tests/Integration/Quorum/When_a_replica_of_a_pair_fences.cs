@@ -57,10 +57,11 @@ public sealed class When_a_replica_of_a_pair_fences : IDisposable
                 QuorateOptions options = services.Select(service => service.ImplementationInstance).OfType<QuorateOptions>().Single();
                 (options.Node, options.FencePermitFile) = (own, Permit);
             });
-        await replica.BeatAsync("n1", "a");
-        await replica.BeatAsync("n2", "b");
-        await replica.BeatAsync("n3", "c", beat => beat with { Promise = beat.Promise with { IsSelfFencing = false } });
-        await replica.HeardAsync<QuorumFormed>(_ => true);
+        await replica.FormAsync();
+        await replica.PassAsync(100);
+        HeartbeatAnswer answer = await replica.BeatAsync(
+            "n3", "c", beat => beat with { Promise = beat.Promise with { StopDeadlineMilliseconds = 3_600_000 } });
+        Assert.Equal(HeartbeatVerdict.Granted, answer.Verdict);
         await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[2].State == NodeState.Lost, Others);
         return replica;
     }

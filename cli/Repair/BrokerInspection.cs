@@ -30,18 +30,19 @@ internal sealed record BrokerInspection(int Members, int Running, bool HasAlarm,
         """;
 
     // A quorum queue that expires while it is bound ends the channels that publish to it. If a broker is down, it first blocks them for
-    // 5 s. So each queue of a process that has no consumer for 15 s is unbound before it is deleted. The broker does that by itself,
-    // because a busy machine may not run rabbitmqctl again in time.
+    // 5 s. So each queue of a process that has no consumer in three checks is unbound before it is deleted. The broker does that by
+    // itself, because a busy machine may not run rabbitmqctl again in time. A consumer on a lost broker stays listed, and does not count.
     private const string Cleaning = """
         IsUnused = fun(Queue) ->
-            case catch ra:leader_query({element(1, amqqueue:get_pid(Queue)), node()}, fun rabbit_fifo:query_stat/1, 1000) of
-                {ok, {_, {_, 0}}, _} -> true;
+            case catch ra:leader_query({element(1, amqqueue:get_pid(Queue)), node()}, fun rabbit_fifo:query_consumers/1, 1000) of
+                {ok, {_, Consumers}, _} ->
+                    [] =:= [Each || Each <- maps:values(Consumers), lists:member(node(element(1, Each)), [node() | nodes()])];
                 _ -> false
             end
         end,
         Retire = fun(Name) ->
             true = lists:all(fun(Pause) -> timer:sleep(Pause), {ok, Queue} = rabbit_amqqueue:lookup(Name), IsUnused(Queue) end,
-                             [0, 5000, 5000, 5000]),
+                             [5000, 5000, 5000]),
             [catch rabbit_binding:remove(Binding, <<"quorate">>) || Binding <- rabbit_binding:list_for_destination(Name)],
             timer:sleep(1000),
             {ok, Unbound} = rabbit_amqqueue:lookup(Name),

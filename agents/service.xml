@@ -3,6 +3,8 @@
   <run class="group" />
   <attribute name="name" is="primary unique required" />
   <attribute name="domain" is="reconfigurable" />
+  <attribute name="where" is="reconfigurable" />
+  <attribute name="prefer_where" is="reconfigurable" />
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="nfslock" default="0" />

@@ -19,6 +19,8 @@
     `virsh migrate`. After a failed migration the guest keeps running on its owner.</note>
   <attribute name="name" is="primary" />
   <attribute name="domain" is="reconfigurable" />
+  <attribute name="where" is="reconfigurable" />
+  <attribute name="prefer_where" is="reconfigurable" />
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="recovery" is="reconfigurable" />

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
-
 using Quorate.Cli.Agents;
 using Quorate.Cli.Api;
 using Quorate.Cli.Arbiter;
+using Quorate.Cli.Attributes;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Config;
 using Quorate.Cli.Editing;
@@ -67,6 +67,7 @@ internal static class CommandLine
         ("unpark", ServiceCommands.Unpark),
         ("drain", DrainCommands.Drain),
         ("undrain", DrainCommands.Undrain),
+        ("attributes", AttributeCommand.Create),
         ("lock", LockCommands.Lock),
         ("unlock", LockCommands.Unlock),
         ("fence", FenceCommand.Create),

@@ -400,6 +400,15 @@ public enum CatalogueMessage
     /// <summary>#1066: A name is too long or contains a control character.</summary>
     NameUnusable = 1066,
 
+    /// <summary>#1067: A clone, or a rule that names one, cannot work.</summary>
+    CloneUnusable = 1067,
+
+    /// <summary>#1068: A rule on node attributes cannot be read.</summary>
+    NodeRuleInvalid = 1068,
+
+    /// <summary>#1069: An agent cannot work as it is configured.</summary>
+    AgentCannotWork = 1069,
+
     /// <summary>#1080: A device in an unfence section cannot be used as written.</summary>
     UnfenceInvalid = 1080,
 

@@ -283,6 +283,22 @@ internal static class ConfigurationMessages
             + "error. One that is already active still loads, but commands cannot address it.",
             "Rename it with `quorate config edit`. The limit for a service includes its type, as in service:web."),
 
+        new(CatalogueMessage.CloneUnusable, Error, Configuration,
+            "a clone, or a rule that names one, cannot work", [],
+            "A clone holds an address, a guest or a device that only one node may use; a promotable clone has no ocf resource or restarts "
+            + "in part; or a dependency asks to exclude, prefer or avoid a whole clone.",
+            "Do as the finding says. A device is only a warning, which you can ignore if it is a local disk on each node."),
+
+        new(CatalogueMessage.NodeRuleInvalid, Error, Configuration,
+            "a rule on node attributes cannot be read", [],
+            "The value of where, prefer_where or primary_where is not a rule, and is ignored.",
+            "Write conditions such as `pingd gt 0` or `defined site`, with spaces between the words, and join them with `and`."),
+
+        new(CatalogueMessage.AgentCannotWork, Warning, Configuration,
+            "an agent cannot work as it is configured", [],
+            "The agent needs a clone, promotion or notifications that its resource does not have, or a feature that Quorate lacks.",
+            "Configure it as the finding says, or use another agent."),
+
         new(CatalogueMessage.HeuristicUnusable, Warning, Configuration,
             "a quorumd heuristic cannot work as configured", [],
             "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",

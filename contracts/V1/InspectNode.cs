@@ -21,6 +21,9 @@ public sealed record InspectNode
     /// <summary>The services in <see cref="NodeInventory.Unmanaged"/> that the node is to stop. There is no response.</summary>
     public IReadOnlyList<ServiceName>? Strays { get; init; }
 
+    /// <summary>The current attributes, for a node that sends <see cref="NodeInventory.Attributes"/>. There is no response.</summary>
+    public AttributeSnapshot? Attributes { get; init; }
+
     /// <summary>A configuration that is not active yet. Requests the installation check for its <see cref="Resources"/>.</summary>
     public string? ConfigurationText { get; init; }
 

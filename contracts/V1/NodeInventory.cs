@@ -26,4 +26,7 @@ public sealed record NodeInventory
 
     /// <summary>The services that the node found outside cluster control and left for the scheduler to decide; null for none.</summary>
     public IReadOnlyList<ServiceName>? Unmanaged { get; init; }
+
+    /// <summary>The node's changes of attributes; null from a node that cannot run clones.</summary>
+    public AttributeReport? Attributes { get; init; }
 }

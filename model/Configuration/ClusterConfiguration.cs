@@ -62,6 +62,15 @@ public sealed record ClusterConfiguration
     /// <summary>The services that name this one in a dependency of any kind, in document order.</summary>
     public IEnumerable<ServiceDefinition> DependentsOf(ServiceName name) => Lookup.Dependents[name];
 
+    /// <summary>The services whose node depends on where this one runs, by a <see cref="ServiceDefinition.Hosts"/> entry.</summary>
+    public IEnumerable<ServiceDefinition> FollowersOf(ServiceName name) => Lookup.Followers[name];
+
+    /// <summary>The instances of a clone, in the order of their nodes.</summary>
+    public IEnumerable<ServiceDefinition> InstancesOf(string clone) => Lookup.Instances[clone];
+
+    /// <summary>True if there is a clone, or a rule on node attributes.</summary>
+    public bool UsesAttributes => Lookup.UsesAttributes;
+
     /// <summary>The length of a service's longest chain of preferences; null if that chain reaches a cycle.</summary>
     public int? PreferenceDepthOf(ServiceName name) => Lookup.Depths.TryGetValue(name, out int depth) ? depth : null;
 
@@ -106,6 +115,7 @@ public sealed record ClusterConfiguration
                 : new[] { (On: pair.dependency.Target, Tied: pair.Name), (On: pair.Name, Tied: pair.dependency.Target) })
             .Concat(configuration.Services.SelectMany(
                 service => service.Preferences, (service, preference) => (On: preference.Target, Tied: service.Name)))
+            .Concat(configuration.Services.SelectMany(HostsOf, (service, host) => (On: host, Tied: service.Name)))
             .GroupBy(tie => tie.On)
             .ToFrozenDictionary(ties => ties.Key, ties => ties.Select(tie => tie.Tied).Distinct().Order().ToImmutableArray());
 
@@ -114,11 +124,23 @@ public sealed record ClusterConfiguration
             from target in service.Dependencies.Select(dependency => dependency.Target).Distinct()
             select (target, service)).ToLookup(pair => pair.target, pair => pair.service);
 
+        public ILookup<ServiceName, ServiceDefinition> Followers => field ??= _services
+            .SelectMany(HostsOf, (service, host) => (host, service)).ToLookup(pair => pair.host, pair => pair.service);
+
+        public ILookup<string?, ServiceDefinition> Instances =>
+            field ??= _services.Where(service => service.InClone is { IsRole: false }).ToLookup(service => service.InClone?.Name);
+
+        public bool UsesAttributes { get; } =
+            configuration.Services.Any(service => service is not { InClone: null, Where: null, PreferWhere: null });
+
         public FrozenDictionary<ServiceName, int> Depths => field ??= PreferenceDepths.Of(_services);
 
         public HoldingIndex Holdings => field ??= new(_services);
 
         public bool IsFor(ClusterConfiguration other) =>
             _services == other.Services && _nodes == other.Nodes && _domains == other.FailoverDomains;
+
+        private static IEnumerable<ServiceName> HostsOf(ServiceDefinition service) =>
+            service.Hosts.SelectMany(host => host.Except is { } role ? host.Hosts.Add(role) : host.Hosts).Distinct();
     }
 }

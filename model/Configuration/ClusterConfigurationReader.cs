@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
+using Quorate.Model.Clones;
 using Quorate.Model.Domains;
 using Quorate.Model.Resources;
 
@@ -62,7 +63,8 @@ public static class ClusterConfigurationReader
         ImmutableArray<ClusterNode> nodes = NodesReader.Read(root, problems);
         ImmutableSortedDictionary<string, FailoverDomain> domains = FailoverDomainsReader.Read(rm, nodes, problems);
         ResourceTreeReader trees = new(types, problems);
-        ImmutableArray<ServiceDefinition> services = ServicesReader.Read(rm, trees, domains, problems);
+        ImmutableArray<ServiceDefinition> services = ServicesReader.Read(rm, trees, nodes, domains, problems);
+        CloneAgentCheck.Check(services, problems);
         ClusterWideChecks.Check(root, nodes, services, problems);
         MisplacedElements.Report(root, types, problems);
         SchemaCheck.Check(root, ClusterSchema.Cluster, problems);

@@ -20,7 +20,7 @@ public static class ClusterSchema
     ];
 
     /// <summary>The override of an action, below a resource.</summary>
-    public static ElementSchema Action { get; } = Element("action", "name depth timeout interval");
+    public static ElementSchema Action { get; } = Element("action", "name depth timeout interval role");
 
     /// <summary>The <c>rm</c> element. Children that are not listed are services.</summary>
     public static ElementSchema ResourceManager { get; } = Open(Element(

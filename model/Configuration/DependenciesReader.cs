@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Xml.Linq;
 using Quorate.Contracts;
+using Quorate.Model.Clones;
 
 namespace Quorate.Model.Configuration;
 
@@ -16,6 +17,7 @@ internal static class DependenciesReader
         Never,
         Prefer,
         Avoid,
+        Follow,
     }
 
     /// <summary>The services with what stands below <c>dependencies</c> added to each, and without what names no service.</summary>
@@ -24,7 +26,7 @@ internal static class DependenciesReader
         Dictionary<ServiceName, ServiceDefinition> byName = services.ToDictionary(service => service.Name);
         foreach (ServiceDefinition service in services)
         {
-            foreach (ServiceName unknown in service.Dependencies.Select(dependency => dependency.Target).Where(target => !byName.ContainsKey(target)))
+            foreach (ServiceName unknown in NeedsOf(service).Where(target => !byName.ContainsKey(target)))
             {
                 // Source: rgmanager.md 3.11: one whose state nobody knows counts as met.
                 problems.Add(
@@ -34,7 +36,11 @@ internal static class DependenciesReader
                     $"{service.Name} depends on {unknown}, which is not configured: it starts without it; configure {unknown} or correct the name");
             }
 
-            byName[service.Name] = service with { Dependencies = [.. service.Dependencies.Where(dependency => byName.ContainsKey(dependency.Target))] };
+            byName[service.Name] = service with
+            {
+                Dependencies = service.Dependencies.RemoveAll(dependency => !byName.ContainsKey(dependency.Target)),
+                Hosts = service.Hosts.RemoveAll(host => !byName.ContainsKey(host.Target)),
+            };
         }
 
         if (ClusterConfigurationReader.Section(rm, "dependencies", problems) is { } section)
@@ -49,6 +55,9 @@ internal static class DependenciesReader
         ReportCircles(read, byName, problems);
         return read;
     }
+
+    private static IEnumerable<ServiceName> NeedsOf(ServiceDefinition service) =>
+        service.Needs.Concat(service.Hosts.Select(host => host.Target));
 
     private static void ReadDependency(XElement element, Dictionary<ServiceName, ServiceDefinition> byName, ProblemList problems)
     {
@@ -66,16 +75,17 @@ internal static class DependenciesReader
             return;
         }
 
-        List<(ServiceDependency? Dependency, ServicePreference? Preference)> added =
+        List<(ServiceDependency? Dependency, ServicePreference? Preference, HostRequirement? Host)> added =
             [.. element.Elements().Select(target => ReadTarget(target, service.Name, byName, problems))];
         byName[service.Name] = service with
         {
             Dependencies = [.. service.Dependencies, .. added.Select(target => target.Dependency).OfType<ServiceDependency>()],
             Preferences = [.. service.Preferences.Union(added.Select(target => target.Preference).OfType<ServicePreference>())],
+            Hosts = [.. service.Hosts, .. added.Select(target => target.Host).OfType<HostRequirement>()],
         };
     }
 
-    private static (ServiceDependency?, ServicePreference?) ReadTarget(
+    private static (ServiceDependency?, ServicePreference?, HostRequirement?) ReadTarget(
         XElement element, ServiceName service, Dictionary<ServiceName, ServiceDefinition> byName, ProblemList problems)
     {
         if (element.Name.LocalName != "target" || element.Text("name") is not { } name)
@@ -111,10 +121,13 @@ internal static class DependenciesReader
         ServiceDependency dependency = new(target, require, Colocation.None);
         return colocate switch
         {
-            Colocate.None => (dependency, null),
-            Colocate.Always => (dependency with { Colocate = Colocation.Always }, null),
-            Colocate.Never => (dependency with { Colocate = Colocation.Never }, null),
-            _ => (require == Requirement.None ? null : dependency, new(target, IsApart: colocate == Colocate.Avoid)),
+            _ when require != Requirement.Never
+                && (colocate == Colocate.Follow || (CloneExpansion.HasManyNodes(target) && colocate is Colocate.None or Colocate.Always)) =>
+                (null, null, new(target, StopsFirst: require != Requirement.Start)),
+            Colocate.None or Colocate.Follow => (dependency, null, null),
+            Colocate.Always => (dependency with { Colocate = Colocation.Always }, null, null),
+            Colocate.Never => (dependency with { Colocate = Colocation.Never }, null, null),
+            _ => (require == Requirement.None ? null : dependency, new(target, IsApart: colocate == Colocate.Avoid), null),
         };
     }
 
@@ -147,7 +160,7 @@ internal static class DependenciesReader
             Stack<(ServiceName Name, Queue<ServiceName> Needs)> way = new();
             if (done.Add(service.Name))
             {
-                way.Push((service.Name, new(service.Needs)));
+                way.Push((service.Name, new(NeedsOf(service))));
             }
 
             while (way.TryPeek(out (ServiceName Name, Queue<ServiceName> Needs) at))
@@ -162,7 +175,7 @@ internal static class DependenciesReader
                 }
                 else if (done.Add(needed))
                 {
-                    way.Push((needed, new(byName[needed].Needs)));
+                    way.Push((needed, new(NeedsOf(byName[needed]))));
                 }
             }
         }

@@ -66,6 +66,9 @@ public static class ProblemCode
     public const string BadValue = "Q1064";
     public const string SharedHolding = "Q1065";
     public const string UnusableName = "Q1066";
+    public const string BadClone = "Q1067";
+    public const string BadNodeRule = "Q1068";
+    public const string AgentCannotWork = "Q1069";
     public const string HeuristicUnusable = "Q1085";
 
     public const string ResourceNotInstalled = "Q1090";

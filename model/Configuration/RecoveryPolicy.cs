@@ -19,4 +19,7 @@ public enum RecoveryPolicy
 
     /// <summary>Start again on the same node; stay off once the restarts are used up.</summary>
     RestartDisable,
+
+    /// <summary>The node restarts the failed resource and those after it; start on another node once the restarts are used up.</summary>
+    RestartFromFailed,
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Xml.Linq;
+using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
 namespace Quorate.Model.Configuration;
@@ -103,6 +104,10 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         return actions;
     }
 
+    private static bool IsInClone(XElement resource) => resource.Ancestors(CloneMember.CloneType).Any()
+        || resource.Document?.Descendants(CloneMember.CloneType).Descendants(resource.Name)
+            .Any(use => use.Text(Reference) is { } name && name == resource.Text("name")) == true;
+
     /// <summary>Without depth, or with <c>*</c>, an override changes every depth of that action.</summary>
     private ImmutableArray<ResourceAction> Override(ImmutableArray<ResourceAction> actions, XElement given, XElement element)
     {
@@ -121,6 +126,12 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
 
         TimeSpan? timeout = given.Length("timeout", "the agent's default is used", problems);
         TimeSpan? interval = given.Length("interval", "the agent's default is used", problems);
+        bool isPromoted = name is "status" or "monitor" && given.Text("role")?.ToLowerInvariant() is "promoted" or "master";
+        if ((isPromoted || name is "promote" or "demote") && IsInClone(element))
+        {
+            return actions.Add(new(isPromoted ? CloneExpansion.PromotedMonitor : name, 0, timeout ?? default, interval ?? default));
+        }
+
         List<ResourceAction> matching = [.. actions.Where(action => action.Name == name && (depth is null || action.Depth == depth))];
         if (matching.Count > 0)
         {

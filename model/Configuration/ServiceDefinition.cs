@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
 namespace Quorate.Model.Configuration;
@@ -38,6 +39,18 @@ public sealed record ServiceDefinition
     /// <summary>The services whose nodes it prefers or avoids, in document order.</summary>
     public ImmutableArray<ServicePreference> Preferences { get; init; } = [];
 
+    /// <summary>Set for an instance of a clone and for its promoted role.</summary>
+    public CloneMember? InClone { get; init; }
+
+    /// <summary>What must run on its node.</summary>
+    public ImmutableArray<HostRequirement> Hosts { get; init; } = [];
+
+    /// <summary>What its node's attributes must be; null for no rule.</summary>
+    public NodeRule? Where { get; init; }
+
+    /// <summary>The nodes that it prefers when it is placed; null for no rule.</summary>
+    public NodeRule? PreferWhere { get; init; }
+
     /// <summary>The services that must run before this one starts.</summary>
     public IEnumerable<ServiceName> Needs =>
         Dependencies.Where(dependency => dependency.Require is Requirement.Start or Requirement.Always).Select(dependency => dependency.Target);
@@ -53,4 +66,7 @@ public sealed record ServiceDefinition
 
     /// <summary>The line of its element in the configuration, from 1.</summary>
     public required int Line { get; init; }
+
+    /// <summary>True if its resources, when found on a node, are this service's. A clone's are those of that node's instance.</summary>
+    public bool IsOwnCopyOn(NodeName node) => InClone is null || InClone.Node == node;
 }

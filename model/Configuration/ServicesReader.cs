@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Xml.Linq;
 using Quorate.Contracts;
+using Quorate.Model.Clones;
 using Quorate.Model.Domains;
 using Quorate.Model.Resources;
 
@@ -12,7 +13,8 @@ namespace Quorate.Model.Configuration;
 internal static class ServicesReader
 {
     public static ImmutableArray<ServiceDefinition> Read(
-        XElement? rm, ResourceTreeReader trees, ImmutableSortedDictionary<string, FailoverDomain> domains, ProblemList problems)
+        XElement? rm, ResourceTreeReader trees, ImmutableArray<ClusterNode> nodes,
+        ImmutableSortedDictionary<string, FailoverDomain> domains, ProblemList problems)
     {
         if (rm is null)
         {
@@ -23,6 +25,7 @@ internal static class ServicesReader
             ClusterConfigurationReader.Section(rm, "resource-defaults", problems), ClusterConfigurationReader.Section(rm, "resources", problems));
         ImmutableArray<ServiceDefinition>.Builder services = ImmutableArray.CreateBuilder<ServiceDefinition>();
         Dictionary<string, int> lines = new(StringComparer.Ordinal);
+        CloneExpansion clones = new(nodes, domains, problems);
         foreach (XElement element in rm.Elements())
         {
             switch (element.Name.LocalName)
@@ -32,8 +35,12 @@ internal static class ServicesReader
                 default:
                     if (trees.ReadRoot(element) is { } tree && IsFirst(tree, lines, problems))
                     {
-                        services.Add(Service(element, tree, domains, problems));
-                        ReportIneffectivePolicies(element, services[^1], problems);
+                        RootAttributes root = new(tree, element, problems);
+                        ServiceDefinition service = Service(element, tree, root, domains, problems);
+                        ReportIneffectivePolicies(element, service, problems);
+                        services.AddRange(tree.Type.Name == CloneMember.CloneType
+                            ? clones.Declare(service, root.Domain("primary_domain", domains), root.Rule("primary_where"))
+                            : [service]);
                     }
 
                     break;
@@ -41,7 +48,7 @@ internal static class ServicesReader
         }
 
         ReportTypesNotYetRun(services, problems);
-        return DependenciesReader.Read(rm, services.ToImmutable(), problems);
+        return clones.Expand(DependenciesReader.Read(rm, services.ToImmutable(), problems));
     }
 
     /// <summary>A type without a reference limit may be referred to by two roots, and then both would be one service.</summary>
@@ -61,24 +68,16 @@ internal static class ServicesReader
     }
 
     private static ServiceDefinition Service(
-        XElement element, ResourceNode tree, ImmutableSortedDictionary<string, FailoverDomain> domains, ProblemList problems)
+        XElement element, ResourceNode tree, RootAttributes root, ImmutableSortedDictionary<string, FailoverDomain> domains,
+        ProblemList problems)
     {
-        RootAttributes root = new(tree, element, problems);
-        string? domain = root.Text("domain");
-        if (domain is not null && !domains.ContainsKey(domain))
-        {
-            problems.Error(
-                ProblemCode.NonexistentDomain,
-                element,
-                $"Domain '{domain}' specified for resource group {tree.Label} nonexistent! It runs on any node; define the domain or correct its name",
-                domain,
-                tree.Label);
-        }
-
+        ServiceName? depend = root.Text("depend") is { } text ? ServiceName.Parse(text) : null;
         return new ServiceDefinition
         {
             Name = new(tree.Label),
-            Domain = domain,
+            Domain = root.Domain("domain", domains),
+            Where = root.Rule("where"),
+            PreferWhere = root.Rule("prefer_where"),
             IsAutostart = root.Boolean("autostart", ifAbsent: true),
             Exclusive = root.Exclusive(),
             Recovery = root.Recovery(),
@@ -86,7 +85,8 @@ internal static class ServicesReader
             RestartExpireTime = root.Length("restart_expire_time"),
             OnStopFailure = root.OnStopFailure(),
             Priority = root.Number("priority"),
-            Dependencies = root.Text("depend") is { } depend ? [new ServiceDependency(ServiceName.Parse(depend), root.DependMode(), Colocation.None)] : [],
+            Dependencies = depend is { } other && !CloneExpansion.IsClonal(other) ? [new(other, root.DependMode(), Colocation.None)] : [],
+            Hosts = depend is { } host && CloneExpansion.IsClonal(host) ? [new(host, root.DependMode() == Requirement.Always)] : [],
             Tree = tree,
             MissingResources = MissingResources.Of(element, problems),
             Line = ProblemList.LineOf(element),
@@ -95,13 +95,13 @@ internal static class ServicesReader
 
     private static void ReportIneffectivePolicies(XElement element, ServiceDefinition service, ProblemList problems)
     {
-        bool restarts = service.Recovery is RecoveryPolicy.Restart or RecoveryPolicy.RestartDisable;
+        bool restarts = service.Recovery is RecoveryPolicy.Restart or RecoveryPolicy.RestartDisable or RecoveryPolicy.RestartFromFailed;
         Report("max_restarts", service.MaxRestarts > 0 && !restarts, "it needs recovery=\"restart\" or \"restart-disable\"");
         Report(
             "restart_expire_time",
             service.RestartExpireTime > TimeSpan.Zero && !(restarts && service.MaxRestarts > 0),
             "it needs max_restarts above 0 and a recovery policy that restarts");
-        Report("depend_mode", service.Dependencies.IsEmpty && element.Text("depend_mode") == "soft", "depend is not set");
+        Report("depend_mode", service is { Dependencies: [], Hosts: [] } && element.Text("depend_mode") == "soft", "depend is not set");
 
         void Report(string name, bool isIneffective, string reason)
         {
@@ -141,6 +141,35 @@ internal static class ServicesReader
     private sealed class RootAttributes(ResourceNode tree, XElement element, ProblemList problems)
     {
         public string? Text(string attribute) => tree.Attributes.TryGetValue(attribute, out string? text) && text.Length > 0 ? text : null;
+
+        public string? Domain(string attribute, ImmutableSortedDictionary<string, FailoverDomain> domains)
+        {
+            string? domain = Text(attribute);
+            if (domain is not null && !domains.ContainsKey(domain))
+            {
+                problems.Error(
+                    ProblemCode.NonexistentDomain,
+                    element,
+                    $"Domain '{domain}' specified for resource group {tree.Label} nonexistent! "
+                    + $"It runs on any node; define the domain or correct its name",
+                    domain,
+                    tree.Label);
+            }
+
+            return domain;
+        }
+
+        public NodeRule? Rule(string attribute)
+        {
+            NodeRule? rule = Text(attribute) is { } text ? NodeRule.Parse(text) : null;
+            if (rule is null && Text(attribute) is { } wrong)
+            {
+                problems.Error(ProblemCode.BadNodeRule, element,
+                    $"{tree.Label}: {attribute}=\"{wrong}\" is not a rule such as \"pingd gt 0 and site eq east\"; it is ignored");
+            }
+
+            return rule;
+        }
 
         public bool Boolean(string attribute, bool ifAbsent)
         {
@@ -208,10 +237,13 @@ internal static class ServicesReader
                     return RecoveryPolicy.Disable;
                 case "restart-disable":
                     return RecoveryPolicy.RestartDisable;
+                case "restart-from-failed":
+                    return RecoveryPolicy.RestartFromFailed;
                 case string other:
                     problems.Warning(
                         ProblemCode.BadRecovery, element,
-                        $"{tree.Label}: recovery=\"{other}\" is not one of restart, relocate, disable, restart-disable; restart is used");
+                        $"{tree.Label}: recovery=\"{other}\" is not one of restart, relocate, disable, restart-disable, "
+                        + $"restart-from-failed; restart is used");
                     return RecoveryPolicy.Restart;
             }
         }

@@ -74,6 +74,7 @@ public static class ChangeReport
             { Kind: ServiceDeltaKind.Removed } => ("is removed", service.Reason),
             { Kind: ServiceDeltaKind.Replaced, Down.IsEmpty: true } => ("is changed", service.Reason),
             { Kind: ServiceDeltaKind.Replaced } => ("stops and is placed again", service.Reason),
+            { After.InClone: not null } when operations.Length > 0 => ("stops and is placed again", "a clone restarts one node at a time"),
             _ => ("is adjusted", Count(operations)),
         };
         return new ServiceEffect(service.Name, service, verb, reason, operations);

@@ -11,7 +11,8 @@ public static class ServiceEdits
     public static EditResult Add(string text, ServiceName name, IReadOnlyList<Assignment> assignments) => EditResult.Of(text, root =>
     {
         XElement rm = root.Section("rm");
-        return name.Type is not ("service" or "vm") ? $"{name.Type} is not a service type; use NAME, vm:NAME or service:{name}"
+        return name.Type is not ("service" or "vm" or "clone")
+            ? $"{name.Type} is not a service type; use NAME, vm:NAME, clone:NAME or service:{name}"
             : rm.Service(name) is not null ? $"{name} already exists; change it with `quorate service set`"
             : Assignment.Apply(rm.Append(name.Type, name.Name), assignments);
     });

@@ -15,9 +15,13 @@ public sealed class HoldingIndex
     internal HoldingIndex(ImmutableArray<ServiceDefinition> services)
     {
         _held = services.ToFrozenDictionary(service => service.Name, service => ResourceHoldings.OfTree(service.Tree));
-        _shared = FindShared([.. services.SelectMany(service => _held[service.Name].Select(holding => (service.Name, holding)))])
+
+        // The members of a clone hold the same things by design, each on its own node.
+        _shared = FindShared([.. services.Where(service => service.InClone is null)
+                .SelectMany(service => _held[service.Name].Select(holding => (service.Name, holding)))])
             .ToLookup(pair => pair.Service, pair => pair.Shared);
-        _bySignature = new(() => services.ToLookup(service => Renaming.SignatureOf(service.Tree), service => service.Name));
+        _bySignature = new(() => services.Where(service => service.InClone is null)
+            .ToLookup(service => Renaming.SignatureOf(service.Tree), service => service.Name));
     }
 
     /// <summary>What a service holds; empty for one that is not configured.</summary>

@@ -15,6 +15,9 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
     /// <summary>The attribute that names a systemd unit.</summary>
     public const string SystemdUnitAttribute = "unit";
 
+    /// <summary>The attribute of an <c>ocf</c> resource that replaces its name as the agent's parameter <c>name</c>.</summary>
+    public const string NameParameterAttribute = "name_parameter";
+
     private static readonly ImmutableSortedDictionary<string, string> None = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     /// <summary>Translates a resource for its agent.</summary>
@@ -36,8 +39,14 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
 
     private static AgentCall? ForNamedAgent(ResourceNode node, string attribute, AgentBinding binding) =>
         node.Attributes.TryGetValue(attribute, out string? text) && ParseAgentName(text) is var (provider, type)
-            ? new(binding.Class, provider, type, Translate(node.Attributes.Remove(attribute), binding))
+            ? new(binding.Class, provider, type, Translate(WithNameParameter(node.Attributes.Remove(attribute)), binding))
             : null;
+
+    /// <summary>An empty value leaves the parameter to the agent's default.</summary>
+    private static ImmutableSortedDictionary<string, string> WithNameParameter(ImmutableSortedDictionary<string, string> attributes) =>
+        !attributes.TryGetValue(NameParameterAttribute, out string? name) ? attributes
+        : name.Length == 0 ? attributes.RemoveRange([NameParameterAttribute, "name"])
+        : attributes.Remove(NameParameterAttribute).SetItem("name", name);
 
     // A name becomes part of a path on the node: a slash or a leading dot would leave the executor's own directories.
     private static bool IsPlainName(string text) => text.Length > 0 && text[0] != '.' && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');

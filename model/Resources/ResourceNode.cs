@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Model.Clones;
 
 namespace Quorate.Model.Resources;
 
@@ -37,6 +38,9 @@ public sealed record ResourceNode
 
     /// <summary>Failed checks of this resource that count as passed; null for none.</summary>
     public FailureWindow? ToleratedFailures { get; init; }
+
+    /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
+    public CloneContext? InClone { get; init; }
 
     /// <summary>The line of its element (the reference, where it is one), from 1.</summary>
     public required int Line { get; init; }

@@ -54,7 +54,7 @@ internal sealed class Guard
 
         _escalation = new Escalation(_options.IsRebooting, parts.StopDeadlineFile, parts.System, _log);
         _incarnationEnding = new IncarnationEnding(
-            new ServiceStopping(parts.Agents, parts.Containment, _clock, _log),
+            new Clones.ClonesLastStopping(new ServiceStopping(parts.Agents, parts.Containment, _clock, _log), _journal, _clock),
             parts.Containment, _journal.Write, _options.StopDeadlineMilliseconds, _escalation.Escalate, parts.System, _log)
         {
             DeadlineChanged = _escalation.Keep,

@@ -37,6 +37,9 @@ internal interface IResourceAgents
 {
     ServiceGroups Groups { get; }
 
+    /// <inheritdoc cref="GuardReport.Hello.AttributeFile"/>
+    string? AttributeFile => null;
+
     bool IsInstalled(AgentInvocation run);
 
     /// <summary>Runs one agent, and kills it at <paramref name="limit"/> or on cancellation.</summary>

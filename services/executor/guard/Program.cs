@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Agents;
+using Quorate.Executor.Guard.Clones;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
@@ -14,6 +15,11 @@ const int BadUsage = 2;
 const int Unusable = 3;
 const PosixSignal UserSignalOne = (PosixSignal)10;
 const PosixSignal UserSignalTwo = (PosixSignal)12;
+
+if (args is ["--tool", var tool, .. var arguments])
+{
+    return await ToolProgram.RunAsync(tool, arguments, new LinuxSystem().Clock);
+}
 
 if (GuardOptions.Parse(args, out string problem) is not { } options)
 {
@@ -89,11 +95,16 @@ static async Task<int> DestroyAsync(IContainment containment) =>
 async Task<int> GuardAsync(StateDirectory state, IContainment containment)
 {
     Children children = new();
-    AgentRunner runner = new(new AgentLookup(options.AgentDirectories), containment, children, new OutputPump(), state.AgentTemporaryDirectory);
+    ToolDirectory tools = new(state.Location);
+    AgentRunner runner = new(new AgentLookup(options.AgentDirectories),
+        containment, children, new OutputPump(), state.AgentTemporaryDirectory)
+    {
+        Tools = tools,
+    };
     Guard guard;
     try
     {
-        VerifyingRunner agents = new(runner, containment, log);
+        CloneRunner agents = new(new VerifyingRunner(runner, containment, log), options.Node, tools.AttributeFile);
         guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents));
         FeedWatchdog(guard);
     }

@@ -74,7 +74,8 @@ internal static class DeferredStop
 
     /// <summary>The services whose deferred stop may continue because an operation of this dependent has ended or is stuck.</summary>
     public static ImmutableArray<ServiceName> Concerned(ServiceSituation before, ServiceRecord after) =>
-        before.Service.Pending is { } ended && before is { Definition.Dependencies.IsEmpty: false, HasNoDeferredStops: false }
+        before.Service.Pending is { } ended
+            && before is { Definition: not (null or { Dependencies: [], Hosts: [] }), HasNoDeferredStops: false }
             && (after.Pending is null or { AwaitsFencing: true } || after.Pending.Refusals > ended.Refusals)
             ? new HardDependencies(before.Configuration).Dependencies(after.Name)
             : [];

@@ -190,6 +190,7 @@ internal sealed class Draft(ServiceSituation situation)
             IsPartial = false,
             NotStarted = null,
             IsRemoved = false,
+            IsDormant = false,
             RunsBy = situation.Configuration.Digest,
             RunsByVersion = situation.Configuration.Version,
             PrunedFor = null,
@@ -203,7 +204,7 @@ internal sealed class Draft(ServiceSituation situation)
         Order(NodeAction.Start, node, incarnation, reason, migratedFrom, search, adopts);
     }
 
-    /// <summary>Orders the owner to stop. Outside a recovery, the hard dependents stop first.</summary>
+    /// <summary>Orders the owner to stop. The hard dependents stop first, except in a recovery of a service without followers.</summary>
     public void BeginStop(ServiceState state, string reason)
     {
         if (Next is not { Owner: { } owner, OwnerIncarnation: { } incarnation })
@@ -217,7 +218,8 @@ internal sealed class Draft(ServiceSituation situation)
             Next = Next with { RetryAt = null, StartFailures = 0 };
         }
 
-        bool isPlanned = state == ServiceState.Stopping
+        bool isPlanned = (state == ServiceState.Stopping
+                || (Next.State == ServiceState.Started && situation.Configuration.FollowersOf(Next.Name).Any()))
             && Next.State is ServiceState.Started or ServiceState.Starting or ServiceState.Migrating;
         Next = Next with { FailedMigration = null, StoppedFor = Plan?.StoppedFor };
         Become(state, reason);
@@ -322,6 +324,12 @@ internal sealed class Draft(ServiceSituation situation)
         if (!rests || Next.State == situation.Service.State)
         {
             return [];
+        }
+
+        // A follower that has stopped may find another host at once.
+        if (situation is { Definition.Hosts.IsEmpty: false, Service.State: ServiceState.Stopping } && Next.State == ServiceState.Stopped)
+        {
+            return situation.Configuration.TiedTo(Next.Name).Add(Next.Name).Union(situation.Definition.Needs);
         }
 
         // What it needs may wait to leave a drained node after it.

@@ -12,8 +12,12 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
     private readonly Dictionary<ServiceName, ServiceName[]> _directDependents = [];
     private ILookup<ServiceName, ServiceName>? _formerDependents;
 
+    /// <summary>Tells whether a service runs on the node of one of its hosts. Only then does it depend on that host.</summary>
+    public Func<ServiceName, ServiceName, bool> RunsOnHost { get; init; } = static (_, _) => true;
+
     private ILookup<ServiceName, ServiceName> FormerDependents => _formerDependents ??= (changes ?? []).Keys.Where(IsOutgoing)
         .SelectMany(service => DirectDependencies(service).Select(dependency => (Dependency: dependency, Dependent: service)))
+        .Concat((changes ?? []).Keys.Where(IsOutgoing).SelectMany(FormerFollowers, (host, other) => (Dependency: host, Dependent: other)))
         .ToLookup(edge => edge.Dependency, edge => edge.Dependent);
 
     /// <summary>All services that depend on one, directly or through services that <paramref name="passes"/> accepts.</summary>
@@ -52,9 +56,19 @@ internal sealed class HardDependencies(ClusterConfiguration configuration, Immut
     private bool IsOutgoing(ServiceName service) =>
         changes?.GetValueOrDefault(service) is { Kind: ServiceChangeKind.Stop or ServiceChangeKind.Replace };
 
+    /// <summary>An instance that an edit removes is no longer a host of anything, but its followers must still stop first.</summary>
+    private IEnumerable<ServiceName> FormerFollowers(ServiceName host) =>
+        from follower in changes?[host].Before?.FollowersOf(host) ?? []
+        where follower.Hosts.Any(requirement => requirement.StopsFirst && requirement.Hosts.Contains(host))
+            && RunsOnHost(follower.Name, host)
+        select follower.Name;
+
     private IEnumerable<ServiceName> DirectDependencies(ServiceName service) =>
-        ((IsOutgoing(service) ? changes?[service].Before : configuration)?.FindService(service)?.Dependencies ?? [])
-            .Where(dependency => dependency.Require == Requirement.Always).Select(dependency => dependency.Target);
+        (IsOutgoing(service) ? changes?[service].Before : configuration)?.FindService(service) is not { } definition
+            ? []
+            : definition.Dependencies.Where(dependency => dependency.Require == Requirement.Always).Select(dependency => dependency.Target)
+                .Concat(definition.Hosts.Where(requirement => requirement.StopsFirst).SelectMany(requirement => requirement.Hosts)
+                    .Where(host => RunsOnHost(service, host)));
 
     private ServiceName[] DirectDependents(ServiceName service) => _directDependents.TryGetValue(service, out ServiceName[]? known)
         ? known

@@ -94,7 +94,9 @@ public static class Lifecycle
     {
         if (draft.IsChanged || (plan.IsReasonShown && plan.Reason != draft.Next.Reason))
         {
-            draft.Become(draft.Next.State, plan.Reason);
+            // A new service whose requirements no node meets has been evaluated, and is down.
+            bool isUnplaced = draft.Next.State == ServiceState.Uninitialized && plan is { IsReasonShown: true, IsDormant: not null };
+            draft.Become(isUnplaced ? ServiceState.Stopped : draft.Next.State, plan.Reason);
         }
 
         draft.Next = plan.NoteIn(draft.Next);

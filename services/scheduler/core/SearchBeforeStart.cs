@@ -137,12 +137,16 @@ internal static class SearchBeforeStart
         foreach (MemberNode node in draft.Situation.Membership.Nodes)
         {
             if (node is { State: NodeState.Online, CanSearch: true, Incarnation: { } incarnation } && node.Name != search.Hold?.Node
+                && MayHaveCopy(draft, node.Name)
                 && !search.Responses.Any(response => response.Node == node.Name && response.Incarnation == incarnation))
             {
                 yield return (node.Name, incarnation);
             }
         }
     }
+
+    /// <summary>An instance can be only on its own node. A promoted instance is found through its attributes.</summary>
+    private static bool MayHaveCopy(Draft draft, NodeName node) => draft.Situation.Definition?.IsOwnCopyOn(node) != false;
 
     /// <summary>The configured nodes that are offline and may run a copy: one was seen there, or the node is still to be adopted.</summary>
     private static ImmutableArray<NodeName> Unreachable(Draft draft)
@@ -155,6 +159,7 @@ internal static class SearchBeforeStart
             .. from node in nodes
                where node.State != NodeState.Online && !owed.Confirmed.Contains(node.Name)
                    && draft.Situation.Configuration.FindNode(node.Name) is not null
+                   && MayHaveCopy(draft, node.Name)
                    && (owed.SeenOn.Contains(node.Name) || (awaitsJoins && node is { State: NodeState.Absent } or { IsAdopting: true }))
                select node.Name,
         ];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 
@@ -134,6 +135,10 @@ public sealed record ServiceRecord
 
     /// <summary>The incarnations on which an operator confirmed a failed stop; at most one for each node.</summary>
     public ImmutableArray<Hold> ConfirmedStops { get; init; } = [];
+
+    /// <summary>True for a stopped member of a clone that is not meant to run, such as the instance of a drained node.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDormant { get; init; }
 
     /// <summary>How many consecutive runs failed soon after their start.</summary>
     public int ShortRuns { get; init; }

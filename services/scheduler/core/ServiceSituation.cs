@@ -30,6 +30,9 @@ public sealed record ServiceSituation
     /// <summary>Those of <see cref="Others"/> that are parked: they stand where they stand.</summary>
     public ImmutableHashSet<ServiceName> Parked { get; init; } = [];
 
+    /// <summary>Read with <see cref="Others"/>.</summary>
+    internal Attributes.AttributeTable? Attributes { get; init; }
+
     /// <summary>True if no stop in the cluster waits for dependents, so that no dependency has to be woken.</summary>
     internal bool HasNoDeferredStops { get; init; }
 

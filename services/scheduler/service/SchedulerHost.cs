@@ -11,6 +11,7 @@ using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Scheduler.Service.Alerts;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Consumers;
 using Quorate.Scheduler.Service.Deadlines;
@@ -126,6 +127,8 @@ public static class SchedulerHost
         services.AddSingleton<IWarningSource, FlappingWarnings>();
         services.AddSingleton<IWarningSource, JoinWarnings>();
         services.AddSingleton<IWarningSource, NameWarnings>();
+        services.AddSingleton<IWarningSource, AttributeWarnings>();
+        services.AddSingleton<AttributeHub>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
         services.AddSingleton<EventStream>();

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Locks;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
@@ -71,6 +72,8 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public Task MarkEvaluatedAsync(MembershipChanged membership) => PutAsync(EvaluatedMembership, membership);
 
     public Task MarkEvaluatedAsync(ClusterConfiguration configuration) => PutAsync(EvaluatedConfiguration, configuration.Digest);
+
+    public Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration) => Task.FromResult<AttributeTable?>(null);
 
     public Task<IReadOnlyList<StoredService>> ReadAllAsync() => ReadScopeAsync(cluster.Services);
 

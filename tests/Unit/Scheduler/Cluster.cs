@@ -6,6 +6,7 @@ using Quorate.Model.Domains;
 using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Tests.Unit.Scheduler;
@@ -70,6 +71,8 @@ internal sealed partial class Cluster
     public HashSet<string> Adopting { get; } = [];
 
     public HashSet<ServiceName> Parked { get; } = [];
+
+    public AttributeTable? Attributes { get; set; }
 
     public ClusterConfiguration Configuration => _inForce ?? new()
     {
@@ -217,6 +220,7 @@ internal sealed partial class Cluster
         Membership = Membership,
         Now = Now,
         Timeouts = OperationTimeouts.Default,
+        Attributes = Attributes,
         Others = [.. Records.Values.Where(record => record != this[name])],
         Parked = [.. Parked],
     };
@@ -262,6 +266,7 @@ internal sealed partial class Cluster
         Services = [.. Records.Values],
         Parked = [.. Parked],
         Changes = Changes,
+        Attributes = Attributes,
         Now = Now,
     };
 

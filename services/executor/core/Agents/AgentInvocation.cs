@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Agents;
@@ -32,6 +33,9 @@ public sealed record AgentInvocation
 
     /// <summary>On a probe of a resource with <c>__trust_stop</c>: the guard skips the agent unless the resource is started.</summary>
     public bool TrustsStop { get; init; }
+
+    /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
+    public CloneContext? InClone { get; init; }
 
     /// <summary>After this time the run is killed with all it forked. From 1; at most <see cref="AgentTimeouts.CeilingMilliseconds"/>.</summary>
     public required long TimeoutMilliseconds { get; init; }

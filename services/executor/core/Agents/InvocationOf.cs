@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Text;
+using Quorate.Executor.Core.Clones;
+using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Agents;
@@ -38,6 +39,7 @@ public static class InvocationOf
             File = agent.Class == AgentClass.Lsb ? agent.Type : "",
             Action = called,
             Resource = node.Label,
+            InClone = node.InClone,
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
             TimeoutMilliseconds = timeout,
             TrustsStop = node.TrustsStop && action == MonitorAction && interval == TimeSpan.Zero,
@@ -105,6 +107,11 @@ public static class InvocationOf
             variables["OCF_RESKEY_RGMANAGER_meta_refcnt"] = "0";
         }
 
+        if (node.InClone is { } clone)
+        {
+            CloneRuns.AddEnvironment(clone, node.Name, variables);
+        }
+
         return variables.ToImmutable();
     }
 
@@ -126,15 +133,5 @@ public static class InvocationOf
     /// OCF agents build file names from the instance (state files, pid files), so it holds only characters safe in one, and the
     /// type too: two resources must not share a state file, not even "a b" and "a_b". What is not safe is written as its number.
     /// </summary>
-    private static string InstanceName(ResourceNode node)
-    {
-        StringBuilder instance = new($"{node.Type.Name}_");
-        foreach (char letter in node.Name)
-        {
-            bool isSafe = char.IsAsciiLetterOrDigit(letter) || letter is '-' or '.' or '_';
-            _ = isSafe ? instance.Append(letter) : instance.Append(CultureInfo.InvariantCulture, $"+{(int)letter:X4}");
-        }
-
-        return instance.ToString();
-    }
+    private static string InstanceName(ResourceNode node) => $"{node.Type.Name}_{ResourceId.Of(node.Name)}";
 }

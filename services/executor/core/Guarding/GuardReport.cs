@@ -56,6 +56,9 @@ public abstract record GuardReport
         /// <summary>How a service's processes are held together: <c>cgroup</c> or <c>processes</c>.</summary>
         public required string Containment { get; init; }
 
+        /// <summary>The file through which agents read and write attributes; null from a guard that cannot run clones.</summary>
+        public string? AttributeFile { get; init; }
+
         /// <summary>True for the first incarnation since this guard began: the machine, or a person, may have started what nobody ordered.</summary>
         public bool IsFirst { get; init; }
 

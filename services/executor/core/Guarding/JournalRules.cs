@@ -115,6 +115,7 @@ public static class JournalRules
     public static string? RefuseRun(JournalEntry? known, GuardRequest.Run run, bool hasLease) =>
         HarmlessActions.Contains(run.Invocation.Action) ? null
         : !hasLease ? $"{run.Invocation.Action} needs a valid lease, and there is none"
+        : run.Invocation.Action == Clones.CloneRuns.Notify && known is { StartEpoch: > 0, IsStopProven: false } ? null
         : known is not { Action: not NodeAction.Stop, IsStopProven: false }
             ? $"{run.Invocation.Action} needs a start of {run.Service} in the journal"
         : null;

@@ -107,7 +107,22 @@ public sealed record InlineRecovery
             }
         }
 
-        return (new InlineStep.Fail(why), next);
+        return next.RestartFrom(step, now) ?? (new InlineStep.Fail(why), next);
+    }
+
+    /// <summary>With <c>recovery="restart-from-failed"</c>, restarts a resource and those after it. Null for any other policy.</summary>
+    private (InlineStep Step, InlineRecovery Next)? RestartFrom(int step, long now)
+    {
+        if (FailedTail.Restarts(_tree) is not { } window)
+        {
+            return null;
+        }
+
+        int restarts = Within(Root, window, now).Length;
+        return window.Max > 0 && restarts >= window.Max
+            ? (new InlineStep.Fail($"its resources were restarted {window.Max} times"), this)
+            : (new InlineStep.Restart(FailedTail.Of(_tree, step, IsQuiesced), restarts + 1, window.Max),
+                window.Max > 0 ? Count(Root, window, now) : this);
     }
 
     /// <summary>The same once a subtree that is not critical could not be started again: it is left stopped. Null for any other subtree.</summary>
@@ -118,7 +133,10 @@ public sealed record InlineRecovery
 
     /// <summary>A subtree as it is started again: without what was left stopped in it.</summary>
     public ResourceNode Remaining(ResourceNode subtree) =>
-        Quiesced.IsEmpty ? subtree : Remaining(Places(new Place(_tree, Root)).First(place => ReferenceEquals(place.Node, subtree)));
+        !Quiesced.IsEmpty
+        && Places(new Place(_tree, Root)).FirstOrDefault(at => ReferenceEquals(at.Node, subtree)) is { Path: not null } place
+            ? Remaining(place)
+            : subtree;
 
     private ResourceNode Remaining(Place at) => at.Node with
     {

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Trees;
+using Quorate.Executor.Guard.Clones;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Native;
 using Quorate.Model.Resources;
@@ -33,6 +34,9 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
     private long _runs;
 
     public ServiceGroups Groups { get; } = new();
+
+    /// <summary>The tools for the agents of clones; null for none.</summary>
+    public ToolDirectory? Tools { get; init; }
 
     /// <summary>The agent's file; null, with the reason, where it cannot run.</summary>
     public string? Find(AgentInvocation invocation, out string problem) => lookup.Find(invocation, out problem);
@@ -167,14 +171,16 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
 
     private List<string> EnvironmentOf(ContainedGroup group, string file, AgentInvocation invocation)
     {
+        ToolDirectory? tools = invocation.InClone is null ? null : Tools;
         List<string> environment =
         [
-            $"PATH={SearchPath}",
+            .. tools?.Prepare() ?? [],
+            tools is null ? $"PATH={SearchPath}" : $"PATH={tools.Location}:{SearchPath}",
             "LC_ALL=C",
             "HOME=/",
             "HA_logfacility=none",
             "HA_debug=0",
-            $"HA_RSCTMP={temporaryDirectory}",
+            $"HA_RSCTMP={(tools is null ? null : ToolDirectory.MachineTemporary()) ?? temporaryDirectory}",
             $"OCF_ROOT={RootOf(file)}",
             containment.Mark(group),
         ];

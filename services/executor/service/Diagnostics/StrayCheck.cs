@@ -48,7 +48,8 @@ internal sealed class StrayCheck(
     {
         List<(AgentInvocation Run, AgentResult Result)> answers = [];
         foreach (AgentInvocation monitor in
-            ProbePlan.Of(service.Tree).Where(monitor => !SharedFileSystem.Is(monitor) && !isManaged(service, monitor.Resource)))
+            ProbePlan.Of(service.Tree).Where(monitor =>
+                service.IsOwnCopyOn(node) && !SharedFileSystem.Is(monitor) && !isManaged(service, monitor.Resource)))
         {
             AgentInvocation bounded = OnNode.Named(monitor with { TimeoutMilliseconds = MonitorTimeoutMilliseconds }, node);
             answers.Add((bounded, await run(bounded, cancellation)));

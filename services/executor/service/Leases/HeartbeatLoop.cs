@@ -56,6 +56,9 @@ internal sealed class HeartbeatLoop(
     private bool _isUnreachableTold;
     private bool _isRejected;
 
+    /// <summary>Travels with each inventory; null under a guard that cannot run clones.</summary>
+    public Clones.AttributeExchange? Attributes { get; set; }
+
     /// <summary>Beats until cancelled, or until goodbye is to be said.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -303,6 +306,7 @@ internal sealed class HeartbeatLoop(
             Inspection = inspection,
             Runs = runs,
             Findings = findings,
+            Attributes = Attributes?.Report(),
             Unmanaged = parts.Adoption.Unmanaged,
         });
     }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Service.Clones;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
 using Quorate.Executor.Service.Guard;
@@ -19,6 +20,9 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
 {
     private readonly Histogram<double> _durations = instruments.Histogram(MetricCatalogue.AgentDuration);
 
+    /// <summary>Null under a guard that cannot run clones.</summary>
+    public CloneActions? Clones { get; init; }
+
     /// <inheritdoc cref="GuardClient.RunAsync"/>
     public Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
         RunAsync(service, run, isPeriodic: false, cancellation);
@@ -32,13 +36,18 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
         return result;
     }
 
+    private Task<AgentResult> ExecuteAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
+        run.InClone is not { } clone ? guard.RunAsync(service, run, cancellation)
+        : Clones?.ActAsync(service, run, clone, action => guard.RunAsync(service, action, cancellation), cancellation)
+            ?? Task.FromResult(new AgentResult { End = AgentEnd.Missing, NeverStarted = true, Reason = "this guard cannot run clones" });
+
     private async Task<AgentResult> MeasuredAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)
     {
         using Activity? span = Traces.Within($"agent {run.Action} {run.Resource}");
         span?.SetTag("quorate.service", service.Value);
         ResourceTracker tracker = reports.Of(service);
         tracker.Begin(run);
-        AgentResult result = tracker.End(run, await guard.RunAsync(service, run, cancellation), isPeriodic);
+        AgentResult result = tracker.End(run, await ExecuteAsync(service, run, cancellation), isPeriodic);
         string outcome = AgentMeaning.Outcome(run, result);
         _durations.Record(
             result.DurationMilliseconds / 1000.0,

@@ -51,7 +51,11 @@ internal sealed partial class ExecutorSession
     /// <inheritdoc/>
     public Task TakeAsync(InspectNode query, CancellationToken cancellation)
     {
-        if (query.Search is { } search)
+        if (query.Attributes is { } snapshot)
+        {
+            _heartbeats.Attributes?.Receive(snapshot);
+        }
+        else if (query.Search is { } search)
         {
             Searches.Take(search, _work.Token);
         }

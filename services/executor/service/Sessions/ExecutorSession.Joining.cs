@@ -1,7 +1,9 @@
 using System.Threading.Channels;
 using Quorate.Contracts;
+using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
+using Quorate.Executor.Service.Clones;
 using Quorate.Executor.Service.Health;
 using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Timing;
@@ -31,8 +33,16 @@ internal sealed partial class ExecutorSession
     /// <summary>True where an operator works on the cluster, and may have started something himself: then the look comes after that.</summary>
     private bool _owesLook;
 
+    private CloneActions? OpenClones()
+    {
+        LocalAttributes empty = LocalAttributes.Empty(_greeting.Node, _greeting.Incarnation);
+        return _greeting.AttributeFile is not { } file ? null
+            : new(new(file, empty, () => _heartbeats.TellAgain(), _parts.Clock, _logger), _actors, _parts.Guard, _logger);
+    }
+
     private async Task BeginAsync(CancellationToken cancellation)
     {
+        _running.Add(_context.Agents.Clones?.RunAsync(cancellation).SettleAsync() ?? Task.CompletedTask);
         _running.Add(_parts.Disk.WatchAsync(_parts.Health, _greeting.StateDirectory, cancellation).SettleAsync());
         _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
         _parts.Adoption.Resume();
@@ -122,7 +132,7 @@ internal sealed partial class ExecutorSession
 
     private IEnumerable<ServiceDefinition> ConfiguredServices() =>
         _parts.Configurations.FindLast(_parts.Settings.ConfigurationFile) is { } last && last.FindNode(_greeting.Node) is not null
-            ? last.Services
+            ? last.Services.Where(service => service.IsOwnCopyOn(_greeting.Node))
             : [];
 
     private ServiceActor? ActorUnlessEnding(ServiceName service)

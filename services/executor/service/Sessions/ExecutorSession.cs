@@ -56,7 +56,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
         ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger);
         _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
-        AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports);
+        AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports) { Clones = OpenClones() };
         _context = new ActorContext
         {
             Node = _greeting.Node,
@@ -83,6 +83,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         };
         _heartbeats = new HeartbeatLoop(
             parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
+        _heartbeats.Attributes = agents.Clones?.Exchange;
         _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond, IsManaged);
         Restore(hello.Journal);
     }

@@ -42,7 +42,7 @@ internal sealed class Board
         foreach (ServiceRecord record in situation.Services)
         {
             _records[record.Name] = record;
-            if (PlaceOf(record) is { } node)
+            if (PlaceOf(record) is { } node && !IsCloned(record.Name))
             {
                 Count(node, IsExclusive(record.Name), 1);
             }
@@ -64,6 +64,8 @@ internal sealed class Board
     public RenamePlanner Renames { get; }
 
     public ServiceRecord? Find(ServiceName name) => _records.GetValueOrDefault(name);
+
+    public string? Attribute(NodeName node, string name) => Situation.Attributes?.ValueOf(node, name, Situation.Membership);
 
     /// <summary>True for what no plan is made for, although it may run.</summary>
     public bool IsParked(ServiceName name) => Situation.Parked.Contains(name);
@@ -184,19 +186,15 @@ internal sealed class Board
     /// <summary>Counts a service that will run on a node from now on.</summary>
     public void Place(NodeName node, ServiceDefinition definition, ServiceRecord record)
     {
-        if (PlaceOf(record) is { } old)
-        {
-            Count(old, definition.Exclusive > 0, -1);
-        }
-
-        Count(node, definition.Exclusive > 0, 1);
+        Remove(definition, record);
+        Count(node, definition.Exclusive > 0, definition.InClone is null ? 1 : 0);
         _planned[record.Name] = node;
     }
 
     /// <summary>Counts a service away that is being stopped.</summary>
     public void Remove(ServiceDefinition definition, ServiceRecord record)
     {
-        if (PlaceOf(record) is { } old)
+        if (PlaceOf(record) is { } old && definition.InClone is null)
         {
             Count(old, definition.Exclusive > 0, -1);
         }
@@ -213,6 +211,9 @@ internal sealed class Board
     };
 
     private NodeName? LiveNodeOf(ServiceRecord record, Hold? there) => there is { } hold && !IsVoid(record, hold) ? hold.Node : null;
+
+    /// <summary>The members of a clone are not counted as load.</summary>
+    private bool IsCloned(ServiceName name) => Situation.Configuration.FindService(name) is { InClone: not null };
 
     private bool IsExclusive(ServiceName name) => Situation.Configuration.FindService(name) is { Exclusive: > 0 };
 

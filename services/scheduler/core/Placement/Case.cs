@@ -39,7 +39,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     private bool HasNewSupport(DateTimeOffset retry)
     {
         DateTimeOffset failed = retry - OperationTimeouts.Default.BackOff(Math.Max(1, Record.StartFailures));
-        return Definition.Needs.Any(needed => Board.Find(needed) is { State: ServiceState.Started, Since: var since } && since > failed);
+        return Definition.Needs.Concat(Definition.Hosts.SelectMany(host => host.Hosts))
+            .Any(needed => Board.Find(needed) is { State: ServiceState.Started, Since: var since } && since > failed);
     }
 
     public Score ScoreOf(NodeName node)
@@ -121,6 +122,12 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public (ResultCode Result, string Reason) WhyNobody()
     {
         bool anyLegal = Scores.Any(score => score.Score > Score.Illegal);
+        if (!anyLegal && Definition.InClone?.Node is { } own)
+        {
+            string state = Membership.IsDrained(own) ? Membership.WhyDrained(own) : Membership.WhyUnhealthy(own) ?? "is not online";
+            return (ResultCode.Domain, $"{own} {state}");
+        }
+
         FailoverDomain? domain = FailoverDomainScore.DomainOf(Definition, Board.Situation.Configuration);
         string[] unhealthy = [.. Scores.Select(score => score.Node)
             .Where(node => Membership.WhyUnhealthy(node) is not null && FailoverDomainScore.Allows(domain, node))
@@ -147,6 +154,11 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         {
             return (ResultCode.Fail, $"no node can take it: {Objections()}; disable it to retry the stop, "
                 + $"or check {hold.Node} and confirm (quorate disable {Record.Name} --confirm-stopped {hold.Node})");
+        }
+
+        if (NodeRequirements.AppliesTo(Definition) && Record.Journey?.Tried is null or [])
+        {
+            return (ResultCode.Depend, $"no node can take it: {Objections()}");
         }
 
         bool allExclusive = Scores.All(score => score.Score == Score.Illegal || NodeFilters.IsAboutExclusivity(score.Objection));

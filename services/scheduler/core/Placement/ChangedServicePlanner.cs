@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Placement;
@@ -22,7 +23,14 @@ internal static class ChangedServicePlanner
             return @case.LeaveBusy("its owner refused the configuration change; retrying later");
         }
 
-        if (change.Kind == ServiceChangeKind.Replace)
+        // A member of a clone restarts as a whole, so that the services which need it stop first.
+        CloneMember? restarting = ClonePlanner.Interrupts(change) ? @case.Definition.InClone : null;
+        if (restarting is not null && ClonePlanner.ReasonToWait(@case, restarting) is { } wait)
+        {
+            return @case.LeaveBusy(wait);
+        }
+
+        if (change.Kind == ServiceChangeKind.Replace || restarting is not null)
         {
             return @case.With(PlacementAction.Replace, null, $"the configuration changed: {change.Reason}");
         }

@@ -64,6 +64,7 @@ internal static class Concern
         || (record.Owner is not null && situation.Changes.ContainsKey(record.Name))
         || MissingDependency(board, record) is not null
         || IsMisplaced(board, record)
+        || NodeRequirements.ObjectionToStay(board, record) is not null
         || Preferences.HasTargetMoved(board, record)
         || record.IncompleteReason != IncompleteServices.Describe(situation.Configuration.FindService(record.Name))
         || (record.State == ServiceState.Started && HasNewRules(situation, record))

@@ -82,6 +82,7 @@ internal sealed class Course
             {
                 Others = command == CommandKind.Relocate ? [.. _records.Values.Where(other => other.Name != service)] : [],
                 Parked = Situation.Parked,
+                Attributes = _inquiry.Situation.Attributes,
             };
             ServiceEvent.CommandReceived received = new(command, RequestOf(index), _inquiry.Target);
             Decision? decision = See(service, () => Lifecycle.Decide(situation, received));
@@ -166,6 +167,11 @@ internal sealed class Course
     /// <summary>After a round that only started services, starts those that wait for them, link by link, without further rounds.</summary>
     private void StartChains()
     {
+        if (_inquiry.Situation.Configuration.Services.Any(service => !service.Hosts.IsEmpty))
+        {
+            return;
+        }
+
         if (!HasOnlyStarted() || !_applied.Any(plan => _inquiry.Situation.Configuration.DependentsOf(plan.Service).Any())
             || _records.Values.Any(record => !record.IsIdle || record.Journey is not null))
         {

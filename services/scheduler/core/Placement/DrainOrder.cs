@@ -10,7 +10,7 @@ internal static class DrainOrder
     /// <summary>Why a service stays on its drained owner for now; null if it is its turn to leave.</summary>
     public static string? ReasonToWait(Board board, ServiceRecord record, NodeName owner)
     {
-        if (LeavesWith(board, record) is { } dependency)
+        if ((LeavesWith(board, record) ?? Followed(board, record, owner)) is { } dependency)
         {
             return $"it moves with {dependency}, which it needs";
         }
@@ -27,13 +27,18 @@ internal static class DrainOrder
     private static ServiceName? LeavesWith(Board board, ServiceRecord record)
     {
         ClusterConfiguration configuration = board.Situation.Configuration;
-        return new HardDependencies(configuration)
+        return new HardDependencies(configuration) { RunsOnHost = static (_, _) => false }
             .Dependencies(record.Name, name => board.Find(name) is { } other && IsManaged(board, other))
             .Select(board.Find).FirstOrDefault(other => other is { State: ServiceState.Started, Owner: { } node } && IsManaged(board, other)
                 && board.Situation.Membership.IsDrained(node) && board.Situation.Membership.IsOnline(node)
                 && configuration.FindService(other.Name) is { } definition && !Lifecycle.IsMigratory(definition)
                 && !Needs(configuration, other.Name, record.Name))?.Name;
     }
+
+    /// <summary>The one service that this one follows, while that is still on the drained node.</summary>
+    private static ServiceName? Followed(Board board, ServiceRecord record, NodeName owner) =>
+        board.Situation.Configuration.FindService(record.Name)?.Hosts.Select(requirement => board.Find(requirement.Target))
+            .FirstOrDefault(host => host?.Owner == owner && IsManaged(board, host))?.Name;
 
     private static bool IsManaged(Board board, ServiceRecord record) => !record.IsFrozen && !board.IsParked(record.Name);
 

@@ -40,9 +40,14 @@ public static class FailoverDomainScore
         return scores.MoveToImmutable();
     }
 
-    /// <summary>The service's failover domain; null when it names none, or one that does not exist.</summary>
+    /// <summary>The service's failover domain; null when it names none, or one that does not exist. An instance has its node.</summary>
     public static FailoverDomain? DomainOf(ServiceDefinition definition, ClusterConfiguration configuration) =>
-        definition.Domain is { } name ? configuration.FailoverDomains.GetValueOrDefault(name) : null;
+        definition.InClone?.Node is { } node ? Only(node)
+        : definition.Domain is { } name ? configuration.FailoverDomains.GetValueOrDefault(name)
+        : null;
+
+    private static FailoverDomain Only(NodeName node) =>
+        new(node.Value, IsOrdered: false, IsRestricted: true, IsNoFailback: false, [new(node, null)]);
 
     /// <summary>False for a node outside a restricted domain.</summary>
     internal static bool Allows(FailoverDomain? domain, NodeName node) =>

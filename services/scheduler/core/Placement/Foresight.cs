@@ -27,6 +27,7 @@ internal static class Foresight
                 Services = [.. situation.Others, stopped],
                 OtherLoad = situation.OtherLoad ?? [],
                 Parked = situation.Parked,
+                Attributes = situation.Attributes,
                 Now = situation.Now,
             },
             new PlacementEvent.ServicesNeedPlacement([service.Name])).Services.FirstOrDefault(plan => plan.Service == service.Name);
@@ -39,8 +40,10 @@ internal static class Foresight
         // Anything but a start or giving up: others make room first, so the planner has found a way.
         bool leadsBack = plan.Action == PlacementAction.GiveUp || (plan.Action == PlacementAction.Start && plan.Node == service.Owner);
         return target is { } wanted && plan.Node != wanted && ObjectionOf(plan, wanted) is { } objection
-            && NodeFilters.IsAboutExclusivity(objection)
-            ? (ResultCode.Depend, $"{wanted} {objection}; it stays on {service.Owner}")
+            && (NodeFilters.IsAboutExclusivity(objection) ? $"{wanted} {objection}"
+                : situation.Definition is { } definition && NodeRequirements.AppliesTo(definition) ? $"{wanted} cannot take it: {objection}"
+                : null) is { } refusal
+            ? (ResultCode.Depend, $"{refusal}; it stays on {service.Owner}")
             : leadsBack ? (ResultCode.Relocated, $"no other node can take it: {Objections(plan, service.Owner)}; it stays on {service.Owner}")
             : null;
     }

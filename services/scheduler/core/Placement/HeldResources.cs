@@ -65,7 +65,7 @@ internal sealed class HeldResources(Board board)
             from wanted in Situation.Configuration.Holdings.Of(definition.Name)
             where !Keeps(record, wanted)
             from entry in _givenUp[wanted.Kind]
-            where entry.Holder.Name != record.Name
+            where entry.Holder.Name != record.Name && !AreApart(definition, entry.Holder, entry.Change)
             let overlap = wanted.OverlapWith(entry.Held)
             where overlap > Overlap.Unlikely || (overlap == Overlap.Unlikely && IsStopping(entry.Holder, entry.Change))
             where (overlap >= Overlap.Nested && (wanted.IsExclusive || entry.Held.IsExclusive)) || !HadBeside(record, wanted, entry.Change)
@@ -75,6 +75,11 @@ internal sealed class HeldResources(Board board)
                 + $"{Cause(wait.Wanted, wait.Held, wait.Overlap)}{Aside(wait.Holder)}")
             .FirstOrDefault();
     }
+
+    /// <summary>The members of one clone never wait for each other, nor do instances on different nodes.</summary>
+    private static bool AreApart(ServiceDefinition definition, ServiceRecord holder, ServiceChange change) =>
+        definition.InClone is { } own && change.Before?.FindService(holder.Name)?.InClone is { } other
+        && (own.Name == other.Name || (!own.IsRole && !other.IsRole && own.Node != other.Node));
 
     private IEnumerable<(ServiceRecord Holder, ServiceChange Change, Holding Held)> GivenUp() =>
         from pair in Situation.Changes.OrderBy(pair => pair.Key)

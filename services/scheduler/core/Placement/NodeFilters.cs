@@ -26,6 +26,8 @@ internal static class NodeFilters
         UnverifiedStop,
         Exclusivity,
         HeldResources,
+        Requirements,
+        Promotion.Objection,
         Constraints,
     ];
 
@@ -65,12 +67,16 @@ internal static class NodeFilters
 
     private static string? Exclusivity(Candidate candidate) => candidate.Board.OthersOn(candidate.Index, candidate.Record) switch
     {
+        _ when candidate.Definition.InClone is not null => null,
         { Exclusives: > 0 } => RunsExclusive,
         { Services: > 0 } when candidate.Definition.Exclusive > 0 => RunsOthers,
         _ => null,
     };
 
     private static string? HeldResources(Candidate candidate) => candidate.Board.Held.ObjectionTo(candidate.Record, candidate.Node);
+
+    private static string? Requirements(Candidate candidate) =>
+        NodeRequirements.ObjectionToStart(candidate.Board, candidate.Definition, candidate.Node);
 
     private static string? Constraints(Candidate candidate) => candidate.Board.BrokenBond(candidate.Record.Name, candidate.Node);
 }

@@ -11,6 +11,8 @@ internal static class NodeScorers
     private static readonly ImmutableArray<NodeScorer> All =
     [
         Health,
+        Followers,
+        PromotionScore,
         Preference,
         FailoverDomain,
         Load,
@@ -30,13 +32,21 @@ internal static class NodeScorers
         return false;
     }
 
-    public static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node);
+    public static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node)
+        + (NodeRequirements.Objection(@case.Board, @case.Definition.PreferWhere, @case.Scores[index].Node) is null ? 0 : 1);
 
     public static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 
     public static int Load(Case @case, int index) => @case.Board.ServicesOn(index);
 
     private static int Health(Case @case, int index) => @case.Membership.IsAvailable(@case.Scores[index].Node) ? 0 : 1;
+
+    private static int Followers(Case @case, int index) =>
+        @case.Definition.InClone is { IsRole: true }
+            ? Promotion.BarredFollowers(@case.Board, @case.Definition, @case.Scores[index].Node) : 0;
+
+    private static int PromotionScore(Case @case, int index) =>
+        @case.Definition.InClone is { IsRole: true } ? -Promotion.ScoreOf(@case.Board, @case.Definition, @case.Scores[index].Node) ?? 0 : 0;
 
     private static int ConfiguredOrder(Case @case, int index) => index;
 }

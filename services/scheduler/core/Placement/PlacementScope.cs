@@ -13,17 +13,23 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
     /// <summary>True if other services can rule a node out by their mere presence. Otherwise load only breaks ties.</summary>
     public bool HasExclusiveServices => !_exclusive.IsEmpty;
 
+    /// <summary>Always loaded, because the count of the other services must not include them.</summary>
+    private ImmutableArray<ServiceName> CloneMembers { get; } =
+        [.. configuration.Services.Where(service => service.InClone is not null).Select(service => service.Name)];
+
     /// <summary>The given services, all exclusive services, and every service that their constraints and preferences reach.</summary>
     public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services)
     {
         HashSet<ServiceName> found = [];
-        Queue<ServiceName> next = new(services.Concat(_exclusive));
+        Queue<ServiceName> next = new(services.Concat(_exclusive).Concat(CloneMembers));
         while (next.TryDequeue(out ServiceName name))
         {
             if (found.Add(name))
             {
                 Bond.Of(configuration, name).ToList().ForEach(constraint => next.Enqueue(constraint.Other));
                 configuration.FindService(name)?.Preferences.ToList().ForEach(preference => next.Enqueue(preference.Target));
+                configuration.FindService(name)?.Hosts.SelectMany(host => host.Hosts).ToList().ForEach(next.Enqueue);
+                configuration.FollowersOf(name).ToList().ForEach(follower => next.Enqueue(follower.Name));
                 configuration.Holdings.RivalsOf(name).ToList().ForEach(next.Enqueue);
             }
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Attributes;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -25,6 +26,9 @@ public sealed record PlacementSituation
 
     /// <summary>The remaining services, when <see cref="Services"/> holds only a <see cref="PlacementScope"/>.</summary>
     public ImmutableArray<NodeLoad> OtherLoad { get; init; } = [];
+
+    /// <summary>Null if they are unknown. Every node is then assumed to meet every rule and to have a promotion score.</summary>
+    internal AttributeTable? Attributes { get; init; }
 
     public required DateTimeOffset Now { get; init; }
 }

@@ -56,12 +56,19 @@ internal static class RestingServicePlanner
             return journey is null or { RequestIds.IsEmpty: true } ? @case.LeaveAlone(held, null) : @case.GaveUp(ResultCode.Again, held);
         }
 
+        if (journey is not { RequestIds.IsEmpty: false } && Promotion.ReasonToWait(@case) is { } wait)
+        {
+            return @case.LeaveAlone(wait, null) with { IsReasonShown = true, IsDormant = false };
+        }
+
         if (@case.Arrangements.TryGet(record.Name, out NodeName? arranged) && Arranged(@case, arranged, action) is { } plan)
         {
             return plan;
         }
 
-        if (journey?.Target is { } target && @case.CanTake(target) && @case.Membership.IsAvailable(target))
+        // After a failure, the agents' scores alone choose the primary.
+        bool isElection = journey?.Intent == Intent.Recover && @case.Definition.InClone is { IsRole: true };
+        if (!isElection && journey?.Target is { } target && @case.CanTake(target) && @case.Membership.IsAvailable(target))
         {
             return @case.PutOn(target, action, $"{target} is the requested node ({Planner.Text(@case.ScoreOf(target))})");
         }
@@ -86,7 +93,11 @@ internal static class RestingServicePlanner
         }
 
         (ResultCode result, string reason) = @case.WhyNobody();
-        return journey is null ? @case.LeaveAlone(reason, null) : @case.GaveUp(result, reason);
+        return journey is not null ? @case.GaveUp(result, reason) : @case.LeaveAlone(reason, null) with
+        {
+            IsReasonShown = NodeRequirements.AppliesTo(@case.Definition) && record.StartFailures == 0,
+            IsDormant = ClonePlanner.IsDormant(@case),
+        };
     }
 
     /// <summary>What the arrangement says of a service that looks for a place; null where the usual rules say it.</summary>

@@ -23,7 +23,7 @@ internal static class RunningServicePlanner
             return @case.LeaveBusy($"an operation is in progress on {record.Owner}");
         }
 
-        ServicePlan plan = Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
+        ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
         return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
             ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
             : plan;
@@ -94,6 +94,8 @@ internal static class RunningServicePlanner
 
         return @case.Choose(above: present) is { } better ? MovedToBetter(@case, owner, better)
             : present == Score.Illegal ? @case.Stopped("restricted domain unavailable: no node that may run it is online")
+            : NodeRequirements.AwaitsBetterNode(@case, present)
+                ? StopForDependency(@case) ?? @case.LeaveBusy($"it runs on {owner} until a better node is ready: {@case.Objections()}")
             : @case.Settled($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}");
     }
 

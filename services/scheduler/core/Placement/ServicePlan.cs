@@ -22,6 +22,9 @@ public sealed record ServicePlan
     /// <summary>True if <see cref="Reason"/> becomes the service's reason although nothing else changes.</summary>
     internal bool IsReasonShown { get; init; }
 
+    /// <summary>The next <see cref="ServiceRecord.IsDormant"/>; null keeps it.</summary>
+    internal bool? IsDormant { get; init; }
+
     /// <summary>The step of a rename, which is applied in place of <see cref="Action"/>; null for none.</summary>
     internal RenameStep? Rename { get; init; }
 
@@ -65,6 +68,7 @@ public sealed record ServicePlan
             record = record with { Newcomers = newcomers };
         }
 
+        record = IsDormant is { } isDormant && isDormant != record.IsDormant ? record with { IsDormant = isDormant } : record;
         return PlacedBy is null || PlacedBy == record.PlacedBy ? record : record with { PlacedBy = PlacedBy };
     }
 }

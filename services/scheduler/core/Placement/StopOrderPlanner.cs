@@ -6,7 +6,12 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Stops the hard dependents of a service ahead of its <see cref="DeferredStop"/>, and then lets that stop continue.</summary>
 internal sealed class StopOrderPlanner(Board board)
 {
-    private readonly HardDependencies _graph = new(board.Situation.Configuration, board.Situation.Changes);
+    private readonly HardDependencies _graph = new(board.Situation.Configuration, board.Situation.Changes)
+    {
+        // A service whose record was not loaded may run anywhere.
+        RunsOnHost = (service, host) => board.Find(service) is not { } follower || board.Find(host) is not { } followed
+            || (board.NodeOf(follower) is { } node && node == board.NodeOf(followed)),
+    };
 
     private MembershipView Membership => board.Situation.Membership;
 
@@ -54,7 +59,7 @@ internal sealed class StopOrderPlanner(Board board)
     public ServicePlan? Plan(Case @case)
     {
         ServiceRecord record = @case.Record;
-        if (!Membership.IsQuorate || board.BondsOf(record.Name).Count == 0)
+        if (!Membership.IsQuorate || (board.BondsOf(record.Name).Count == 0 && @case.Definition.Hosts.IsEmpty))
         {
             return null;
         }

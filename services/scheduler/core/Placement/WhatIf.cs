@@ -44,7 +44,8 @@ public static class WhatIf
         // are at most as many rounds as services.
         for (int round = 0; round < configuration.Services.Length && plans.Values.Any(IsReady); round++)
         {
-            if (last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
+            if (!configuration.Services.Any(service => !service.Hosts.IsEmpty)
+                && last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
             {
                 ChainedStarts chain = new(Situation(), records);
                 while ((last = chain.After([.. last.Where(IsPlaced).Select(plan => plan.Service)])) is [_, ..])
@@ -74,7 +75,7 @@ public static class WhatIf
         };
 
         bool IsReady(ServicePlan plan) => plan is { Action: PlacementAction.LeaveAlone, Node: null }
-            && configuration.FindService(plan.Service) is { Dependencies.IsEmpty: false } definition
+            && configuration.FindService(plan.Service) is { } definition and not { Dependencies: [], Hosts: [] }
             && definition.Needs.All(needed => records.GetValueOrDefault(needed) is { State: ServiceState.Started });
 
         void Carry(IEnumerable<ServicePlan> next)

@@ -53,6 +53,7 @@ internal static class RecoveryWorkflow
             null => (new Journey(Intent.Disable), [], "it is no longer configured"),
             RecoveryPolicy.Disable => (new Journey(Intent.Disable), [], "its recovery policy is disable"),
             RecoveryPolicy.Relocate => (Elsewhere(owner), [], "its recovery policy is relocate"),
+            RecoveryPolicy.RestartFromFailed => (Elsewhere(owner), [], "the node could not repair it by restarting resources"),
             _ => RestartOrElse(draft, definition, owner),
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };

@@ -113,7 +113,7 @@ internal static class StopWorkflow
         bool mayStart = !ReconfigurationWorkflow.IsBehind(draft)
             && draft.Situation is { Membership: { IsQuorate: true, IsLocked: false }, Definition: not null }
             && draft.Situation.Membership.IsAvailable(report.Node) && draft.Situation.OwnerStanding == OwnerStanding.Online
-            && !draft.Next.IsFrozen;
+            && !draft.Next.IsFrozen && draft.Situation.Definition is { Hosts.IsEmpty: true, Where: null };
         if (isLocal && mayStart && Flapping.Delay(draft) is null)
         {
             StartWorkflow.StartAgainHere(draft, report);

@@ -6,6 +6,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
 
@@ -34,6 +35,7 @@ internal sealed class PlacementQueries(
                 Membership = membership,
                 Services = [.. services.Select(service => service.Record)],
                 Parked = [.. services.Where(service => service.Parked is not null).Select(service => service.Record.Name)],
+                Attributes = await AttributeStore.ReadAsync(work, current, token),
                 Now = time.GetUtcNow(),
             };
             return View(view, asked, situation) with { Last = await PlacementStore.FindAsync(work, view.Name, token) };

@@ -4,6 +4,9 @@ using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model;
+using Quorate.Scheduler.Service.Attributes;
+using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Status;
@@ -43,6 +46,7 @@ internal static class SchedulerApi
         TimelineApi.Map(api);
         CallerApi.Map(api);
         NodesApi.Map(api);
+        AttributesApi.Map(api);
         ConfigurationApi.Map(api);
         MessagesApi.Map(api);
         EventsApi.Map(api);
@@ -136,11 +140,13 @@ internal static class SchedulerApi
         HttpRequest http,
         CommandIntake intake,
         ClusterQueries queries,
+        ConfigurationHolder configuration,
         CancellationToken ct,
         string? wait = null)
     {
         ServiceName service = NameOf(http, name);
-        if (await queries.ServiceAsync(service, ct) is null)
+        ServiceName[] members = CloneCommands.Members(configuration.Current, service, command);
+        if (members.Length == 0 && await queries.ServiceAsync(service, ct) is null)
         {
             return UnknownService(http, service);
         }
@@ -173,34 +179,40 @@ internal static class SchedulerApi
                 ResultCode.NoNode,
                 [$"{node}: no such node is configured; GET /api/nodes lists them{queries.Suggest(new NodeName(node))}"]));
         }
-        return await RunAsync(intake, service, command, body, seconds, ct);
+        return await RunAsync(intake, members.Length > 0 ? members : [service], command, body, seconds, ct);
     }
 
+    /// <summary>With several services, each gets the command under the request id followed by its position.</summary>
     private static async Task<IResult> RunAsync(
-        CommandIntake intake, ServiceName service, string command, CommandRequest body, double wait, CancellationToken ct)
+        CommandIntake intake, ServiceName[] services, string command, CommandRequest body, double wait, CancellationToken ct)
     {
         NodeName? node = string.IsNullOrEmpty(body.Node) ? null : new NodeName(body.Node);
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        if (await intake.AcceptAsync(requestId, service, command, node, ct) is not { } operation)
+        List<OperationRow> operations = [];
+        foreach ((int index, ServiceName service) in services.Index())
         {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
-        }
-        if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value)
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(
-                ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
-        }
-        if (wait <= 0)
-        {
-            return TypedResults.Accepted($"/api/services/{Uri.EscapeDataString(service.Value)}", new OperationAccepted(operation.Operation));
+            string id = index == 0 ? requestId : $"{PlainText.Shorten(requestId, CommandIntake.RequestIdLengthMax - 8)}/{index}";
+            if (await intake.AcceptAsync(id, service, command, node, ct) is not { } operation)
+            {
+                return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
+            }
+            if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value)
+            {
+                return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
+            }
+            operations.Add(operation);
         }
         TimeSpan patience = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
-        return await intake.AnswerAsync(requestId, patience, ct) switch
+        CommandAnswered?[] answers = wait <= 0
+            ? new CommandAnswered?[operations.Count]
+            : await Task.WhenAll(operations.Select(operation => intake.AnswerAsync(operation.RequestId, patience, ct)));
+        if (Array.IndexOf(answers, null) is >= 0 and var open)
         {
-            null => TypedResults.Accepted($"/api/services/{Uri.EscapeDataString(service.Value)}", new OperationAccepted(operation.Operation)),
-            { } answer when IsRefusal(answer) => TypedResults.Conflict(CommandResponse.From(answer)),
-            { } answer => TypedResults.Ok(CommandResponse.From(answer)),
-        };
+            OperationRow first = operations[open];
+            return TypedResults.Accepted($"/api/services/{Uri.EscapeDataString(first.Service)}", new OperationAccepted(first.Operation));
+        }
+        CommandAnswered answer = CloneCommands.Combine([.. answers.OfType<CommandAnswered>()]);
+        return IsRefusal(answer) ? TypedResults.Conflict(CommandResponse.From(answer)) : TypedResults.Ok(CommandResponse.From(answer));
     }
 
     /// <summary>Refused: nothing was tried. A command that was tried and failed is answered 200 with its code.</summary>

@@ -2,6 +2,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Store;
 
@@ -9,12 +10,13 @@ namespace Quorate.Scheduler.Service.Consumers;
 
 /// <summary>Runs <see cref="InventoryComparison"/> for each inventory from the bus.</summary>
 internal sealed class InventoryConsumer(
-    NodeInspections inspections,
+    NodeInspections inspections, AttributeHub attributes,
     UnitOfWork unit, SqlSchedulerStore store, InventoryComparison comparison, ILogger<InventoryConsumer> logger)
     : IMessageHandler<NodeInventory>
 {
     public async Task HandleAsync(NodeInventory message, Delivery delivery, CancellationToken cancellationToken)
     {
+        await attributes.ReceiveAsync(message, cancellationToken);
         await inspections.ReceiveAsync(message, cancellationToken);
         if (message.Inspection is not null)
         {

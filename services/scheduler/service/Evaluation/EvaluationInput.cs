@@ -4,7 +4,9 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
 
@@ -32,6 +34,9 @@ internal sealed record EvaluationInput(
     /// <summary>Null when <see cref="Services"/> holds every service; otherwise the count of those that were not loaded.</summary>
     public ImmutableArray<NodeLoad>? OtherLoad { get; init; }
 
+    /// <inheritdoc cref="PlacementSituation.Attributes"/>
+    public AttributeTable? Attributes { get; init; }
+
     /// <summary>Reads it; null before quorum spoke.</summary>
     /// <param name="work">Its transaction; nothing is written.</param>
     /// <param name="configuration">Finds the configuration to decide by, once the services have been read.</param>
@@ -53,6 +58,7 @@ internal sealed record EvaluationInput(
             newest, evaluated, [.. services], current, await differences.FindAsync(work, current, services.Select(service => service.Record), ct))
         {
             EvaluatedConfiguration = await ConfigurationStore.EvaluatedAsync(work, ct),
+            Attributes = await AttributeStore.ReadAsync(work, current, ct),
         };
     }
 
@@ -65,6 +71,7 @@ internal sealed record EvaluationInput(
         Services = [.. Services.Select(service => service.Record)],
         Parked = [.. Services.Where(service => service.Parked is not null).Select(service => service.Record.Name)],
         OtherLoad = OtherLoad ?? [],
+        Attributes = Attributes,
         Now = now,
     };
 

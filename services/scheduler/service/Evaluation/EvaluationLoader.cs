@@ -33,7 +33,12 @@ internal sealed class EvaluationLoader(ConfigurationHolder configuration)
             ? await work.ReadAllAsync()
             : await work.ReadScopeAsync(configuration.ScopeOf(state.Configuration).Around(request.Services).Union(_reconfiguring));
         List<ServiceRecord> records = [.. services.Select(service => service.Record)];
-        input = input with { Services = [.. services], Changes = await work.FindChangesAsync(state.Configuration, records) };
+        input = input with
+        {
+            Services = [.. services],
+            Changes = await work.FindChangesAsync(state.Configuration, records),
+            Attributes = await work.ReadAttributesAsync(state.Configuration),
+        };
         if (!isFull)
         {
             return input with { OtherLoad = await work.ReadLoadAsync(records.Select(record => record.Name)) };

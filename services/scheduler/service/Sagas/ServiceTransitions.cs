@@ -51,7 +51,7 @@ internal sealed class ServiceTransitions(
         };
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
         saga.Inputs = inputs;
-        if (saga.Situation.Configuration.Services.Length > 1
+        if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
             && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate }))
         {
             saga.Situation = await WithNeighborsAsync(work, saga.Situation);
@@ -109,6 +109,7 @@ internal sealed class ServiceTransitions(
         {
             Others = [.. others.Select(other => other.Record)],
             Parked = [.. others.Where(other => other.Parked is not null).Select(other => other.Record.Name)],
+            Attributes = await work.ReadAttributesAsync(situation.Configuration),
             OtherLoad = scope.HasExclusiveServices ? await work.ReadLoadAsync(loaded.Select(other => other.Record.Name)) : [],
         };
     }

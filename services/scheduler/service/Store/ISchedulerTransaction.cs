@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Locks;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
 
@@ -44,6 +45,9 @@ internal interface ISchedulerTransaction
     Task MarkEvaluatedAsync(MembershipChanged membership);
 
     Task MarkEvaluatedAsync(ClusterConfiguration configuration);
+
+    /// <summary>Null if the configuration has no use for them.</summary>
+    Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration);
 
     Task<IReadOnlyList<StoredService>> ReadAllAsync();
 

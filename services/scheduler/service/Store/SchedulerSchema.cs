@@ -176,5 +176,7 @@ internal static class SchedulerSchema
         ParserQuotes.Removal,
         "ALTER TABLE scheduler_operation ADD COLUMN author TEXT",
         "ALTER TABLE scheduler_configuration ADD COLUMN author TEXT",
+        "CREATE TABLE scheduler_attributes (id INTEGER PRIMARY KEY, document TEXT)",
+        "INSERT INTO scheduler_attributes (id, document) VALUES (1, NULL)",
     ];
 }

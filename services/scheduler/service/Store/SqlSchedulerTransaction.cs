@@ -7,7 +7,9 @@ using Quorate.Hosting.Locks;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Sagas;
 
@@ -72,6 +74,9 @@ internal sealed class SqlSchedulerTransaction(
 
     public Task MarkEvaluatedAsync(ClusterConfiguration configuration) =>
         ConfigurationStore.MarkEvaluatedAsync(work, configuration.Digest, ct);
+
+    public Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration) =>
+        AttributeStore.ReadAsync(work, configuration, ct);
 
     public Task<IReadOnlyList<StoredService>> ReadAllAsync() => services.ReadAllAsync(work, _unreadable.Add, ct);
 

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace Quorate.Model.Clones;
+
+/// <summary>Conditions on a node's attributes, such as <c>pingd gt 0 and site eq east</c>. All must hold.</summary>
+public sealed class NodeRule
+{
+    private readonly ImmutableArray<Condition> _conditions;
+
+    private NodeRule(ImmutableArray<Condition> conditions) => _conditions = conditions;
+
+    /// <summary>Null if the text is not a rule.</summary>
+    public static NodeRule? Parse(string text)
+    {
+        ImmutableArray<Condition>.Builder conditions = ImmutableArray.CreateBuilder<Condition>();
+        ReadOnlySpan<string> words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        while (true)
+        {
+            (Condition? condition, int length) = words switch
+            {
+                [var name, var comparison, var value, ..] when OperatorOf(comparison) is { } known => (new(name, known, value), 3),
+                ["defined" or "undefined", var name, ..] => (new Condition(name, words[0], ""), 2),
+                _ => (null, 0),
+            };
+            if (condition is null || words[length..] is not ([] or ["and", _, ..]))
+            {
+                return null;
+            }
+
+            conditions.Add(condition);
+            if (words.Length == length)
+            {
+                return new(conditions.ToImmutable());
+            }
+
+            words = words[(length + 1)..];
+        }
+    }
+
+    /// <summary>The first condition that a node fails, with the attribute's value; null if all hold.</summary>
+    /// <param name="valueOf">Returns the value of one of the node's attributes, or null.</param>
+    public string? Objection(Func<string, string?> valueOf) => _conditions
+        .Where(condition => !condition.Holds(valueOf(condition.Name)))
+        .Select(condition => $"{condition.Name} is {valueOf(condition.Name) ?? "not set"}, and the rule is \"{condition}\"")
+        .FirstOrDefault();
+
+    /// <inheritdoc/>
+    public override string ToString() => string.Join(" and ", _conditions);
+
+    private static string? OperatorOf(string word) => word switch
+    {
+        "eq" or "=" or "==" => "eq",
+        "ne" or "!=" => "ne",
+        "lt" or "<" => "lt",
+        "le" or "lte" or "<=" => "le",
+        "gt" or ">" => "gt",
+        "ge" or "gte" or ">=" => "ge",
+        _ => null,
+    };
+
+    private sealed record Condition(string Name, string Operator, string Value)
+    {
+        public bool Holds(string? actual) => actual is null ? Operator is "undefined" or "ne" : Operator switch
+        {
+            "eq" => Compare(actual) == 0,
+            "ne" => Compare(actual) != 0,
+            "lt" => Compare(actual) < 0,
+            "le" => Compare(actual) <= 0,
+            "gt" => Compare(actual) > 0,
+            "ge" => Compare(actual) >= 0,
+            _ => Operator == "defined",
+        };
+
+        public override string ToString() => Value.Length == 0 ? $"{Operator} {Name}" : $"{Name} {Operator} {Value}";
+
+        private int Compare(string actual) =>
+            NumberOf(actual) is { } left && NumberOf(Value) is { } right ? left.CompareTo(right) : string.CompareOrdinal(actual, Value);
+
+        private static decimal? NumberOf(string text) => decimal.TryParse(
+            text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)
+            ? number
+            : null;
+    }
+}

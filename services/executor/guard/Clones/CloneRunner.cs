@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using Quorate.Contracts;
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Clones;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Guard.Containment;
+using Quorate.Model.Clones;
+
+namespace Quorate.Executor.Guard.Clones;
+
+/// <summary>
+/// Runs the agents of clones. An instance and the promoted role are two services with one agent, so their actions take turns and
+/// share the instance's process group. The role's start promotes, its stop demotes, and it runs while the instance is promoted.
+/// </summary>
+internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string attributeFile) : IResourceAgents
+{
+    private const string Monitor = "monitor";
+    private const string Stop = "stop";
+
+    private readonly ConcurrentDictionary<(string Name, string Resource), Instance> _instances = new();
+
+    private delegate Task<AgentResult> RunAction(string action);
+
+    public ServiceGroups Groups => agents.Groups;
+
+    public string? AttributeFile => attributeFile;
+
+    public bool IsInstalled(AgentInvocation run) => agents.IsInstalled(run);
+
+    public Task ForceAsync(ServiceName service, AgentInvocation stop, TimeSpan limit) => agents.ForceAsync(service, stop, limit);
+
+    public Task<AgentResult> RunAsync(
+        ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
+        CancellationToken cancellation) =>
+        run.InClone is not { } clone || run.Action == InstallationRules.Action
+            ? agents.RunAsync(service, journal, run, limit, killLimit, cancellation)
+            : RunInTurnAsync(
+                clone, run, limit,
+                action => agents.RunAsync(
+                    CloneMember.InstanceOf(clone.Name, node), journal, CloneRuns.As(run, action), limit, killLimit, cancellation),
+                cancellation);
+
+    private async Task<AgentResult> RunInTurnAsync(
+        CloneContext clone, AgentInvocation run, TimeSpan limit, RunAction act, CancellationToken cancellation)
+    {
+        Instance instance = _instances.GetOrAdd((clone.Name, run.Resource), _ => new());
+        Task<bool> turn = instance.Turn.WaitAsync(limit, cancellation);
+        await ((Task)turn).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!turn.IsCompletedSuccessfully || !await turn)
+        {
+            AgentEnd end = turn.IsCanceled ? AgentEnd.Cancelled : AgentEnd.TimedOut;
+            return new() { End = end, Reason = "another action of the instance was running" };
+        }
+
+        try
+        {
+            return await ((clone, run.Action) switch
+            {
+                ({ IsRole: true }, "start") => PromoteAsync(instance, act),
+                ({ IsRole: true }, Stop) => DemoteAsync(instance, act),
+                ({ IsRole: true }, Monitor) => MonitorRoleAsync(instance, act),
+                ({ IsPromotable: true }, Stop) => StopAsync(instance, act),
+                _ => act(run.Action),
+            });
+        }
+        finally
+        {
+            instance.Turn.Release();
+        }
+    }
+
+    private static async Task<AgentResult> PromoteAsync(Instance instance, RunAction act)
+    {
+        AgentResult monitor = await act(Monitor);
+        if (!CloneRuns.IsUnpromoted(monitor))
+        {
+            return CloneRuns.IsPromoted(monitor) ? monitor with { ExitCode = 0 } : CloneRuns.Failure("the instance is not running");
+        }
+
+        instance.MayBePromoting = true;
+        AgentResult result = await act("promote");
+        instance.MayBePromoting = !result.IsSuccess;
+        return result;
+    }
+
+    /// <summary>Where a demotion fails or proves nothing, the whole instance is stopped. Its own monitor then has it restarted.</summary>
+    private static async Task<AgentResult> DemoteAsync(Instance instance, RunAction act)
+    {
+        AgentResult monitor = await MonitorRoleAsync(instance, act);
+        AgentResult result = AgentMeaning.Judge(Model.Resources.AgentClass.Ocf, monitor) == ResourceRunState.NotRunning
+            ? monitor with { ExitCode = 0, Reason = "" }
+            : await act("demote");
+        return (result.IsSuccess && !instance.MayBePromoting) || result.End == AgentEnd.Cancelled
+            ? result : await StopOnlyAsync(instance, act);
+    }
+
+    private static async Task<AgentResult> MonitorRoleAsync(Instance instance, RunAction act) =>
+        await act(Monitor) is var monitor && instance.MayBePromoting && CloneRuns.IsUnpromoted(monitor)
+            ? CloneRuns.Failure("a failed promotion may still take effect")
+            : CloneRuns.AsRole(monitor);
+
+    private static async Task<AgentResult> StopAsync(Instance instance, RunAction act)
+    {
+        if (await act(Monitor) is var monitor && (CloneRuns.IsPromoted(monitor) || monitor.ExitCode == (int)OcfExitCode.FailedPromoted))
+        {
+            await act("demote");
+        }
+
+        return await StopOnlyAsync(instance, act);
+    }
+
+    private static async Task<AgentResult> StopOnlyAsync(Instance instance, RunAction act)
+    {
+        AgentResult result = await act(Stop);
+        instance.MayBePromoting &= !result.IsSuccess;
+        return result;
+    }
+
+    private sealed class Instance
+    {
+        public SemaphoreSlim Turn { get; } = new(1);
+
+        /// <summary>True from a promotion that did not succeed until the instance has stopped. Guarded by <see cref="Turn"/>.</summary>
+        public bool MayBePromoting { get; set; }
+    }
+}

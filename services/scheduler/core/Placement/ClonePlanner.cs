@@ -1,0 +1,50 @@
+using Quorate.Contracts;
+using Quorate.Model.Clones;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>The decisions that concern the members of one clone together.</summary>
+internal static class ClonePlanner
+{
+    /// <summary>True for a member of a clone that is not meant to run at present.</summary>
+    public static bool IsDormant(Case @case) => @case.Definition.InClone switch
+    {
+        { Node: { } node } member => (!@case.Membership.IsOnline(node) || @case.Membership.IsDrained(node)
+                || NodeRequirements.Objection(@case.Board, @case.Definition.Where, node) is not null)
+            && Instances(@case.Board, member).Any(other => other.State == ServiceState.Started && @case.Board.MayRun(other)),
+        { } role => Instances(@case.Board, role).All(IsSwitchedOff),
+        null => false,
+    };
+
+    /// <summary>Why a member does not restart for a new configuration yet. Instances restart one at a time, the primary's last.</summary>
+    public static string? ReasonToWait(Case @case, CloneMember member)
+    {
+        Board board = @case.Board;
+        NodeName? primary = board.Find(CloneMember.RoleOf(member.Name))?.Owner;
+        List<ServiceRecord> managed = [.. Instances(board, member).Where(other => !other.IsFrozen && !board.IsParked(other.Name))];
+        ServiceRecord? first = managed.Find(other => other.Name != @case.Record.Name && IsRestarting(board, other))
+            ?? managed.Where(other => other.State == ServiceState.Started && board.MayRun(other) && MustRestart(board, other))
+                .OrderBy(other => other.Owner == primary).FirstOrDefault();
+        return first is null || first.Name == @case.Record.Name ? null : $"the configuration changed; {first.Name} restarts first";
+    }
+
+    /// <summary>True if a change stops or starts some of a service's resources.</summary>
+    public static bool Interrupts(ServiceChange? change) =>
+        change is { Kind: ServiceChangeKind.Replace } or ({ Kind: ServiceChangeKind.Adjust } and not { Down: [], Up: [] });
+
+    private static bool IsSwitchedOff(ServiceRecord record) =>
+        record is { State: ServiceState.Disabled } or { AwaitsOperator: true } or { AwaitsTransition: true };
+
+    private static bool MustRestart(Board board, ServiceRecord record) =>
+        Interrupts(board.Situation.Changes.GetValueOrDefault(record.Name));
+
+    /// <summary>An instance that cannot start counts too, so that a wrong edit takes down only the first.</summary>
+    private static bool IsRestarting(Board board, ServiceRecord record) =>
+        (record.Journey is not null
+            || (record is { State: ServiceState.Stopped, IsDormant: false, LastOwner: not null } && !IsSwitchedOff(record)))
+        && board.Situation.Configuration.FindService(record.Name)?.InClone?.Node is { } node && board.Situation.Membership.CanStartOn(node);
+
+    private static IEnumerable<ServiceRecord> Instances(Board board, CloneMember member) => board.Situation.Configuration
+        .InstancesOf(member.Name).Select(instance => board.Find(instance.Name)).OfType<ServiceRecord>();
+}

@@ -1,0 +1,89 @@
+using System.Data.Common;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Logging;
+using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Attributes;
+using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Attributes;
+
+/// <summary>Stores changes of attributes, and sends the result to the nodes.</summary>
+/// <remarks>Nothing here is retried: each inventory repeats the node's writes and names the snapshot that the node has.</remarks>
+internal sealed class AttributeHub(
+    UnitOfWorkFactory units, ConfigurationHolder configuration, IBusSender bus, EvaluationSignals signals, TimeProvider time,
+    ILogger<AttributeHub> logger)
+{
+    private readonly OutageLog _outage = new(logger, "Storing attributes", time);
+
+    public async Task ReceiveAsync(NodeInventory inventory, CancellationToken ct)
+    {
+        if (inventory.Attributes is not { } report || (!configuration.Current.UsesAttributes && report.Writes.Count == 0))
+        {
+            return;
+        }
+
+        try
+        {
+            Outcome outcome = await ChangeAsync(
+                (table, membership) => table.Take(inventory.Node, inventory.Incarnation, report.Writes, membership), ct);
+            if (!outcome.IsChanged && outcome.Membership.OnlineIncarnation(inventory.Node) == inventory.Incarnation
+                && (report.Version, report.Generation) != (outcome.Table.Version, outcome.Membership.Generation))
+            {
+                await SendAsync(outcome, inventory.Node, ct);
+            }
+
+            _outage.Succeeded();
+        }
+        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
+        {
+            _outage.Failed(failure).AttributesNotStored(inventory.Node.Value, failure.Message);
+        }
+    }
+
+    /// <summary>Applies a pure change in one transaction. A change that returns its argument takes no lock.</summary>
+    public async Task<Outcome> ChangeAsync(Func<AttributeTable, MembershipView, AttributeTable> change, CancellationToken ct)
+    {
+        Outcome outcome = await units.Create().RunAsync((work, token) => StoreAsync(work, change, token), ct);
+        await Task.WhenAll(outcome.Membership.Nodes
+            .Where(node => outcome.IsChanged && outcome.Table.ValueOf(node.Name, AttributeNames.Sequence, outcome.Membership) is not null)
+            .Select(node => SendAsync(outcome, node.Name, ct)));
+        return outcome;
+    }
+
+    private async Task<Outcome> StoreAsync(
+        UnitOfWork work, Func<AttributeTable, MembershipView, AttributeTable> change, CancellationToken ct)
+    {
+        Task<MembershipChanged?> ReadMembershipAsync() => MembershipStore.NewestAsync(work, ct);
+        AttributeTable before = await AttributeStore.ReadAsync(work, ct);
+        MembershipView membership = await ReadMembershipAsync() is { } newest ? MembershipView.From(newest) : MembershipView.Empty;
+        if (ReferenceEquals(change(before, membership), before))
+        {
+            return new(before, membership, IsChanged: false);
+        }
+
+        // Read again under the lock, so that a later version never comes with an older membership.
+        before = await AttributeStore.ReadAsync(work, ct, locks: true);
+        membership = await ReadMembershipAsync() is { } locked ? MembershipView.From(locked) : membership;
+        AttributeTable after = change(before, membership);
+        await AttributeStore.WriteAsync(work, after, ct);
+        if (!after.PlacesLike(before))
+        {
+            work.OnCommitted(signals.NeedSweep);
+        }
+
+        return new(after, membership, IsChanged: true);
+    }
+
+    private Task SendAsync(Outcome outcome, NodeName node, CancellationToken ct) =>
+        outcome.Membership.OnlineIncarnation(node) is not { } incarnation ? Task.CompletedTask : bus.AskAsync(
+            new InspectNode { Id = "attributes", Attributes = outcome.Table.Snapshot(outcome.Membership) },
+            QueueNames.ToExecutor(node, incarnation), ct);
+
+    public sealed record Outcome(AttributeTable Table, MembershipView Membership, bool IsChanged);
+}

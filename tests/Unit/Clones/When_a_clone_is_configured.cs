@@ -1,0 +1,109 @@
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Status;
+using Quorate.Executor.Core.Trees;
+using Quorate.Model.Clones;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+
+namespace Quorate.Tests.Unit.Clones;
+
+public sealed class When_a_clone_is_configured
+{
+    [Fact]
+    public void A_restricted_domain_limits_its_instances()
+    {
+        ConfigurationResult read = Read("""
+            <failoverdomains><failoverdomain name='b' restricted='1'><failoverdomainnode name='b'/></failoverdomain></failoverdomains>
+            <clone name='x' domain='b' promotable='1'><ocf name='s' agent='pacemaker:Stateful'/></clone>
+            """);
+
+        Assert.Equal(["clone:x@b", "primary:x"], read.Configuration!.Services.Select(service => service.Name.Value));
+    }
+
+    [Fact]
+    public void The_role_has_its_own_timeouts_and_monitor()
+    {
+        ResourceNode role = Read("""
+            <clone name='x' promotable='1'><ocf name='s' agent='pacemaker:Stateful'>
+              <action name='promote' timeout='7s'/><action name='monitor' role='promoted' interval='3s'/>
+            </ocf></clone>
+            """).Configuration!.Services[^1].Tree;
+
+        AgentInvocation promote = Assert.Single(StartPlan.Of(role));
+        Assert.Equal((7_000, "s"), (promote.TimeoutMilliseconds, promote.Environment["OCF_RESOURCE_INSTANCE"]));
+        Assert.Equal("3000", Assert.Single(StatusPlan.Of(role)).Run.Environment["OCF_RESKEY_CRM_meta_interval"]);
+    }
+
+    [Theory]
+    [InlineData("<clone name='x' promotable='1'><script name='s' file='/s'/></clone>", ProblemCode.BadClone)]
+    [InlineData("<clone name='x'/><service name='y' depend='primary:x'/>", ProblemCode.UnknownDependency)]
+    [InlineData("<clone name='x' depend='y'/><service name='y' depend='clone:x'/>", ProblemCode.CircularDependency)]
+    [InlineData("<clone name='x'/><service name='y'/><dependencies><dependency name='y'><target name='clone:x' colocate='never'/>"
+        + "</dependency></dependencies>", ProblemCode.BadClone)]
+    [InlineData("<clone name='x'><ip address='192.0.2.1'/></clone>", ProblemCode.BadClone)]
+    [InlineData("<clone name='x'><fs name='f' device='/dev/sdb' mountpoint='/m'/></clone>", ProblemCode.BadClone)]
+    [InlineData("<clone name='x' promotable='1' recovery='restart-from-failed'><ocf name='s' agent='a:b'/></clone>", ProblemCode.BadClone)]
+    [InlineData("<service name='y' where='pingd'/>", ProblemCode.BadNodeRule)]
+    [InlineData("<service name='y'><ocf name='p' agent='heartbeat:pgsqlms'/></service>", ProblemCode.AgentCannotWork)]
+    [InlineData("<clone name='x' promotable='1' notify='0'><ocf name='r' agent='heartbeat:redis'/></clone>", ProblemCode.AgentCannotWork)]
+    public void A_mistake_is_reported_once(string rm, string code) => Assert.Single(Read(rm).Problems, problem => problem.Code == code);
+
+    [Fact]
+    public void Outside_a_clone_a_monitor_with_a_role_is_an_ordinary_override()
+    {
+        ResourceNode tree = Read("""
+            <service name='x'><ocf name='s' agent='a:b'><action name='monitor' role='master' interval='3s'/></ocf></service>
+            """).Configuration!.Services[0].Tree;
+
+        Assert.Equal("3000", Assert.Single(StatusPlan.Of(tree)).Run.Environment["OCF_RESKEY_CRM_meta_interval"]);
+    }
+
+    [Theory]
+    [InlineData("", "uplink")]
+    [InlineData(" name_parameter='pingd'", "pingd")]
+    [InlineData(" name_parameter=''", null)]
+    public void The_agents_name_parameter_can_differ(string attribute, string? name)
+    {
+        ResourceNode tree = Read($"<clone name='x'><ocf name='uplink' agent='pacemaker:ping'{attribute}/></clone>")
+            .Configuration!.Services[0].Tree;
+
+        Assert.Equal(name, StartPlan.Of(tree)[0].Environment.GetValueOrDefault("OCF_RESKEY_name"));
+    }
+
+    [Theory]
+    [InlineData("n gt 9", "10", true)]
+    [InlineData("n > 0 and n <= 5", "6", false)]
+    [InlineData("n eq east", "east", true)]
+    [InlineData("n lt 5", null, false)]
+    [InlineData("n ne 5", null, true)]
+    [InlineData("defined n", "", true)]
+    [InlineData("undefined n", "1", false)]
+    public void A_rule_compares_numbers_or_text(string rule, string? value, bool holds) =>
+        Assert.Equal(holds, NodeRule.Parse(rule)!.Objection(_ => value) is null);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("n gt")]
+    [InlineData("n gt 1 and")]
+    [InlineData("n gt 1 or n lt 0")]
+    public void Other_text_is_no_rule(string text) => Assert.Null(NodeRule.Parse(text));
+
+    [Fact]
+    public void Restart_from_failed_leaves_the_earlier_resources_running_until_the_restarts_are_used_up()
+    {
+        InlineRecovery recovery = InlineRecovery.Of(Read("""
+            <service name='x' recovery='restart-from-failed' max_restarts='1'>
+              <ocf name='one' agent='a:b'><ocf name='two' agent='a:b'/></ocf><ocf name='three' agent='a:b'/>
+            </service>
+            """).Configuration!.Services[0].Tree);
+
+        (InlineStep step, recovery) = recovery.Failed(2, now: 0);
+
+        Assert.Equal(["ocf:three", "ocf:two"], StopPlan.Of(Assert.IsType<InlineStep.Restart>(step).Subtree).Select(run => run.Resource));
+        Assert.IsType<InlineStep.Fail>(recovery.Failed(3, now: 1).Step);
+    }
+
+    private static ConfigurationResult Read(string rm) => ClusterConfigurationReader.Read(
+        "<cluster name='t' config_version='1'><clusternodes><clusternode name='a' nodeid='1'/><clusternode name='b' nodeid='2'/>"
+        + $"</clusternodes><rm>{rm}</rm></cluster>", ResourceTypeCatalog.BuiltIn);
+}

@@ -1,0 +1,183 @@
+using Quorate.Contracts;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Health;
+using Quorate.Scheduler.Core.Placement;
+using Quorate.Tests.Unit.Scheduler;
+
+namespace Quorate.Tests.Unit.Clones;
+
+public sealed class When_a_clone_is_placed
+{
+    private const string Address = """
+        <failoverdomains><failoverdomain name='ab' ordered='1'>
+          <failoverdomainnode name='a' priority='1'/><failoverdomainnode name='b' priority='2'/>
+        </failoverdomain></failoverdomains>
+        <service name='ip' domain='ab' depend='clone:proxy'/>
+        """;
+
+    [Fact]
+    public void It_runs_on_every_node_and_a_follower_starts_after_it()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();
+
+        Assert.Equal(
+            ["start clone:proxy@a a", "start clone:proxy@b b", "start clone:proxy@c c", "start service:ip a"], cluster.Operations);
+    }
+
+    [Fact]
+    public void An_older_node_gets_no_instance()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address, old: "a").Start();
+
+        Assert.DoesNotContain(cluster.Operations, operation => operation.EndsWith(" a", StringComparison.Ordinal));
+        Assert.Equal("b", cluster["ip"]);
+        Assert.Contains("older release", cluster.Cluster["clone:proxy@a"].Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_lost_node_lowers_no_health_and_the_follower_returns_after_its_instance()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();
+
+        Assert.Equal(["start service:ip b"], cluster.Lose("a").Operations);
+        Assert.Equal(ServiceHealth.Off, HealthRules.OfRecord(cluster.Cluster["clone:proxy@a"], isQuarantined: false).Health);
+        Assert.Equal(["start clone:proxy@a a", "stop service:ip b", "start service:ip a"], cluster.Return("a").Operations);
+    }
+
+    [Fact]
+    public void A_clone_that_runs_nowhere_is_down()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy(" where='site eq east'")).Start();
+
+        Assert.Equal(ServiceHealth.Down, HealthRules.OfRecord(cluster.Cluster["clone:proxy@a"], isQuarantined: false).Health);
+    }
+
+    [Fact]
+    public void A_failed_instance_stops_only_the_followers_on_its_node()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();
+
+        cluster.Cluster.StatusFails("clone:proxy@b");
+        Assert.Equal(["stop clone:proxy@b b", "start clone:proxy@b b"], cluster.Settle().Operations);
+
+        cluster.Cluster.StatusFails("clone:proxy@a");
+        Assert.Equal(["stop service:ip a", "stop clone:proxy@a a"], cluster.Settle().Operations.Take(2));
+        Assert.Equal("b", cluster["ip"]);
+        Assert.Equal("a", cluster["clone:proxy@a"]);
+    }
+
+    [Fact]
+    public void A_drain_moves_the_follower_and_stops_the_instance()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();
+
+        cluster.Cluster.Drained.Add("a");
+
+        Assert.Equal(["stop service:ip a", "stop clone:proxy@a a", "start service:ip b"], cluster.Settle(Cluster.Down("a")).Operations);
+    }
+
+    [Fact]
+    public void Instances_do_not_keep_an_exclusive_service_from_a_node() =>
+        Assert.Equal("a", new ClonedCluster(Proxy() + "<service name='big' exclusive='1'/>").Start().Settle()["big"]);
+
+    [Fact]
+    public void An_edit_restarts_one_instance_at_a_time_and_stops_at_one_that_fails()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy()).Start();
+        cluster.Failing.Add("start clone:proxy@b b");
+
+        cluster.Cluster.InForce(2, Proxy(file: "/b"));
+
+        Assert.Equal(
+            ["stop clone:proxy@a a", "start clone:proxy@a a", "stop clone:proxy@b b", "start clone:proxy@b b", "stop clone:proxy@b b"],
+            cluster.Settle(new PlacementEvent.ConfigurationChanged()).Operations);
+        Assert.Equal("c", cluster["clone:proxy@c"]);
+    }
+
+    [Fact]
+    public void A_service_leaves_a_node_that_breaks_its_rule_and_stops_if_all_do()
+    {
+        ClonedCluster cluster = new("<service name='mail' where='pingd gt 0'/><service name='other'/>");
+        cluster.Set("a", "pingd", "1000").Set("b", "pingd", "1000").Start();
+
+        Assert.Equal(["stop service:mail a", "start service:mail b"], cluster.Set("a", "pingd", "0").Settle().Operations);
+        Assert.Equal(["stop service:mail b"], cluster.Set("b", "pingd", null).Settle().Operations);
+        Assert.Contains("a: pingd is 0, and the rule is \"pingd gt 0\"", cluster.Cluster["mail"].Reason, StringComparison.Ordinal);
+        Assert.Equal("c", cluster.Set("c", "pingd", "5").Settle()["mail"]);
+    }
+
+    [Fact]
+    public void An_edit_that_adds_a_clone_and_requires_it_stops_nothing()
+    {
+        ClonedCluster cluster = new ClonedCluster("<service name='web'/>").Start();
+
+        cluster.Cluster.InForce(2, Proxy() + """
+            <service name='web'/>
+            <dependencies><dependency name='web'><target name='clone:proxy' require='always'/></dependency></dependencies>
+            """);
+
+        Assert.DoesNotContain("stop service:web a", cluster.Settle(new PlacementEvent.ConfigurationChanged()).Operations);
+    }
+
+    [Fact]
+    public void An_instance_that_an_edit_removes_stops_after_its_follower()
+    {
+        const string Domain = "<failoverdomain name='b' restricted='1'><failoverdomainnode name='b'/></failoverdomain></failoverdomains>";
+        ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();
+
+        cluster.Cluster.InForce(2, Proxy(" domain='b'") + Address.Replace("</failoverdomains>", Domain, StringComparison.Ordinal));
+
+        List<string> operations = cluster.Settle(new PlacementEvent.ConfigurationChanged()).Operations;
+        Assert.Equal(["stop service:ip a", "stop clone:proxy@a a"], operations.Where(line => line[^1] == 'a'));
+        Assert.Equal("b", cluster["ip"]);
+    }
+
+    [Fact]
+    public void An_edit_stops_only_one_instance_while_a_dependency_is_missing()
+    {
+        const string Soft = " depend='store' depend_mode='soft'";
+        ClonedCluster cluster = new ClonedCluster(Proxy(Soft) + "<service name='store'/>").Start();
+        cluster.Cluster.Command("store", CommandKind.Disable);
+        cluster.Settle();
+
+        cluster.Cluster.InForce(2, Proxy(Soft, file: "/b") + "<service name='store'/>");
+
+        Assert.Equal(["stop clone:proxy@a a"], cluster.Settle(new PlacementEvent.ConfigurationChanged()).Operations);
+    }
+
+    [Fact]
+    public void A_preferred_rule_chooses_a_node_and_forbids_none()
+    {
+        ClonedCluster cluster = new ClonedCluster("<service name='web' prefer_where='site eq east'/>").Set("c", "site", "east").Start();
+
+        Assert.Equal("c", cluster["web"]);
+        Assert.Equal("a", cluster.Lose("c")["web"]);
+    }
+
+    [Fact]
+    public void A_follower_moves_and_stops_with_an_ordinary_service()
+    {
+        ClonedCluster cluster = new ClonedCluster("""
+            <service name='db'/><service name='backup'/>
+            <dependencies><dependency name='backup'><target name='db' colocate='follow'/></dependency></dependencies>
+            """).Start();
+
+        cluster.Cluster.Command("db", CommandKind.Relocate, "c");
+        Assert.Equal(["stop service:backup a", "stop service:db a", "start service:db c", "start service:backup c"],
+            cluster.Settle().Operations);
+
+        cluster.Cluster.Command("db", CommandKind.Disable);
+        Assert.Equal(["stop service:backup c", "stop service:db c"], cluster.Settle().Operations);
+    }
+
+    [Fact]
+    public void A_simulation_of_the_file_places_roles_and_followers()
+    {
+        Cluster cluster = new Cluster("a", "b", "c").InForce(1, ClonedCluster.Database + "<service name='ip' depend='primary:db'/>");
+
+        Assert.Equal(["a", "b", "c", "a", "a"], WhatIf.Plan(cluster.Configuration, [], []).Services.Select(plan => plan.Node?.Value));
+    }
+
+    private static string Proxy(string attributes = "", string file = "/a") =>
+        $"<clone name='proxy'{attributes}><script name='proxy' file='{file}'/></clone>";
+}

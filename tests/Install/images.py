@@ -20,6 +20,15 @@ def machine_image(release: str) -> str:
     return image
 
 
+def clone_image() -> str:
+    """A Debian 12 machine with the software and the agents of the clone stories."""
+    base, image = machine_image("bookworm"), "quorate-test-machine:clones"
+    say(f"building {image}")
+    recipe = (ROOT / "tests/Install/Dockerfile.clones").read_text()
+    run("docker", "build", "--quiet", "--build-arg", f"BASE={base}", "--tag", image, "-", stdin=recipe, seconds=BUILD_SECONDS_MAX)
+    return image
+
+
 def _bootstrap(release: str, base: str) -> None:
     sites = run("apt-get", "indextargets", "--format", "$(SITE)", "Created-By: Packages", "Label: Debian").split()
     if not sites:

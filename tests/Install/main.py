@@ -11,6 +11,7 @@ from functools import partial
 from pathlib import Path
 
 import ansible_stories
+import clone_stories
 import images
 import installation
 import layout_changes
@@ -60,6 +61,10 @@ def parse_arguments() -> argparse.Namespace:
     changing.add_argument("--keep", action="store_true", help="leave the machines running")
     changing.add_argument("--from", dest="step", choices=layout_changes.STEPS, help="continue on kept machines, and keep them")
     changing.set_defaults(takeover_seconds=120, repair_seconds=300, first_start_seconds=None, pause_seconds=None, seed=0, role=None)
+    cloning = actions.add_parser("clones", parents=[common], help="run nginx, ping, PostgreSQL and Redis as clones")
+    cloning.add_argument("stories", nargs="*", metavar="STORY", help=f"{', '.join(clone_stories.STORIES)} (default: all)")
+    cloning.add_argument("--keep", action="store_true", help="leave the machines running")
+    cloning.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
     playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     actions.add_parser("up", parents=[judged, shaped], help="install the cluster and keep it")
@@ -180,6 +185,30 @@ def run_playbooks(options: argparse.Namespace) -> None:
         testbed.remove()
 
 
+def run_clones(options: argparse.Namespace) -> None:
+    if unknown := set(options.stories) - set(clone_stories.STORIES):
+        raise Failure(f"no such story: {', '.join(sorted(unknown))}")
+    package = None if options.reuse else images.package(options.packages)
+    if package:
+        testbed.create(images.clone_image())
+    else:
+        testbed.end_keeper()
+    bed = Testbed()
+    try:
+        if package:
+            installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
+        clone_stories.play(bed, options.stories or list(clone_stories.STORIES))
+    except Failure:
+        bed.save_journals()
+        raise
+    finally:
+        bed.close()
+        if options.keep or options.reuse:
+            testbed.start_keeper()
+        else:
+            testbed.remove()
+
+
 def run_update(options: argparse.Namespace) -> None:
     choose_layout(options, is_kept=True)
     package = images.package(options.packages)
@@ -208,6 +237,8 @@ def main() -> int:
             testbed.remove()
         elif options.action == "update":
             run_update(options)
+        elif options.action == "clones":
+            run_clones(options)
         elif options.action == "ansible":
             run_playbooks(options)
         elif not run_test(options):

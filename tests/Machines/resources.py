@@ -52,6 +52,55 @@ def drbd(cluster: Cluster) -> None:
     check("no write was lost", append_name(alpha, "/srv/mirror/owners") == ["alpha", "beta", "alpha"])
 
 
+def drbdclone(cluster: Cluster) -> None:
+    """linbit:drbd in a promotable clone keeps a file system's data through a power loss, and an outdated disk is not promoted."""
+    alpha, beta = cluster.guests
+    handler = "/opt/quorate/agents/quorate/lib/drbd-handler"
+
+    def add_handlers(guest: Guest) -> None:
+        guest.run("drbdadm down mirror")
+        guest.write("/etc/drbd.d/global_common.conf", f"""global {{ usage-count no; }}
+            common {{ disk {{ fencing resource-only; }}
+              handlers {{ fence-peer "{handler} fence"; after-resync-target "{handler} unfence"; }} }}""")
+
+    def is_claimed() -> bool:
+        return "drbd-up-to-date-mirror" in cluster.server.run("quorate attributes")
+
+    create_mirror(cluster)
+    parallel(cluster.guests, add_handlers)
+    cluster.configure(f"""
+        <clone name="mirror" domain="guests" promotable="1"><ocf name="mirror" agent="linbit:drbd" drbd_resource="mirror"/></clone>
+        <service name="data" depend="primary:mirror">
+          <fs name="data" device="{MIRROR_DEVICE}" mountpoint="/srv/mirror" fstype="ext4"/>
+        </service>""")
+    wait("the file system is mounted", lambda: cluster.service("data")["state"] == "started", cluster.wait_seconds)
+    if cluster.service("data")["owner"] == alpha.name:
+        cluster.command("relocate", "primary:mirror", beta)
+    cluster.await_service("data", beta)
+    append_name(beta, "/srv/mirror/owners")
+    beta.cut_power()
+    cluster.await_service("data", alpha)
+    check("no write was lost", append_name(alpha, "/srv/mirror/owners") == ["beta", "alpha"])
+    cluster.await_nodes()
+    await_mirror(cluster, beta)
+    wait("the resynchronization ends alpha's claim", lambda: not is_claimed())
+
+    alpha.run(f"ip route add blackhole {ADDRESSES['beta']}")
+    try:
+        wait("alpha claims the current data", is_claimed)
+        append_name(alpha, "/srv/mirror/owners")
+        cluster.command("disable", "clone:mirror@alpha")
+        wait("beta's disk is refused", lambda: "beta: its disk is outdated" in cluster.service("primary:mirror")["reason"])
+        check("beta is secondary", beta.run("drbdadm role mirror").startswith("Secondary"))
+    finally:
+        alpha.run(f"ip route delete blackhole {ADDRESSES['beta']}")
+    cluster.command("enable", "clone:mirror@alpha", alpha)
+    cluster.await_service("data", alpha)
+    check("the write without beta is kept", append_name(alpha, "/srv/mirror/owners") == ["beta", "alpha", "alpha", "alpha"])
+    cluster.configure("")
+    wait("the clone is removed", lambda: not cluster.status()["services"], cluster.wait_seconds)
+
+
 def start_replica(cluster: Cluster, guest: Guest) -> None:
     """Adds a quorum replica on a node with the disk. The container's replica cannot run fence_scsi, and must leave that to this one."""
     for path in ("/etc/quorate/secrets/database", "/etc/quorate/secrets/quorum", "/etc/quorate/tokens"):

@@ -1,0 +1,120 @@
+"""Clients of the replicated databases in the clone stories. They speak the wire protocols, so that the host needs no driver."""
+
+import socket
+import struct
+import threading
+import time
+from abc import ABC, abstractmethod
+from itertools import count, groupby, pairwise
+
+from layout import ADDRESSES, SUBNET
+
+INTERVAL_SECONDS = 0.1
+TIMEOUT_SECONDS = 1
+
+
+class Database(ABC):
+    clone: str
+    address: str
+    port: int
+
+    @abstractmethod
+    def write(self, number: int) -> None:
+        """Writes through the floating address. Raises OSError unless the write is acknowledged."""
+
+    @abstractmethod
+    def is_writable(self, host: str) -> bool: ...
+
+    @abstractmethod
+    def numbers(self, host: str) -> set[int]: ...
+
+
+class Postgres(Database):
+    clone, address, port = "ledger", f"{SUBNET}.51", 5440
+
+    def write(self, number: int) -> None:
+        self._query(self.address, f"INSERT INTO rows VALUES ({number})")
+
+    def is_writable(self, host: str) -> bool:
+        return self._query(host, "SELECT pg_is_in_recovery()") == ["f"]
+
+    def numbers(self, host: str) -> set[int]:
+        return {int(row) for row in self._query(host, "SELECT number FROM rows")}
+
+    def _query(self, host: str, text: str) -> list[str]:
+        with socket.create_connection((host, self.port), TIMEOUT_SECONDS) as connection, connection.makefile("rb") as reader:
+            startup, query = b"\0\3\0\0user\0postgres\0\0", text.encode() + b"\0"
+            connection.sendall(struct.pack("!i", len(startup) + 4) + startup + b"Q" + struct.pack("!i", len(query) + 4) + query)
+            rows, ready = [], 0
+            while ready < 2:
+                if len(head := reader.read(5)) < 5:
+                    raise OSError("the server closed the connection")
+                kind, body = head[:1], reader.read(struct.unpack("!i", head[1:])[0] - 4)
+                if kind == b"E" or (kind == b"N" and ready):  # a warning can say that the commit was not replicated
+                    raise OSError(body.decode(errors="replace"))
+                rows += [body[6:].decode()] if kind == b"D" else []
+                ready += kind == b"Z"
+            return rows
+
+
+class Redis(Database):
+    clone, address, port = "cache", f"{SUBNET}.52", 6379
+
+    def write(self, number: int) -> None:
+        self._command(self.address, f"SADD rows {number}")
+
+    def is_writable(self, host: str) -> bool:
+        return "master" in self._command(host, "ROLE")
+
+    def numbers(self, host: str) -> set[int]:
+        return {int(line) for line in self._command(host, "SMEMBERS rows") if line.isdigit()}
+
+    def _command(self, host: str, text: str) -> list[str]:
+        with socket.create_connection((host, self.port), TIMEOUT_SECONDS) as connection, connection.makefile() as reader:
+            connection.sendall(f"{text}\r\nQUIT\r\n".encode())
+            lines = reader.read().split()
+        if len(lines) < 2 or lines[0].startswith("-"):
+            raise OSError(" ".join(lines))
+        return lines
+
+
+class Load:
+    """Writes every 100 ms, and asks each machine as often whether it is writable."""
+
+    def __init__(self, database: Database) -> None:
+        self.acknowledged: dict[int, float] = {}
+        self._database, self._is_over = database, threading.Event()
+        self._writable: list[tuple[float, str]] = []
+        self._threads = [threading.Thread(target=self._write, daemon=True)]
+        self._threads += [threading.Thread(target=self._watch, args=(name,), daemon=True) for name in ADDRESSES]
+        for thread in self._threads:
+            thread.start()
+
+    def stop(self) -> None:
+        self._is_over.set()
+        for thread in self._threads:
+            thread.join()
+
+    def longest_pause(self) -> float:
+        return max(later - earlier for earlier, later in pairwise(self.acknowledged.values()))
+
+    def primaries(self) -> list[str]:
+        """The writable machines in the order of time. Two at once would alternate."""
+        return [name for name, _ in groupby(name for _, name in sorted(self._writable))]
+
+    def _write(self) -> None:
+        numbers = count(time.time_ns() // 1_000_000)
+        while not self._is_over.wait(INTERVAL_SECONDS):
+            try:
+                self._database.write(number := next(numbers))
+                self.acknowledged[number] = time.monotonic()
+            except OSError:
+                continue
+
+    def _watch(self, name: str) -> None:
+        while not self._is_over.wait(INTERVAL_SECONDS):
+            try:
+                if self._database.is_writable(ADDRESSES[name]):
+                    self._writable.append((time.monotonic(), name))
+            except OSError:
+                continue

@@ -7,6 +7,7 @@ PART_SECONDS_MAX=1500 # several times what each takes on two free cores
 readonly SHORT_RUN='(Run!=long|Run=always)'
 readonly RESULTS="$ROOT/TestResults"
 readonly SHARED=$ROOT/../shared # has the conformance cases, where there are any
+readonly SIMULATION_HEAP=0x4000000 # its objects live briefly; in a larger first generation, most are never examined
 readonly STORM_SEED=1152 # draws nearly every kind of fault; ./test --storm without a seed looks for more
 
 PASSED=0 FAILED=0 SKIPPED=0 BROKEN=0 TIMES=() FAILURES=() SKIPS=()
@@ -42,22 +43,48 @@ counter() { # FILE NAME
 
 # Runs the xUnit tests of a part. With a level, only the tests of that level: those of the second have [Trait("Level", "2")].
 run_suite() { # PART [LEVEL]
-  local name=$1${2:+-$2} filter=$FILTER total passed failed
-  local file=$RESULTS/$name.trx
+  timed "$1${2:+-$2}" execute_suite "$@"
+  count_suite "$1${2:+-$2}"
+}
+
+# Sets STATUS.
+execute_suite() { # PART [LEVEL]
+  local name=$1${2:+-$2} filter=$FILTER
   [[ -n $FILTER || -n ${QUORATE_TEST_LONG:-} || $1 == Containers ]] || filter=$SHORT_RUN
   case ${2:-} in
     1) filter="${filter:+$filter&}Level!=2" ;;
     2) filter="${filter:+$filter&}Level=2" ;;
   esac
-  rm -f "$file"
-  timed "$name" run_bounded "$name" dotnet test "$(suite_of "$1")" --nologo --logger "console;verbosity=minimal" \
+  rm -f "$RESULTS/$name.trx"
+  run_bounded "$name" dotnet test "$(suite_of "$1")" --nologo --logger "console;verbosity=minimal" \
     --logger "trx;LogFileName=$name.trx" --results-directory "$RESULTS" ${filter:+--filter "$filter"}
+}
+
+# Adds the results of a suite that ended with STATUS.
+count_suite() { # NAME
+  local file=$RESULTS/$1.trx total passed failed
   if [[ -r $file ]]; then
     total=$(counter "$file" total) passed=$(counter "$file" passed) failed=$(counter "$file" failed)
     PASSED=$((PASSED + passed)) FAILED=$((FAILED + failed)) SKIPPED=$((SKIPPED + total - passed - failed))
     mapfile -t -O "${#FAILURES[@]}" FAILURES < <(sed -n '/outcome="Failed"/s/.*<UnitTestResult .*testName="\([^"]*\)".*/\1/p' "$file")
   fi
   ((STATUS == 0 || ${failed:-0} > 0)) || BROKEN=1
+}
+
+# Runs other parts, and the simulation in the time that they leave idle. It has no clock, so a delay cannot change its result.
+run_beside_simulation() { # COMMAND...
+  local simulation
+  (
+    chrt --idle --pid 0 "$BASHPID" || true
+    DOTNET_GCgen0size=$SIMULATION_HEAP execute_suite Simulation "$LEVEL"
+    exit "$STATUS"
+  ) >"$SCRATCH/simulation.log" 2>&1 &
+  simulation=$!
+  "$@"
+  STATUS=0
+  wait "$simulation" || STATUS=$?
+  cat "$SCRATCH/simulation.log"
+  count_suite "Simulation-$LEVEL"
 }
 
 run_part() { # PART
@@ -79,8 +106,7 @@ run_part() { # PART
         skip "Conformance: the external test cases are not beside this checkout"
       fi ;;
     Unit) run_suite Unit ;;
-    # Objects of a simulation live briefly. With a larger first generation, most of them are never examined.
-    Simulation) DOTNET_GCgen0size=0x4000000 run_suite Simulation "$LEVEL" ;;
+    Simulation) DOTNET_GCgen0size=$SIMULATION_HEAP run_suite Simulation "$LEVEL" ;;
     Integration)
       if has_engine_containers; then say "Testcontainers starts RabbitMQ and PostgreSQL."; else start_servers; fi
       run_suite Integration "$LEVEL" ;;

@@ -3,8 +3,6 @@
   <run class="group" />
   <attribute name="name" is="primary unique required" />
   <attribute name="domain" is="reconfigurable" />
-  <attribute name="where" is="reconfigurable" />
-  <attribute name="prefer_where" is="reconfigurable" />
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="nfslock" default="0" />
@@ -16,6 +14,8 @@
   <attribute name="restart_expire_time" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />
   <attribute name="priority" default="0" />
+  <attribute name="where" is="reconfigurable" />
+  <attribute name="prefer_where" is="reconfigurable" />
   <action name="start" timeout="5s" />
   <action name="stop" timeout="5s" />
   <action name="reconfig" timeout="5s" />

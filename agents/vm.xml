@@ -19,8 +19,6 @@
     `virsh migrate`. After a failed migration the guest keeps running on its owner.</note>
   <attribute name="name" is="primary" />
   <attribute name="domain" is="reconfigurable" />
-  <attribute name="where" is="reconfigurable" />
-  <attribute name="prefer_where" is="reconfigurable" />
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="recovery" is="reconfigurable" />
@@ -43,6 +41,8 @@
   <attribute name="migrate_options" />
   <attribute name="tunnelled" />
   <attribute name="no_kill" />
+  <attribute name="where" is="reconfigurable" />
+  <attribute name="prefer_where" is="reconfigurable" />
   <action name="start" timeout="300s" />
   <action name="stop" timeout="120s" />
   <action name="status monitor" every="30s" timeout="30s" />

@@ -153,7 +153,7 @@ public sealed class When_a_configuration_is_edited
         AssertRefused(ResourceEdits.Add(Text, In("wbe"), "ip", []), "\"service:web\"");
         AssertRefused(ResourceEdits.Add(Text, In("web"), "scirpt", []), "\"script\"");
         AssertRefused(ServiceEdits.Add(Text, new("service:web"), []), "already exists");
-        AssertRefused(ServiceEdits.Add(ServiceEdits.Add(Text, new("clone:db"), []).Text!, new("clone:db"), []), "already exists");
+        AssertRefused(ServiceEdits.Add(Text, new("primary:db"), []), "use NAME, vm:NAME, clone:NAME");
         AssertRefused(ServiceEdits.Set(Text, new("service:web"), Values("domian")), "not set");
         AssertRefused(DomainEdits.Add(Text, "e", ["n1:1"], []), "ordered=1");
     }

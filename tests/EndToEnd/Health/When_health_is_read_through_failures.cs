@@ -112,9 +112,11 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         await AgreeAsync("web", "ok", "n2");
     }
 
+    /// <summary>Only in maintenance does n2 keep its services without quorum. Otherwise it rejoins at once, and they are down.</summary>
     private async Task LoseQuorumAsync()
     {
-        await _lab.RunAsync("kill", "n3");
+        (await _lab.QuorateAsync("maintenance", "on")).MustSucceed();
+        await _lab.RunAsync("stop", "n3");
         await _lab.WaitAsync("quorum is lost", async () => await _lab.ClusterAsync() is { IsQuorate: false }, LabStory.StepTimeout);
         await AgreeAsync("web", "unknown", "no quorum");
         ClusterView? cluster = await _lab.ClusterAsync();
@@ -160,7 +162,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         </cluster>
         """;
 
-    /// <summary>The node keeps its services without quorum. Otherwise it would stop them and rejoin, and they would be down.</summary>
+    /// <summary>The node keeps its services while the database is away.</summary>
     private static string Node(int id) => $"""
         <clusternode name="n{id}" nodeid="{id}" on_lease_loss="keep">
           <fence><method name="1"><device name="board"/></method></fence>

@@ -27,7 +27,7 @@ public sealed class When_a_promotable_clone_runs : IDisposable
               attrd_updater -Q -n vote -N "$other" | grep -q "value=\"$node\"" || { record "no vote of $other"; exit 1; }
             done
             echo 8 >"$state"; record promote ;;
-          demote) echo 0 >"$state"; record demote; stonith_admin --history || true ;;
+          demote) echo 0 >"$state"; record demote; [ "$node" != n3 ] || stonith_admin --history || true ;;
           *) exit 3 ;;
         esac
         """;
@@ -63,6 +63,9 @@ public sealed class When_a_promotable_clone_runs : IDisposable
         await PrimaryAsync(lab, "n2");
         Assert.Equal(["n1 demote", "n1 stop", "n2 promote"], TakeRecord());
 
+        await lab.WaitAsync(
+            "the instance of n1 is back",
+            async () => (await lab.HistoryAsync("clone:db@n1"))?.Count(step => step.To == ServiceState.Started) == 2, LabStory.StepTimeout);
         (await lab.QuorateAsync("freeze", "clone:db")).MustSucceed();
         Assert.Equal(4, (await lab.ClusterAsync())!.Services.Count(service => service.Flags.Contains("frozen")));
     }

@@ -28,6 +28,7 @@ internal static class SharedFile
         }
     }
 
+    /// <summary>Polls, because .NET takes a file lock only without waiting.</summary>
     private static FileStream Lock(string path)
     {
         const int WouldBlock = 11;

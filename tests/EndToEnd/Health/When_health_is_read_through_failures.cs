@@ -162,7 +162,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         </cluster>
         """;
 
-    /// <summary>The node keeps its services while the database is away.</summary>
+    /// <summary>The node keeps its services during the database outage.</summary>
     private static string Node(int id) => $"""
         <clusternode name="n{id}" nodeid="{id}" on_lease_loss="keep">
           <fence><method name="1"><device name="board"/></method></fence>

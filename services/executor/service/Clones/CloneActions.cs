@@ -71,6 +71,7 @@ internal sealed class CloneActions
             return await step.Execute(step.Run);
         }
 
+        // A new value forces a round trip, so the agent sees the current instances and attributes.
         Exchange.Update(attributes => attributes.WriteOwn("#promoting", Guid.NewGuid().ToString("N")));
         return await Exchange.FlushAsync(step.Cancellation)
             ? await ChangeAsync(step, Notice.Before(Exchange.View, step.Id, "promote"), InstanceStates.Promoted)

@@ -167,6 +167,7 @@ internal sealed class Course
     /// <summary>After a round that only started services, starts those that wait for them, link by link, without further rounds.</summary>
     private void StartChains()
     {
+        // ChainedStarts does not load the hosts of a follower, so it would find no node for one.
         if (_inquiry.Situation.Configuration.Services.Any(service => !service.Hosts.IsEmpty))
         {
             return;

@@ -202,10 +202,10 @@ internal static class SchedulerApi
             }
             operations.Add(operation);
         }
-        TimeSpan patience = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
+        TimeSpan timeout = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
         CommandAnswered?[] answers = wait <= 0
             ? new CommandAnswered?[operations.Count]
-            : await Task.WhenAll(operations.Select(operation => intake.AnswerAsync(operation.RequestId, patience, ct)));
+            : await Task.WhenAll(operations.Select(operation => intake.AnswerAsync(operation.RequestId, timeout, ct)));
         if (Array.IndexOf(answers, null) is >= 0 and var open)
         {
             OperationRow first = operations[open];

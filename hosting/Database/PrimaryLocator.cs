@@ -27,6 +27,7 @@ internal sealed class PrimaryLocator : IAsyncDisposable
     private volatile PostgresHost? _usable;
     private volatile PostgresHost? _lastPrimary;
     private long _lostAt;
+    private bool _hasReviewedAll;
 
     public PrimaryLocator(string setting, TimeProvider time, ILogger? logger)
     {
@@ -92,7 +93,7 @@ internal sealed class PrimaryLocator : IAsyncDisposable
                     return primary;
                 }
                 bool isFailingOver = _lastPrimary is not null && TimeProvider.System.GetElapsedTime(_lostAt) < FailoverTime;
-                if (timeout.IsCancellationRequested || (!isFailingOver && _servers.All(static server => server.Last is not null)))
+                if (timeout.IsCancellationRequested || (!isFailingOver && _hasReviewedAll))
                 {
                     throw NoPrimary();
                 }
@@ -108,6 +109,8 @@ internal sealed class PrimaryLocator : IAsyncDisposable
     {
         lock (_lock)
         {
+            // A probe stores its result outside the lock. Read before the choice, this counts only results that the choice saw.
+            _hasReviewedAll = _servers.All(static server => server.Last is not null);
             PostgresHost? primary = Choose();
             PostgresHost? usable = primary?.Silence < SilenceMax ? primary : null;
             if (usable is null && _usable is not null)

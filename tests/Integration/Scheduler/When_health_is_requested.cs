@@ -95,9 +95,10 @@ public sealed class When_health_is_requested(RealEngines servers) : IClassFixtur
     {
         await using SchedulerCluster cluster = await StartAsync(servers);
 
-        await cluster.ExecuteAsync(statement);
+        // One transaction, because the scheduler may write the verdict as soon as the statement commits.
+        string health = await cluster.ScalarAsync<string>($"{statement}; {HealthQuery("web")}");
 
-        Assert.StartsWith("unknown: an older scheduler", await SqlAsync(cluster, "web"), StringComparison.Ordinal);
+        Assert.StartsWith("unknown: an older scheduler", health, StringComparison.Ordinal);
         cluster.Time.Advance(TimeSpan.FromMinutes(3));
         await cluster.First.Bus.TryPublishAsync(ReplicaReports.Current("q1"));
         await cluster.PassUntilAsync(
@@ -125,8 +126,10 @@ public sealed class When_health_is_requested(RealEngines servers) : IClassFixtur
         Assert.Equal($"{health.ToString().ToLowerInvariant()}: {service.HealthReason}", await SqlAsync(cluster, name));
     }
 
-    private static Task<string> SqlAsync(SchedulerCluster cluster, string name) =>
-        cluster.ScalarAsync<string>($"SELECT health || ': ' || health_reason FROM quorate.services WHERE name = 'service:{name}'");
+    private static Task<string> SqlAsync(SchedulerCluster cluster, string name) => cluster.ScalarAsync<string>(HealthQuery(name));
+
+    private static string HealthQuery(string name) =>
+        $"SELECT health || ': ' || health_reason FROM quorate.services WHERE name = 'service:{name}'";
 
     private static Task<CommandEnd> WaitAsync(SchedulerCluster cluster, string arguments) => CommandProcess.RunAsync(
         new Dictionary<string, string> { ["QUORATE_API"] = $"{cluster.First.Http.BaseAddress}" }, ["wait", .. arguments.Split(' ')]);

@@ -16,7 +16,7 @@ public sealed class HoldingIndex
     {
         _held = services.ToFrozenDictionary(service => service.Name, service => ResourceHoldings.OfTree(service.Tree));
 
-        // The members of a clone hold the same things by design, each on its own node.
+        // A clone holds its things on all of its nodes at once, so it keeps no service from a node. See CloneHoldings.
         _shared = FindShared([.. services.Where(service => service.InClone is null)
                 .SelectMany(service => _held[service.Name].Select(holding => (service.Name, holding)))])
             .ToLookup(pair => pair.Service, pair => pair.Shared);
@@ -50,7 +50,7 @@ public sealed class HoldingIndex
     }
 
     /// <summary>Each holding looks up its own key and those of what contains it, so that the work does not grow with all pairs.</summary>
-    private static IEnumerable<(ServiceName Service, SharedHolding Shared)> FindShared(List<(ServiceName Service, Holding Held)> all)
+    internal static IEnumerable<(ServiceName Service, SharedHolding Shared)> FindShared(List<(ServiceName Service, Holding Held)> all)
     {
         var byKey = all.Where(entry => entry.Held.IsCertain).GroupBy(entry => (entry.Held.Kind, entry.Held.Key))
             .ToDictionary(group => group.Key, group => group.ToLookup(entry => entry.Held));

@@ -9,6 +9,12 @@ namespace Quorate.Tests.Unit.Clones;
 
 public sealed class When_a_clone_is_configured
 {
+    private const string Unit = "<systemd name='one' unit='nginx'/>";
+    private const string SameUnit = "<systemd name='two' unit='nginx.service'/>";
+    private const string Share = "<ocf name='t' agent='heartbeat:Filesystem' device='tmpfs' directory='/srv' fstype='tmpfs'/>";
+    private const string Drbd = "<clone name='x' promotable='1'><ocf name='d' agent='linbit:drbd' drbd_resource='r0'/></clone>";
+    private const string Mount = "<fs name='f' device='/dev/drbd/by-res/r0' mountpoint='/srv'/>";
+
     [Fact]
     public void A_restricted_domain_limits_its_instances()
     {
@@ -47,6 +53,26 @@ public sealed class When_a_clone_is_configured
     [InlineData("<service name='y'><ocf name='p' agent='heartbeat:pgsqlms'/></service>", ProblemCode.AgentCannotWork)]
     [InlineData("<clone name='x' promotable='1' notify='0'><ocf name='r' agent='heartbeat:redis'/></clone>", ProblemCode.AgentCannotWork)]
     public void A_mistake_is_reported_once(string rm, string code) => Assert.Single(Read(rm).Problems, problem => problem.Code == code);
+
+    [Theory]
+    [InlineData($"<clone name='x'>{Unit}</clone><service name='y' depend='clone:x'>{SameUnit}</service>", "service:y", "clone:x")]
+    [InlineData($"<service name='y'>{Unit}</service><clone name='x'>{SameUnit}</clone>", "clone:x", "service:y")]
+    [InlineData($"<clone name='x'>{Unit}</clone><clone name='y'>{SameUnit}</clone>", "clone:y", "clone:x")]
+    [InlineData($"<clone name='x'>{Share}</clone><service name='y' depend='clone:x'>{Mount}</service>", "service:y", "clone:x")]
+    [InlineData($"{Drbd}<service name='y'>{Mount}</service>", "service:y", "clone:x")]
+    public void What_it_shares_with_another_is_reported_once(string rm, string later, string earlier) => Assert.Matches(
+        $@" of {later} \(.* of {earlier} \(",
+        Assert.Single(Read(rm).Diagnostics, problem => problem.Code == ProblemCode.SharedHolding).Text);
+
+    [Theory]
+    [InlineData($"<clone name='x'>{Unit}</clone>")]
+    [InlineData($"{Drbd}<service name='y' depend='primary:x'>{Mount}</service>")]
+    [InlineData($"<service name='y'>{Mount}</service>{Drbd}<service name='z' depend='primary:x'/>"
+        + "<dependencies><dependency name='y'><target name='z' colocate='follow'/></dependency></dependencies>")]
+    [InlineData($"<clone name='x'>{Share}</clone>"
+        + "<service name='y' depend='clone:x'><fs name='f' device='/dev/sdb' mountpoint='/srv/below'/></service>")]
+    public void Its_members_and_followers_may_use_what_it_holds(string rm) =>
+        Assert.DoesNotContain(Read(rm).Diagnostics, problem => problem.Code is ProblemCode.SharedHolding or ProblemCode.BadClone);
 
     [Fact]
     public void Outside_a_clone_a_monitor_with_a_role_is_an_ordinary_override()

@@ -233,6 +233,10 @@ internal sealed class ConfigurationChange(
         {
             return $"config_version {offered.Version} must be greater than the active version {current.Version}";
         }
+        if (await OlderSchedulers.ObjectionAsync(work, current, offered, ct) is { } outdated)
+        {
+            return outdated;
+        }
         MembershipChanged? membership = await MembershipStore.NewestAsync(work, ct);
         (int votes, int needed, _) = VoteCount.Of(offered, membership?.Nodes ?? [], VoteCount.UsesTieBreaker(current, membership));
         if (membership is { IsQuorate: true } && votes < needed)

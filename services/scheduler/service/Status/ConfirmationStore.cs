@@ -23,9 +23,11 @@ internal sealed class ConfirmationStore(IDatabase database, QuorateOptions optio
         await connection.ExecuteAsync(new CommandDefinition(
             $"""
             {database.Dialect.WithoutFlush}
-            INSERT INTO scheduler_confirmation (scheduler, confirmed_at, expires_at)
-            SELECT @Replica, {Clock} - @age, {Clock} + @remaining FROM scheduler_membership WHERE id = 1 AND generation = @Generation
-            ON CONFLICT (scheduler) DO UPDATE SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at
+            INSERT INTO scheduler_confirmation (scheduler, confirmed_at, expires_at, knows_clones_at)
+            SELECT @Replica, clock.at - @age, clock.at + @remaining, clock.at - @age
+            FROM scheduler_membership, (SELECT {Clock} AS at) AS clock WHERE id = 1 AND generation = @Generation
+            ON CONFLICT (scheduler) DO UPDATE
+            SET confirmed_at = excluded.confirmed_at, expires_at = excluded.expires_at, knows_clones_at = excluded.knows_clones_at
             """,
             new
             {

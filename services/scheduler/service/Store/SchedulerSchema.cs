@@ -178,5 +178,9 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_configuration ADD COLUMN author TEXT",
         "CREATE TABLE scheduler_attributes (id INTEGER PRIMARY KEY, document TEXT)",
         "INSERT INTO scheduler_attributes (id, document) VALUES (1, NULL)",
+        // A copy of confirmed_at that 0.2.0 does not write: see OlderSchedulers.
+        "ALTER TABLE scheduler_confirmation ADD COLUMN knows_clones_at BIGINT",
+        "ALTER TABLE scheduler_operation ADD COLUMN parent TEXT",
+        "CREATE INDEX scheduler_operation_parent ON scheduler_operation (parent) WHERE parent IS NOT NULL",
     ];
 }

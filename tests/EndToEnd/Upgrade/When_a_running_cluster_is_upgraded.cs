@@ -17,43 +17,76 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     private readonly DirectoryInfo _programs = Directory.CreateTempSubdirectory("quorate-upgrade-");
 
     [ReleaseFact("0.1.0")]
-    public Task From_0_1_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.1.0");
+    public Task From_0_1_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.1.0", addsClone: false);
 
     [ReleaseFact("0.2.0")]
-    public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0");
+    public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
 
-    private async Task UpgradeAsync(string release)
+    private async Task UpgradeAsync(string release, bool addsClone)
     {
         ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);
         Install(built.MustSucceed().Output.Trim(), "quorum", "scheduler", "executor", "guard");
-        await using Lab lab = await Lab.UpAsync(new Dictionary<string, string?> { [Lab.ProgramsVariable] = _programs.FullName }, 10_000);
+        await CloneBesideOldProcesses.InstallAgentAsync(_programs.FullName);
+        await using Lab lab = await Lab.UpAsync(
+            new Dictionary<string, string?> { [Lab.ProgramsVariable] = _programs.FullName, ["QUORATE_LAB_AGENTS"] = _programs.FullName },
+            10_000);
+        CloneBesideOldProcesses? clone = addsClone ? new(lab) : null;
         (await lab.QuorateAsync("relocate", "mail", "--node", "n3")).MustSucceed();
         (await lab.QuorateAsync("disable", "batch")).MustSucceed();
         string[] history = await HistoryAsync(lab);
-        string[] state = await StateAsync(lab);
-        long began = Lab.Now();
+        string[] first = clone is null ? Nodes : ["n1", "n2"];
 
+        await AssertUndisturbedAsync(lab, async () =>
+        {
+            await UpgradeReplicasAsync(lab, clone);
+            await UpgradeExecutorsAsync(lab, first);
+        });
+        await UpgradeGuardsAsync(lab, first);
+        if (clone is not null)
+        {
+            await UpgradeLastNodeAsync(lab, clone);
+        }
+
+        int enabled = 3 + (clone is null ? 0 : CloneBesideOldProcesses.ServiceCount);
+        await lab.WaitAsync(
+            "the enabled services run",
+            async () => (await lab.ClusterAsync())?.Services.Count(service => service.State == ServiceState.Started) == enabled,
+            LabStory.StepTimeout);
+        Assert.NotEmpty(history);
+        Assert.Empty(history.Except(await HistoryAsync(lab)));
+        await lab.AssertNeverTwoOwnersAsync();
+    }
+
+    private async Task UpgradeReplicasAsync(Lab lab, CloneBesideOldProcesses? clone)
+    {
         Install(Lab.Root, "quorum", "scheduler");
         foreach (string replica in Replicas)
         {
             await lab.RunAsync("kill", replica);
             await lab.RunAsync("start", replica);
             await RunSpareAsync(lab, "n2");
+            if (clone is not null && replica == "scheduler1")
+            {
+                await clone.AssertRefusedAsync();
+            }
         }
+    }
 
-        // The old guards stay, so the new executors adopt the services from the old journals.
+    /// <summary>The old guards stay, so the new executors adopt the services from the old journals.</summary>
+    private async Task UpgradeExecutorsAsync(Lab lab, string[] nodes)
+    {
         Install(Lab.Root, "executor");
-        foreach (string node in Nodes)
+        foreach (string node in nodes)
         {
             await lab.RunAsync("crash", node);
             await RunSpareAsync(lab, node);
         }
+    }
 
-        Assert.Empty(ServiceRuns.Interrupted(lab.Witnessed(), began, Lab.Now()));
-        Assert.Equal(state, await StateAsync(lab));
-
+    private async Task UpgradeGuardsAsync(Lab lab, string[] nodes)
+    {
         Install(Lab.Root, "guard");
-        foreach (string node in Nodes)
+        foreach (string node in nodes)
         {
             // One node loses power instead, so that its new guard reads the journal of running services.
             await lab.RunAsync(node == "n3" ? "kill" : "stop", node);
@@ -62,13 +95,35 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
             await lab.WaitForNodeAsync(node, NodeState.Online, LabStory.StepTimeout);
             await RunSpareAsync(lab, node);
         }
+    }
 
-        await lab.WaitAsync(
-            "the enabled services run",
-            async () => (await lab.ClusterAsync())?.Services.Count(service => service.State == ServiceState.Started) == 3, LabStory.StepTimeout);
-        Assert.NotEmpty(history);
-        Assert.Empty(history.Except(await HistoryAsync(lab)));
-        await lab.AssertNeverTwoOwnersAsync();
+    /// <summary>The clone is added while all of n3 is old. A new executor under the old guard gets no instance either.</summary>
+    private async Task UpgradeLastNodeAsync(Lab lab, CloneBesideOldProcesses clone)
+    {
+        await lab.WaitForServiceAsync("web", "n1", LabStory.StepTimeout);
+        await lab.WaitForServiceAsync("files", "n3", LabStory.StepTimeout);
+        await AssertUndisturbedAsync(lab, async () =>
+        {
+            await clone.AddAsync();
+
+            // The old node has to read the new configuration for this start.
+            await RunSpareAsync(lab, "n3");
+            await UpgradeExecutorsAsync(lab, ["n3"]);
+            await clone.AssertOldNodeIsLeftOutAsync();
+        });
+        await UpgradeGuardsAsync(lab, ["n3"]);
+        await clone.AssertLastNodeTakesPartAsync();
+    }
+
+    private static async Task AssertUndisturbedAsync(Lab lab, Func<Task> steps)
+    {
+        string[] state = await StateAsync(lab);
+        long began = Lab.Now();
+
+        await steps();
+
+        Assert.Empty(ServiceRuns.Interrupted(lab.Witnessed(), began, Lab.Now()));
+        Assert.Equal(state, await StateAsync(lab));
     }
 
     public void Dispose() => _programs.Delete(recursive: true);
@@ -85,7 +140,7 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
 
     private static async Task<string[]> StateAsync(Lab lab) =>
     [
-        .. (await lab.ClusterAsync())!.Services.Where(service => service.Name.Name != "spare")
+        .. (await lab.ClusterAsync())!.Services.Where(service => service.Name.Name != "spare" && Services.Contains(service.Name.Name))
             .Select(service => $"{service.Name} {service.State} {service.Owner} {service.Epoch} {service.Since:O}"),
     ];
 

@@ -1112,6 +1112,8 @@ components:
             freshness: fresh
             health: off
             healthReason: healthReason in words
+            cloneName: cloneName in words
+            cloneRole: cloneRole in words
           warnings:
           - kind: kind in words
             subject: subject in words
@@ -1206,6 +1208,8 @@ components:
             freshness: fresh
             health: off
             healthReason: healthReason in words
+            cloneName: cloneName in words
+            cloneRole: cloneRole in words
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1329,6 +1333,8 @@ components:
             freshness: fresh
             health: off
             healthReason: healthReason in words
+            cloneName: cloneName in words
+            cloneRole: cloneRole in words
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1376,6 +1382,8 @@ components:
           freshness: fresh
           health: off
           healthReason: healthReason in words
+          cloneName: cloneName in words
+          cloneRole: cloneRole in words
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -2514,6 +2522,16 @@ components:
                 - string
                 - "null"
                 description: The reason for Health; null from an older scheduler.
+              cloneName:
+                type:
+                - string
+                - "null"
+                description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+              cloneRole:
+                type:
+                - string
+                - "null"
+                description: "The service's part in that clone: instance or primary. Null outside a clone."
             required:
             - name
             - state
@@ -2875,6 +2893,16 @@ components:
               - string
               - "null"
               description: The reason for Health; null from an older scheduler.
+            cloneName:
+              type:
+              - string
+              - "null"
+              description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+            cloneRole:
+              type:
+              - string
+              - "null"
+              description: "The service's part in that clone: instance or primary. Null outside a clone."
           required:
           - name
           - state
@@ -3329,6 +3357,16 @@ components:
               - string
               - "null"
               description: The reason for Health; null from an older scheduler.
+            cloneName:
+              type:
+              - string
+              - "null"
+              description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+            cloneRole:
+              type:
+              - string
+              - "null"
+              description: "The service's part in that clone: instance or primary. Null outside a clone."
           required:
           - name
           - state
@@ -3510,6 +3548,16 @@ components:
           - string
           - "null"
           description: The reason for Health; null from an older scheduler.
+        cloneName:
+          type:
+          - string
+          - "null"
+          description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+        cloneRole:
+          type:
+          - string
+          - "null"
+          description: "The service's part in that clone: instance or primary. Null outside a clone."
       required:
       - name
       - state

@@ -30,4 +30,10 @@ public sealed record ServiceView
 
     /// <summary>The reason for <see cref="Health"/>; null from an older scheduler.</summary>
     public string? HealthReason { get; init; }
+
+    /// <summary>The name of the configured clone that the service belongs to, without a type; null for any other service.</summary>
+    public string? CloneName { get; init; }
+
+    /// <summary>The service's part in that clone: <c>instance</c> or <c>primary</c>. Null outside a clone.</summary>
+    public string? CloneRole { get; init; }
 }

@@ -19,6 +19,9 @@ public sealed record CloneMember(string Name, NodeName? Node)
     /// <summary>True for the promoted role.</summary>
     public bool IsRole => Node is null;
 
+    /// <summary><c>primary</c> or <c>instance</c>, as the API and the SQL views show it.</summary>
+    public string Role => IsRole ? RoleType : "instance";
+
     /// <summary>The service that is the clone's instance on a node.</summary>
     public static ServiceName InstanceOf(string clone, NodeName node) => new($"{CloneType}:{clone}@{node}");
 

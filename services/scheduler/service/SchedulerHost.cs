@@ -134,6 +134,7 @@ public static class SchedulerHost
         services.AddSingleton<EventStream>();
         services.AddHttpContextAccessor().AddSingleton<CommandAuthor>();
         services.AddSingleton<CommandIntake>();
+        services.AddSingleton<CloneAdmission>();
         services.AddSingleton<ParkedMessageAudit>();
         services.AddSingleton<QueuesApi>();
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();

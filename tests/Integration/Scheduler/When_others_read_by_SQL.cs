@@ -1,9 +1,11 @@
 using System.Globalization;
+using System.Net.Http.Json;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Npgsql;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
 using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
@@ -68,6 +70,28 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
         await AssertSameAsync(reader, "nodes", "/api/nodes", key: "name");
     }
 
+    [Fact]
+    public async Task Clones_and_attributes_are_seen_in_both_and_a_value_until_reboot_ends_with_its_node()
+    {
+        await StartAsync(ClonedDatabase.Clone, """<service name="off" autostart="0"/>""");
+        await Cluster.FormWithCloneAsync();
+        await Cluster.PromoteAsync("n1");
+        await Cluster.SetAttributeAsync("n3", "site?value=east");
+        await Cluster.SetAttributeAsync("n3", "pingd?value=1&until=reboot");
+        await using NpgsqlConnection reader = await ReaderAsync();
+
+        await AssertSameAsync(reader, "attributes", "/api/attributes", key: "name");
+        await Cluster.SetAsync("n3", NodeState.Fenced);
+        await Eventually.HoldsAsync("pingd has ended", async () => (await RowsAsync(reader, "attributes")).Count == 2);
+
+        await AssertSameAsync(reader, "attributes", "/api/attributes", key: "name");
+        ServiceView[] told = await Cluster.First.Http.GetFromJsonAsync<ServiceView[]>("/api/services") ?? [];
+        string[] members = ["db instance", "db instance", "db instance", "db primary", " "];
+        Assert.Equal(members, told.Select(service => $"{service.CloneName} {service.CloneRole}"));
+        Assert.Equal(
+            members, (await RowsAsync(reader, "services ORDER BY name")).Select(row => $"{row["clone_name"]} {row["clone_role"]}"));
+    }
+
     /// <summary>A database of before the outline was kept.</summary>
     [Fact]
     public async Task A_configuration_that_was_stored_by_an_older_version_is_seen_after_a_start()
@@ -99,7 +123,8 @@ public sealed class When_others_read_by_SQL(RealEngines servers) : A_scheduler(s
             await AssertRefusedAsync(reader, $"DELETE FROM public.{table}");
         }
 
-        foreach (string view in (string[])["services", "nodes", "transitions", "operations", "cluster", "events", "configurations"])
+        string[] views = ["services", "nodes", "transitions", "operations", "cluster", "events", "configurations", "attributes"];
+        foreach (string view in views)
         {
             await using NpgsqlCommand asked = new(
                 $"SELECT has_table_privilege('quorate.{view}', 'SELECT') AND NOT has_table_privilege('quorate.{view}', 'INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES, TRIGGER')", reader);

@@ -69,6 +69,7 @@ internal sealed class Exposition : IDisposable
     public static MetricStreamConfiguration? LimitOf(Instrument instrument) =>
         instrument.Name == MetricCatalogue.Transitions.Name ? new() { CardinalityLimit = SeriesMax }
         : instrument.Name == MetricCatalogue.ServiceHealth.Name ? new() { CardinalityLimit = SeriesMax * SeriesPerServiceHealth }
+        : instrument.Name == MetricCatalogue.CloneMembers.Name ? new() { CardinalityLimit = SeriesMax * SeriesPerServiceHealth }
         : null;
 
     /// <summary>The exporter omits a metric that has no samples. Its HELP and TYPE lines show that this process provides it.</summary>

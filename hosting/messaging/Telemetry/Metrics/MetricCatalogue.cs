@@ -65,6 +65,11 @@ public static class MetricCatalogue
     public static readonly MetricDefinition ServiceHealth = new(
         "quorate.service_health", MetricKind.Gauge, "", "1 for the current health of a service, 0 for the others", ["service", "health"]);
 
+    /// <summary>One series for each clone, role and value of health.</summary>
+    public static readonly MetricDefinition CloneMembers = new(
+        "quorate.clone_members", MetricKind.Gauge, "{service}", "Instances or primaries of a clone with a health",
+        ["clone", "role", "health"]);
+
     /// <summary>One series for each node.</summary>
     public static readonly MetricDefinition NodeFlapping = new(
         "quorate.node_flapping", MetricKind.Gauge, "", "1 while a node is flapping, 0 while it is not", ["node"]);
@@ -92,7 +97,7 @@ public static class MetricCatalogue
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin, LeaseTime,
+        AgentDuration, CloneMembers, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin, LeaseTime,
         MessagesParked, MessagesRaised, NodeFlapping, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem,
         ServiceHealth, Services, StatusAge, StatusFreshness, Transitions,
     ];

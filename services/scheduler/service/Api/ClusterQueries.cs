@@ -44,7 +44,8 @@ internal sealed class ClusterQueries(
                 ConfirmedAt = confirmedAt,
                 Nodes = Nodes(current, membership),
                 Services = [.. services.Select(service => View(service, hosts)).Concat(unreadable)
-                    .Where(service => IsShown(current, service)).OrderBy(service => service.Name)],
+                    .Where(service => IsShown(current, service)).Select(service => WithClone(current, service))
+                    .OrderBy(service => service.Name)],
             };
             List<WarningView> warnings = [];
             foreach (IWarningSource source in warningSources)
@@ -68,6 +69,11 @@ internal sealed class ClusterQueries(
     private static bool IsShown(ClusterConfiguration configuration, ServiceView service) =>
         configuration.FindService(service.Name) is not null || service.Owner is not null || service.Flags.Contains("held");
 
+    private static ServiceView WithClone(ClusterConfiguration configuration, ServiceView service) =>
+        configuration.FindService(service.Name)?.InClone is { } member
+            ? service with { CloneName = member.Name, CloneRole = member.Role }
+            : service;
+
     /// <summary>One service that is configured, or was and may still run; null when there is none such.</summary>
     public async Task<ServiceView?> ServiceAsync(ServiceName name, CancellationToken ct)
     {
@@ -77,11 +83,13 @@ internal sealed class ClusterQueries(
         {
             return await ServiceStore.ReadAsync(connection, name, ct) is { } stored
                 && View(stored, HealthRules.OfHosts(await MembershipStore.NewestAsync(connection, ct))) is var view
-                && IsShown(configuration.Current, view) ? HealthRules.WithFreshness(view, freshness) : null;
+                && IsShown(configuration.Current, view)
+                ? HealthRules.WithFreshness(WithClone(configuration.Current, view), freshness)
+                : null;
         }
         catch (RowUnreadableException broken) when (configuration.Current.FindService(name) is not null)
         {
-            return HealthRules.WithFreshness(Unreadable(broken), freshness);
+            return HealthRules.WithFreshness(WithClone(configuration.Current, Unreadable(broken)), freshness);
         }
     }
 
@@ -95,6 +103,9 @@ internal sealed class ClusterQueries(
     /// <summary>A hint to append to the error about an unknown service.</summary>
     public string Suggest(ServiceName typed) =>
         NameSuggestion.Hint(typed.Value, configuration.Current.Services.Select(service => service.Name.Value));
+
+    /// <summary>The role and the instances of a clone; empty if the name is not that of a clone.</summary>
+    public ServiceName[] MembersOf(ServiceName clone) => CloneCommands.Members(configuration.Current, clone);
 
     /// <summary>A hint to append to the error about an unknown node.</summary>
     public string Suggest(NodeName typed) => NameSuggestion.Hint(typed.Value, configuration.Current.Nodes.Select(node => node.Name.Value));

@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -14,7 +15,8 @@ namespace Quorate.Scheduler.Service.Api;
 /// answered, whatever dies in between.
 /// </summary>
 internal sealed class CommandIntake(
-    UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, CommandAuthor author, TimeProvider time)
+    UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, CommandAuthor author, ConfigurationHolder configuration,
+    TimeProvider time)
 {
     /// <summary>
     /// Commands that may wait to be taken, in the outbox while the broker is away and in the queue; more are refused. Orders about nodes
@@ -111,7 +113,16 @@ internal sealed class CommandIntake(
         {
             wanted.Author = author.Of(work);
             OperationRow? stored = await AddAsync(work, wanted, token);
-            if (stored?.Operation == wanted.Operation)
+            if (stored?.Operation != wanted.Operation)
+            {
+                return stored;
+            }
+            if (!wanted.IsForQuorum && CloneCommands.Members(
+                configuration.Current, new ServiceName(wanted.Service), ServiceCommands.KindOf(wanted.Command)) is [_, ..] members)
+            {
+                await CloneCommands.SplitAsync(work, stored, members, token);
+            }
+            else
             {
                 (object message, string orderingKey) = MessageOf(wanted);
                 await work.Outbox.PublishAsync(message, orderingKey);

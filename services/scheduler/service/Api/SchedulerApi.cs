@@ -4,9 +4,7 @@ using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
-using Quorate.Model;
 using Quorate.Scheduler.Service.Attributes;
-using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Status;
@@ -126,13 +124,18 @@ internal static class SchedulerApi
         return TypedResults.Ok(shown);
     }
 
-    public static NotFound<ProblemDetails> UnknownService(HttpRequest http, ServiceName service) => TypedResults.NotFound(new ProblemDetails
+    public static NotFound<ProblemDetails> UnknownService(HttpRequest http, ServiceName service)
     {
-        Title = ResultCodeText.Of(ResultCode.NoService),
-        Detail = $"no service {service} is configured; GET /api/services lists them"
-            + http.HttpContext.RequestServices.GetRequiredService<ClusterQueries>().Suggest(service),
-        Status = StatusCodes.Status404NotFound,
-    });
+        ClusterQueries queries = http.HttpContext.RequestServices.GetRequiredService<ClusterQueries>();
+        return TypedResults.NotFound(new ProblemDetails
+        {
+            Title = ResultCodeText.Of(ResultCode.NoService),
+            Detail = queries.MembersOf(service) is [_, ..] members
+                ? $"{service} is a clone; name one of its services: {string.Join(", ", members)}"
+                : $"no service {service} is configured; GET /api/services lists them{queries.Suggest(service)}",
+            Status = StatusCodes.Status404NotFound,
+        });
+    }
 
     private static async Task<IResult> PostCommandAsync(
         string name,
@@ -140,13 +143,12 @@ internal static class SchedulerApi
         HttpRequest http,
         CommandIntake intake,
         ClusterQueries queries,
-        ConfigurationHolder configuration,
         CancellationToken ct,
         string? wait = null)
     {
         ServiceName service = NameOf(http, name);
-        ServiceName[] members = CloneCommands.Members(configuration.Current, service, command);
-        if (members.Length == 0 && await queries.ServiceAsync(service, ct) is null)
+        bool isClone = queries.MembersOf(service).Length > 0;
+        if (!isClone && await queries.ServiceAsync(service, ct) is null)
         {
             return UnknownService(http, service);
         }
@@ -179,39 +181,31 @@ internal static class SchedulerApi
                 ResultCode.NoNode,
                 [$"{node}: no such node is configured; GET /api/nodes lists them{queries.Suggest(new NodeName(node))}"]));
         }
-        return await RunAsync(intake, members.Length > 0 ? members : [service], command, body, seconds, ct);
+        return await RunAsync(intake, service, isClone, command, body, seconds, ct);
     }
 
-    /// <summary>With several services, each gets the command under the request id followed by its position.</summary>
     private static async Task<IResult> RunAsync(
-        CommandIntake intake, ServiceName[] services, string command, CommandRequest body, double wait, CancellationToken ct)
+        CommandIntake intake, ServiceName service, bool isClone, string command, CommandRequest body, double wait, CancellationToken ct)
     {
         NodeName? node = string.IsNullOrEmpty(body.Node) ? null : new NodeName(body.Node);
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        List<OperationRow> operations = [];
-        foreach ((int index, ServiceName service) in services.Index())
+        if (await intake.AcceptAsync(requestId, service, command, node, ct) is not { } operation)
         {
-            string id = index == 0 ? requestId : $"{PlainText.Shorten(requestId, CommandIntake.RequestIdLengthMax - 8)}/{index}";
-            if (await intake.AcceptAsync(id, service, command, node, ct) is not { } operation)
-            {
-                return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
-            }
-            if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value)
-            {
-                return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
-            }
-            operations.Add(operation);
+            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
+        }
+        if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value)
+        {
+            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
         }
         TimeSpan timeout = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
-        CommandAnswered?[] answers = wait <= 0
-            ? new CommandAnswered?[operations.Count]
-            : await Task.WhenAll(operations.Select(operation => intake.AnswerAsync(operation.RequestId, timeout, ct)));
-        if (Array.IndexOf(answers, null) is >= 0 and var open)
+        if (wait <= 0 || await intake.AnswerAsync(requestId, timeout, ct) is not { } answer)
         {
-            OperationRow first = operations[open];
-            return TypedResults.Accepted($"/api/services/{Uri.EscapeDataString(first.Service)}", new OperationAccepted(first.Operation));
+            // A whole clone has no route of its own.
+            string location = isClone
+                ? $"/api/operations/{operation.Operation}"
+                : $"/api/services/{Uri.EscapeDataString(service.Value)}";
+            return TypedResults.Accepted(location, new OperationAccepted(operation.Operation));
         }
-        CommandAnswered answer = CloneCommands.Combine([.. answers.OfType<CommandAnswered>()]);
         return IsRefusal(answer) ? TypedResults.Conflict(CommandResponse.From(answer)) : TypedResults.Ok(CommandResponse.From(answer));
     }
 

@@ -49,7 +49,7 @@ internal sealed class Simulation(
             situation = situation with { Assumed = situation.Assumed with { Newest = change(situation.Assumed.Newest) } };
         }
         ImmutableArray<(CommandKind Command, ServiceName Service)> commands =
-            request.Command is { } command ? [.. Commands(request), command] : [.. Commands(request)];
+            [.. Commands(request).SelectMany(command => ForMembers(situation.Assumed.Configuration, command.Command, command.Service))];
         return UnknownName(situation, down, commands) is { } unknown
             ? (null, unknown, true)
             : (View(situation, Forecast.Of(situation.Inquiry(commands, now) with { Target = request.Target }), offered, down), "", false);
@@ -100,7 +100,13 @@ internal sealed class Simulation(
         .. (request.Disable ?? []).Select(name => (CommandKind.Disable, ServiceName.Parse(name))),
         .. (request.Enable ?? []).Select(name => (CommandKind.Enable, ServiceName.Parse(name))),
         .. (request.Relocate ?? []).Select(name => (CommandKind.Relocate, ServiceName.Parse(name))),
+        .. request.Command is { } command ? new[] { command } : [],
     ];
+
+    /// <summary>A command for a whole clone goes to its members.</summary>
+    private static IEnumerable<(CommandKind Command, ServiceName Service)> ForMembers(
+        ClusterConfiguration configuration, CommandKind command, ServiceName service) =>
+        CloneCommands.Members(configuration, service, command).DefaultIfEmpty(service).Select(member => (command, member));
 
     private static string? UnknownName(
         SimulatedSituation situation, ImmutableSortedSet<NodeName> down, ImmutableArray<(CommandKind Command, ServiceName Service)> commands)

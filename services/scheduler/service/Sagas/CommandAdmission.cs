@@ -13,6 +13,11 @@ internal static class CommandAdmission
     /// <summary>Returns the commands to decide now; none for a duplicate or an invalid message.</summary>
     /// <remarks>Earlier commands come first, wherever their messages are: replicas consume a backlog in no particular order.</remarks>
     public static async Task<IReadOnlyList<SagaInput>> TakeAsync(
+        ISchedulerTransaction work, IServiceCommand command, bool isExpired, DateTimeOffset now) =>
+        await AdmitAsync(work, command, isExpired, now) is { } row ? await TakeThroughAsync(work, row) : [];
+
+    /// <summary>Returns the locked row of a command that is yet to be taken. Responds to an invalid or completed one.</summary>
+    public static async Task<OperationRow?> AdmitAsync(
         ISchedulerTransaction work, IServiceCommand command, bool isExpired, DateTimeOffset now)
     {
         if (!CommandIntake.IsUsable(command.RequestId))
@@ -31,13 +36,13 @@ internal static class CommandAdmission
         OperationRow row = await work.AddCommandAsync(CommandIntake.RowOf(command, now));
         return !CommandIntake.IsSame(row, command) ? await RespondAsync(Invalid(command, CommandIntake.UsedForAnother(row)))
             : OperationStore.AnswerIn(row) is { } answered ? await RespondAsync(answered)
-            : row.State == OperationRow.Taken ? []
-            : await TakeThroughAsync(work, row);
+            : row.State == OperationRow.Taken ? null
+            : row;
 
-        async Task<IReadOnlyList<SagaInput>> RespondAsync(CommandAnswered response)
+        async Task<OperationRow?> RespondAsync(CommandAnswered response)
         {
             await work.PublishAsync(response, command.Service.Value);
-            return [];
+            return null;
         }
     }
 

@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using MassTransit;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Sagas;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Store;
 
@@ -196,7 +197,14 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         Event(property, x =>
         {
             x.CorrelateById(context => ServiceStore.IdOf(context.Message.Service));
-            x.OnMissingInstance(missing => missing.ExecuteAsync(UnknownService.AnswerAsync));
+            x.OnMissingInstance(missing => missing.ExecuteAsync(async context =>
+            {
+                CloneAdmission clones = context.Services().GetRequiredService<CloneAdmission>();
+                if (!await clones.TryAcceptAsync(context.UnitOfWork(), context.Message, context.CancellationToken))
+                {
+                    await UnknownService.AnswerAsync(context);
+                }
+            }));
         });
 
     /// <summary>A report about a service that has no row concerns nothing: it is dropped.</summary>

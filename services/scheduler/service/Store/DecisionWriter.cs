@@ -157,6 +157,10 @@ internal sealed class DecisionWriter(
         await EventStore.AppendAsync(uow, now, "operation", service, answer.Owner, describe(answered), answered, ct);
         await uow.Outbox.PublishAsync(answered, orderingKey);
         uow.OnCommitted(() => waiters.Announce(answered));
+        if (row.Parent is { } parent && await CloneCommands.ResultAsync(uow, parent, ct) is var (clone, result))
+        {
+            await AnswerAsync(uow, clone, result, ct);
+        }
     }
 
     private async Task RaiseAsync(UnitOfWork uow, ServiceRecord record, Effect.Raise raise)

@@ -26,6 +26,9 @@ internal sealed class OperationRow
     /// <summary>Who sent the first copy of the command; null if unknown.</summary>
     public string? Author { get; set; }
 
+    /// <summary>The request id of the command for a whole clone that this one is part of; otherwise null.</summary>
+    public string? Parent { get; set; }
+
     public string? Node { get; set; }
 
     /// <summary>The life of the node that is meant (rule S5); null when none was named or the command is about a service.</summary>

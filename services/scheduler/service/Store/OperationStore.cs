@@ -21,8 +21,9 @@ internal static class OperationStore
         uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
             $"""
             INSERT INTO scheduler_operation
-                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author)
-            VALUES (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author)
+                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author, parent)
+            VALUES
+                (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author, @Parent)
             ON CONFLICT (request_id) DO NOTHING;
             SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,
@@ -32,6 +33,20 @@ internal static class OperationStore
     public static Task<OperationRow?> FindAsync(UnitOfWork uow, string requestId, CancellationToken ct) =>
         uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
             $"SELECT {Columns} FROM scheduler_operation WHERE request_id = @requestId", new { requestId }, uow.Transaction, cancellationToken: ct));
+
+    /// <summary>Locks the command for a whole clone, and then reads its parts in order.</summary>
+    /// <remarks>Of two transactions that store the last two results, the one that gets the lock second sees both.</remarks>
+    public static async Task<(OperationRow? Whole, OperationRow[] Parts)> LockWithPartsAsync(
+        UnitOfWork uow, string requestId, CancellationToken ct)
+    {
+        OperationRow? whole = await uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
+            $"SELECT {Columns} FROM scheduler_operation WHERE request_id = @requestId{uow.Dialect.ForUpdate}",
+            new { requestId }, uow.Transaction, cancellationToken: ct));
+        IEnumerable<OperationRow> parts = await uow.Connection.QueryAsync<OperationRow>(new CommandDefinition(
+            $"SELECT {Columns} FROM scheduler_operation WHERE parent = @requestId ORDER BY LENGTH(request_id), request_id",
+            new { requestId }, uow.Transaction, cancellationToken: ct));
+        return (whole, [.. parts]);
+    }
 
     /// <summary>The authors of commands by request id. Commands without an author are left out.</summary>
     public static async Task<Dictionary<string, string>> AuthorsAsync(UnitOfWork uow, string[] requestIds, CancellationToken ct)
@@ -83,14 +98,15 @@ internal static class OperationStore
     /// <param name="isOfQuorum">The quorum service's answer to an order of its own: one about a service may have the same id and is none of it.</param>
     /// <param name="now">The instant.</param>
     /// <param name="ct">Ends it.</param>
-    /// <returns>The operation's id and author; null when it had its answer already or is not known.</returns>
+    /// <returns>The operation's id, author and parent; null when it had its answer already or is not known.</returns>
     public static Task<OperationRow?> AnswerAsync(
         UnitOfWork uow, Effect.Answer answer, bool isOfQuorum, DateTimeOffset now, CancellationToken ct) =>
         uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
             $"""
             UPDATE scheduler_operation SET state = 'answered', result = @result, is_refused = @isRefused, owner = @owner,
                 reasons = @reasons, answered_at = @now
-            WHERE request_id = @requestId AND state <> 'answered'{(isOfQuorum ? " AND service = ''" : "")} RETURNING operation, author
+            WHERE request_id = @requestId AND state <> 'answered'{(isOfQuorum ? " AND service = ''" : "")}
+            RETURNING operation, author, parent
             """,
             new
             {

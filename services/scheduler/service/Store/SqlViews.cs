@@ -31,7 +31,7 @@ internal static class SqlViews
     public const string GrantReader = $"""
         GRANT USAGE ON SCHEMA quorate TO {Reader};
         GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader};
-        GRANT SELECT ON quorate.events, quorate.configurations TO {Reader}
+        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes TO {Reader}
         """;
 
     /// <summary>The configuration in force.</summary>
@@ -118,6 +118,29 @@ internal static class SqlViews
                author,
                digest = (SELECT configuration.digest FROM {InForce}) AS is_in_force
         FROM scheduler_configuration
+        """,
+        Services(
+            more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason"
+                + ", clone_name, clone_role",
+            join: Health.StoredVerdicts.Join(CurrentFreshness) + $"""
+
+                LEFT JOIN (
+                    SELECT listed.service, listed.name AS clone_name, listed.role AS clone_role FROM {InForce},
+                        jsonb_to_recordset(configuration.outline -> 'members') AS listed (service text, name text, role text)
+                ) AS in_clone ON in_clone.service = scheduler_service.name
+                """),
+        // The same rule as AttributeTable.Live: a value until reboot ends with its incarnation.
+        $"""
+        CREATE OR REPLACE VIEW quorate.attributes AS
+        SELECT stored.node, stored.name, stored.value, stored.incarnation IS NOT NULL AS until_reboot
+        FROM scheduler_attributes
+        CROSS JOIN LATERAL jsonb_to_recordset(replace(scheduler_attributes.document, '\u0000', '\ufffd')::jsonb -> 'rows')
+            AS stored (node text, name text, value text, incarnation text, generation bigint)
+        WHERE left(stored.name, 1) <> '#' AND NOT EXISTS (
+            SELECT FROM {Membership}, jsonb_array_elements(membership.document -> 'nodes') AS member
+            WHERE member ->> 'name' = stored.node AND (membership.document ->> 'generation')::bigint >= stored.generation
+                AND stored.incarnation IS NOT NULL AND member ->> 'incarnation' IS NOT NULL
+                AND (member ->> 'incarnation' <> stored.incarnation OR member ->> 'state' IN ('fenced', 'left')))
         """,
     ];
 

@@ -158,12 +158,18 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
 
         if (NodeRequirements.AppliesTo(Definition) && Record.Journey?.Tried is null or [])
         {
-            return (ResultCode.Depend, $"no node can take it: {Objections()}");
+            return (ResultCode.Depend, WhyRequirementsAreUnmet());
         }
 
         bool allExclusive = Scores.All(score => score.Score == Score.Illegal || NodeFilters.IsAboutExclusivity(score.Objection));
         return (allExclusive ? ResultCode.Exclusive : ResultCode.Fail, $"no node can take it: {Objections()}");
     }
+
+    /// <summary>A service that is followed and runs nowhere is named once, and not for each node.</summary>
+    private string WhyRequirementsAreUnmet() =>
+        Definition.Hosts.FirstOrDefault(needed => needed.Hosts.All(host => Board.Find(host) is not { Owner: not null })) is { } missing
+            ? $"it needs {missing.Target}, which is not started"
+            : $"{(Definition.InClone is { IsRole: true } ? "no instance can be promoted" : "no node can take it")}: {Objections()}";
 
     public string Objections() =>
         string.Join("; ", Scores.Where(score => score.Objection is not null).Select(score => $"{score.Node}: {score.Objection}"));

@@ -3,16 +3,20 @@ using System.Globalization;
 
 namespace Quorate.Model.Clones;
 
-/// <summary>Conditions on a node's attributes, such as <c>pingd gt 0 and site eq east</c>. All must hold.</summary>
+/// <summary>Conditions on a node's attributes, such as <c>pingd gt 0 and site eq east</c>. <c>and</c> binds before <c>or</c>.</summary>
 public sealed class NodeRule
 {
-    private readonly ImmutableArray<Condition> _conditions;
+    /// <summary>The attribute whose value is the node's name.</summary>
+    public const string NodeNameAttribute = "#uname";
 
-    private NodeRule(ImmutableArray<Condition> conditions) => _conditions = conditions;
+    private readonly ImmutableArray<ImmutableArray<Condition>> _alternatives;
+
+    private NodeRule(ImmutableArray<ImmutableArray<Condition>> alternatives) => _alternatives = alternatives;
 
     /// <summary>Null if the text is not a rule.</summary>
     public static NodeRule? Parse(string text)
     {
+        List<ImmutableArray<Condition>> alternatives = [];
         ImmutableArray<Condition>.Builder conditions = ImmutableArray.CreateBuilder<Condition>();
         ReadOnlySpan<string> words = text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         while (true)
@@ -23,30 +27,40 @@ public sealed class NodeRule
                 ["defined" or "undefined", var name, ..] => (new Condition(name, words[0], ""), 2),
                 _ => (null, 0),
             };
-            if (condition is null || words[length..] is not ([] or ["and", _, ..]))
+            if (condition is null || words[length..] is not ([] or ["and" or "or", _, ..]))
             {
                 return null;
             }
 
             conditions.Add(condition);
+            if (words[length..] is not ["and", ..])
+            {
+                alternatives.Add(conditions.DrainToImmutable());
+            }
+
             if (words.Length == length)
             {
-                return new(conditions.ToImmutable());
+                return new([.. alternatives]);
             }
 
             words = words[(length + 1)..];
         }
     }
 
-    /// <summary>The first condition that a node fails, with the attribute's value; null if all hold.</summary>
+    /// <summary>The first condition of each alternative that a node fails, with the attribute's value; null if the rule holds.</summary>
     /// <param name="valueOf">Returns the value of one of the node's attributes, or null.</param>
-    public string? Objection(Func<string, string?> valueOf) => _conditions
-        .Where(condition => !condition.Holds(valueOf(condition.Name)))
-        .Select(condition => $"{condition.Name} is {valueOf(condition.Name) ?? "not set"}, and the rule is \"{condition}\"")
-        .FirstOrDefault();
+    public string? Objection(Func<string, string?> valueOf)
+    {
+        Condition[] failed =
+            [.. _alternatives.Select(all => all.FirstOrDefault(condition => !condition.Holds(valueOf(condition.Name))))
+                .OfType<Condition>()];
+        IEnumerable<string> values = failed.Select(condition => $"{condition.Name} is {valueOf(condition.Name) ?? "not set"}").Distinct();
+        return failed.Length < _alternatives.Length ? null
+            : $"{string.Join(", ", values)}, and the rule is \"{string.Join(" or ", failed.AsEnumerable())}\"";
+    }
 
     /// <inheritdoc/>
-    public override string ToString() => string.Join(" and ", _conditions);
+    public override string ToString() => string.Join(" or ", _alternatives.Select(all => string.Join(" and ", all)));
 
     private static string? OperatorOf(string word) => word switch
     {

@@ -40,7 +40,8 @@ internal static class NodeRequirements
 
     /// <summary>Why a node fails a rule; null if it meets it, or if the attributes are unknown, as in a simulation of a file.</summary>
     public static string? Objection(Board board, NodeRule? rule, NodeName node) =>
-        board.Situation.Attributes is null ? null : rule?.Objection(name => board.Attribute(node, name));
+        board.Situation.Attributes is null ? null
+            : rule?.Objection(name => name == NodeRule.NodeNameAttribute ? node.Value : board.Attribute(node, name));
 
     /// <summary>One edit may add a requirement together with what will meet it: a host, or a clone that sets an attribute.</summary>
     private static bool AwaitsNewService(Board board, ServiceDefinition definition, NodeName owner) => definition.Hosts

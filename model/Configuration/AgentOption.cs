@@ -18,7 +18,11 @@ public sealed record AgentOption(string Agent, bool IsOfFenceAgent, string Name,
         "hostname", "udpport", "blade", "modulename", "module_name", "partition",
     ];
 
-    private static readonly string[] OcfNames = ["name", "agent", "ref", "self_fence", "trace_ra", "trace_file", "trace_dir"];
+    private static readonly string[] OcfNames =
+    [
+        "name", "agent", "ref", "self_fence", "trace_ra", "trace_file", "trace_dir",
+        AgentCall.NameParameterAttribute, AgentCall.EnvironmentAttribute,
+    ];
 
     /// <summary>Returns a warning if the agent, given by its metadata, does not know the option; otherwise null.</summary>
     public ConfigProblem? Check(ResourceType metadata)

@@ -18,6 +18,9 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
     /// <summary>The attribute of an <c>ocf</c> resource that replaces its name as the agent's parameter <c>name</c>.</summary>
     public const string NameParameterAttribute = "name_parameter";
 
+    /// <summary>The attribute of an <c>ocf</c> resource that selects Pacemaker's conventions with the value <c>pacemaker</c>.</summary>
+    public const string EnvironmentAttribute = "ocf_environment";
+
     private static readonly ImmutableSortedDictionary<string, string> None = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     /// <summary>Translates a resource for its agent.</summary>
@@ -33,14 +36,26 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
             { } binding => new(binding.Class, binding.Provider, binding.Type, Translate(node.Attributes, binding)),
         };
 
+    /// <summary>True if the agent gets the resource id and the temporary directory that it has under Pacemaker.</summary>
+    public static bool HasPacemakerEnvironment(ResourceNode node) =>
+        node.Type.Agent is { AgentAttribute.Length: > 0 } && IsPacemaker(node.Attributes);
+
+    private static bool IsPacemaker(ImmutableSortedDictionary<string, string> attributes) =>
+        attributes.GetValueOrDefault(EnvironmentAttribute) == "pacemaker";
+
     /// <summary>Reads <c>provider:Type</c>; null when it is anything else, a path above all.</summary>
     public static (string Provider, string Type)? ParseAgentName(string text) =>
         text.Split(':') is [var provider, var type] && IsPlainName(provider) && IsPlainName(type) ? (provider, type) : null;
 
     private static AgentCall? ForNamedAgent(ResourceNode node, string attribute, AgentBinding binding) =>
         node.Attributes.TryGetValue(attribute, out string? text) && ParseAgentName(text) is var (provider, type)
-            ? new(binding.Class, provider, type, Translate(WithNameParameter(node.Attributes.Remove(attribute)), binding))
+            ? new(binding.Class, provider, type,
+                Translate(WithNameParameter(WithoutEnvironment(node.Attributes.Remove(attribute))), binding))
             : null;
+
+    /// <summary>Pacemaker passes no name unless one is configured.</summary>
+    private static ImmutableSortedDictionary<string, string> WithoutEnvironment(ImmutableSortedDictionary<string, string> attributes) =>
+        IsPacemaker(attributes) ? attributes.RemoveRange([EnvironmentAttribute, "name"]) : attributes;
 
     /// <summary>An empty value leaves the parameter to the agent's default.</summary>
     private static ImmutableSortedDictionary<string, string> WithNameParameter(ImmutableSortedDictionary<string, string> attributes) =>
@@ -52,7 +67,7 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
     private static bool IsPlainName(string text) => text.Length > 0 && text[0] != '.' && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
 
     // Source: systemd.unit(5), with an instance after @. No path, no pattern, no option.
-    private static bool IsUnitName(string text) =>
+    internal static bool IsUnitName(string text) =>
         text.Length > 0 && text[0] is not ('-' or '.') && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.' or ':' or '@' or '\\');
 
     private static ImmutableSortedDictionary<string, string> Translate(ImmutableSortedDictionary<string, string> attributes, AgentBinding binding)

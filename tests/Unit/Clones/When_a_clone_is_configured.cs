@@ -88,6 +88,8 @@ public sealed class When_a_clone_is_configured
     [InlineData("", "uplink")]
     [InlineData(" name_parameter='pingd'", "pingd")]
     [InlineData(" name_parameter=''", null)]
+    [InlineData(" ocf_environment='pacemaker'", null)]
+    [InlineData(" ocf_environment='pacemaker' name_parameter='pingd'", "pingd")]
     public void The_agents_name_parameter_can_differ(string attribute, string? name)
     {
         ResourceNode tree = Read($"<clone name='x'><ocf name='uplink' agent='pacemaker:ping'{attribute}/></clone>")
@@ -104,6 +106,9 @@ public sealed class When_a_clone_is_configured
     [InlineData("n ne 5", null, true)]
     [InlineData("defined n", "", true)]
     [InlineData("undefined n", "1", false)]
+    [InlineData("n gt 1 or undefined n", null, true)]
+    [InlineData("n gt 1 or undefined n", "1", false)]
+    [InlineData("n eq 1 or n gt 2 and n lt 0", "1", true)]
     public void A_rule_compares_numbers_or_text(string rule, string? value, bool holds) =>
         Assert.Equal(holds, NodeRule.Parse(rule)!.Objection(_ => value) is null);
 
@@ -111,7 +116,8 @@ public sealed class When_a_clone_is_configured
     [InlineData("")]
     [InlineData("n gt")]
     [InlineData("n gt 1 and")]
-    [InlineData("n gt 1 or n lt 0")]
+    [InlineData("n gt 1 or")]
+    [InlineData("n gt 1 xor n lt 0")]
     public void Other_text_is_no_rule(string text) => Assert.Null(NodeRule.Parse(text));
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
@@ -36,6 +37,10 @@ public sealed record AgentInvocation
 
     /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
     public CloneContext? InClone { get; init; }
+
+    /// <summary>True if the agent keeps its files in the machine's <c>HA_RSCTMP</c>, where it has them under Pacemaker.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPacemakerEnvironment { get; init; }
 
     /// <summary>After this time the run is killed with all it forked. From 1; at most <see cref="AgentTimeouts.CeilingMilliseconds"/>.</summary>
     public required long TimeoutMilliseconds { get; init; }

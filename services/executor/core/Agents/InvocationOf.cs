@@ -40,6 +40,7 @@ public static class InvocationOf
             Action = called,
             Resource = node.Label,
             InClone = node.InClone,
+            HasPacemakerEnvironment = AgentCall.HasPacemakerEnvironment(node),
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
             TimeoutMilliseconds = timeout,
             TrustsStop = node.TrustsStop && action == MonitorAction && interval == TimeSpan.Zero,
@@ -133,5 +134,6 @@ public static class InvocationOf
     /// OCF agents build file names from the instance (state files, pid files), so it holds only characters safe in one, and the
     /// type too: two resources must not share a state file, not even "a b" and "a_b". What is not safe is written as its number.
     /// </summary>
-    private static string InstanceName(ResourceNode node) => $"{node.Type.Name}_{ResourceId.Of(node.Name)}";
+    private static string InstanceName(ResourceNode node) =>
+        AgentCall.HasPacemakerEnvironment(node) ? ResourceId.Of(node.Name) : $"{node.Type.Name}_{ResourceId.Of(node.Name)}";
 }

@@ -172,6 +172,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
     private List<string> EnvironmentOf(ContainedGroup group, string file, AgentInvocation invocation)
     {
         ToolDirectory? tools = invocation.InClone is null ? null : Tools;
+        bool isAsUnderPacemaker = tools is not null || invocation.HasPacemakerEnvironment;
         List<string> environment =
         [
             .. tools?.Prepare() ?? [],
@@ -180,7 +181,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
             "HOME=/",
             "HA_logfacility=none",
             "HA_debug=0",
-            $"HA_RSCTMP={(tools is null ? null : ToolDirectory.MachineTemporary()) ?? temporaryDirectory}",
+            $"HA_RSCTMP={(isAsUnderPacemaker ? ToolDirectory.MachineTemporary() : null) ?? temporaryDirectory}",
             $"OCF_ROOT={RootOf(file)}",
             containment.Mark(group),
         ];

@@ -45,6 +45,42 @@ public sealed class When_a_clone_is_placed
     }
 
     [Fact]
+    public void A_follower_moves_for_a_preference_once_the_returned_node_has_its_instance()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy() + """
+            <service name='one' depend='clone:proxy'/><service name='two' depend='clone:proxy'/>
+            <dependencies><dependency name='two'><target name='one' colocate='avoid'/></dependency></dependencies>
+            """).Start().Lose("b").Lose("c");
+
+        Assert.Equal(["start clone:proxy@b b", "stop service:two a", "start service:two b"], cluster.Return("b").Operations);
+    }
+
+    [Fact]
+    public void The_priorities_of_a_domain_count_although_a_rule_excludes_its_best_member()
+    {
+        ClonedCluster cluster = new ClonedCluster("""
+            <failoverdomains><failoverdomain name='acb' ordered='1'>
+              <failoverdomainnode name='a' priority='1'/><failoverdomainnode name='c' priority='2'/>
+              <failoverdomainnode name='b' priority='3'/>
+            </failoverdomain></failoverdomains>
+            <service name='mail' domain='acb' where='#uname ne a'/>
+            """);
+
+        Assert.Equal(("c", "b", "c"), (cluster.Start()["mail"], cluster.Lose("c")["mail"], cluster.Return("c")["mail"]));
+    }
+
+    [Fact]
+    public void The_first_election_waits_a_while_for_a_node_that_has_not_reported()
+    {
+        ClonedCluster cluster = new ClonedCluster(ClonedCluster.Database, old: "c").Scores("10", "20", null).Start();
+        Assert.Null(cluster["primary:db"]);
+
+        cluster.Cluster.Now += TimeSpan.FromSeconds(20);
+
+        Assert.Equal("b", cluster.Settle()["primary:db"]);
+    }
+
+    [Fact]
     public void A_clone_that_runs_nowhere_is_down()
     {
         ClonedCluster cluster = new ClonedCluster(Proxy(" where='site eq east'")).Start();

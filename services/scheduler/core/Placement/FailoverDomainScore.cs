@@ -20,8 +20,8 @@ public static class FailoverDomainScore
     public static Score Of(
         NodeName node, ServiceDefinition definition, ClusterConfiguration configuration, MembershipView membership, ServiceRecord service) =>
         !membership.IsAvailable(node) ? AsLastResort(node, DomainOf(definition, configuration), membership)
-        : DomainOf(definition, configuration) is { } domain ? Of(node, domain, membership, OwnerThatCounts(domain, membership, service))
-        : Score.Best;
+        : DomainOf(definition, configuration) is not { } domain || OutranksOwner(node, definition, domain, service) ? Score.Best
+        : Of(node, domain, membership, OwnerThatCounts(domain, membership, service));
 
     /// <summary>The scores of all configured nodes, in the configured order.</summary>
     public static ImmutableArray<Score> OfAll(
@@ -34,7 +34,8 @@ public static class FailoverDomainScore
         foreach (ClusterNode node in configuration.Nodes)
         {
             scores.Add(!membership.IsAvailable(node.Name) ? AsLastResort(node.Name, domain, membership)
-                : domain is null ? Score.Best : Of(node.Name, domain, best, owner));
+                : domain is null || OutranksOwner(node.Name, definition, domain, service) ? Score.Best
+                : Of(node.Name, domain, best, owner));
         }
 
         return scores.MoveToImmutable();
@@ -52,6 +53,14 @@ public static class FailoverDomainScore
     /// <summary>False for a node outside a restricted domain.</summary>
     internal static bool Allows(FailoverDomain? domain, NodeName node) =>
         domain is not { IsRestricted: true } || PriorityOf(node, domain) is not null;
+
+    /// <summary>A member's priority for a service with requirements, which can rule out the best member although it is online.</summary>
+    /// <remarks>Other services tell only the best members from the rest, as in rgmanager; for them this is 0.</remarks>
+    internal static int RankOf(NodeName node, ServiceDefinition definition, FailoverDomain? domain) =>
+        domain is { IsOrdered: true } && NodeRequirements.AppliesTo(definition) ? PriorityOf(node, domain) ?? RanksLast : 0;
+
+    private static bool OutranksOwner(NodeName node, ServiceDefinition definition, FailoverDomain domain, ServiceRecord service) =>
+        !domain.IsNoFailback && service.Owner is { } owner && RankOf(node, definition, domain) < RankOf(owner, definition, domain);
 
     private static Score AsLastResort(NodeName node, FailoverDomain? domain, MembershipView membership) =>
         membership.CanStartOn(node) && Allows(domain, node) ? Score.Good : Score.Illegal;

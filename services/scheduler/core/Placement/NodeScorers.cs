@@ -15,6 +15,7 @@ internal static class NodeScorers
         PromotionScore,
         Preference,
         FailoverDomain,
+        Rank,
         Load,
         ConfiguredOrder,
     ];
@@ -38,6 +39,9 @@ internal static class NodeScorers
     public static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 
     public static int Load(Case @case, int index) => @case.Board.ServicesOn(index);
+
+    private static int Rank(Case @case, int index) => FailoverDomainScore.RankOf(
+        @case.Scores[index].Node, @case.Definition, FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration));
 
     private static int Health(Case @case, int index) => @case.Membership.IsAvailable(@case.Scores[index].Node) ? 0 : 1;
 

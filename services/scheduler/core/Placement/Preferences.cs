@@ -46,6 +46,12 @@ internal static class Preferences
             : @case.LeaveBusy($"it runs on {owner}, and its move is delayed: {stable.Objections()}");
     }
 
+    /// <summary>True if a node that has just joined meets more preferences, and lacks only a host or an attribute.</summary>
+    public static bool AwaitsBetterNode(Case @case, NodeName owner) => !@case.Definition.Preferences.IsEmpty && @case.Scores.Any(score =>
+        score.Objection is { } objection && @case.Newcomers.Contains(score.Node)
+        && objection == NodeRequirements.ObjectionToStart(@case.Board, @case.Definition, score.Node)
+        && Unmet(@case.Board, @case.Definition, score.Node) < Unmet(@case.Board, @case.Definition, owner));
+
     /// <summary>Objects to each node that meets fewer preferences than the owner, so that a failback keeps them.</summary>
     public static Case WithoutWorseNodes(Case @case, NodeName owner) =>
         @case.Definition.Preferences.IsEmpty ? @case : Within(@case, Unmet(@case.Board, @case.Definition, owner));

@@ -11,6 +11,8 @@ internal static class Promotion
 {
     private const int Infinity = 1_000_000;
 
+    private static readonly TimeSpan ReportTimeMax = TimeSpan.FromSeconds(20);
+
     /// <summary>Why the instance on a node may not be promoted; null if it may.</summary>
     public static string? Objection(Candidate candidate)
     {
@@ -55,8 +57,14 @@ internal static class Promotion
     /// <summary>Why a vacant role waits: an instance that is about to start may have the newest data. Null if it need not.</summary>
     public static string? ReasonToWait(Case @case) => @case.Definition.InClone is not { IsRole: true } role ? null
         : @case.Board.Situation.Configuration.InstancesOf(role.Name)
-            .Where(instance => IsAboutToRun(@case.Board, instance) || MayBeUnadoptedPrimary(@case, instance))
+            .Where(instance => IsAboutToRun(@case.Board, instance) || MayBeUnadoptedPrimary(@case, instance) || MayReport(@case, instance))
             .Select(instance => $"waiting for {instance.Name} to start before an instance is promoted").FirstOrDefault();
+
+    /// <summary>A node reports with its next inventory that it can run the first clone. An older node never does.</summary>
+    private static bool MayReport(Case @case, ServiceDefinition instance) =>
+        @case.Board.Situation is { Attributes: not null, Now: var now } && instance.InClone?.Node is { } node
+        && @case.Membership.CanStartOn(node) && @case.Board.Attribute(node, AttributeNames.Sequence) is null
+        && SearchBeforeStart.HasNeverRun(@case.Record) && now - @case.Record.Since < ReportTimeMax;
 
     /// <summary>While a cluster adopts what runs, the primary may be on a node that has not been searched yet.</summary>
     private static bool MayBeUnadoptedPrimary(Case @case, ServiceDefinition instance) =>

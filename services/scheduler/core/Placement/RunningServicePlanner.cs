@@ -69,7 +69,8 @@ internal static class RunningServicePlanner
         }
 
         Score present = @case.ScoreOf(owner);
-        if (present > Score.Illegal && !@case.HasBetterNewcomer(present))
+        bool awaitsPreferred = Preferences.AwaitsBetterNode(@case, owner);
+        if (present > Score.Illegal && !@case.HasBetterNewcomer(present) && !awaitsPreferred)
         {
             return @case.Settled($"it runs on {owner}, and no newly available node is preferred");
         }
@@ -94,7 +95,7 @@ internal static class RunningServicePlanner
 
         return @case.Choose(above: present) is { } better ? MovedToBetter(@case, owner, better)
             : present == Score.Illegal ? @case.Stopped("restricted domain unavailable: no node that may run it is online")
-            : NodeRequirements.AwaitsBetterNode(@case, present)
+            : awaitsPreferred || NodeRequirements.AwaitsBetterNode(@case, present)
                 ? StopForDependency(@case) ?? @case.LeaveBusy($"it runs on {owner} until a better node is ready: {@case.Objections()}")
             : @case.Settled($"it runs on {owner}; the better nodes cannot take it: {@case.Objections()}");
     }

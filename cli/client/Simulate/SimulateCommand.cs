@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using Quorate.Cli.Files;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Placement;
@@ -24,6 +25,8 @@ internal static class SimulateCommand
         Option<string[]> down = Names("--down", "NODE,...", "Nodes to treat as down and fenced.");
         Option<string[]> running = Names("--running", "SERVICE=NODE,...",
             "With CONF: the services' current owners, including nodes that are down. Default: no service has run yet.");
+        Option<string[]> attribute = Names("--attribute", "NODE:NAME=VALUE",
+            "With CONF: a node attribute; all others are then unset. Default: all nodes meet all rules and have promotion scores.");
         Option<string[]> enable = Names("--enable", "SERVICE", "Without CONF: simulate enabling this service.");
         Option<string[]> disable = Names("--disable", "SERVICE", "Without CONF: simulate disabling this service.");
         Option<string[]> relocate = Names("--relocate", "SERVICE", "Without CONF: simulate relocating this service.");
@@ -36,12 +39,12 @@ internal static class SimulateCommand
         Command command = new(
             "simulate", "Preview service placement and node scores after a failure or command. Changes nothing.")
         {
-            file, down, running, enable, disable, relocate, configuration, json,
+            file, down, running, attribute, enable, disable, relocate, configuration, json,
         };
         command.Validators.Add(result =>
         {
             bool isLive = result.GetValue(file) is null;
-            Option[] foreign = isLive ? [running] : [enable, disable, relocate, configuration];
+            Option[] foreign = isLive ? [running, attribute] : [enable, disable, relocate, configuration];
             foreach (Option option in foreign.Where(option => result.GetResult(option) is { Implicit: false }))
             {
                 result.AddError(isLive ? $"{option.Name} requires CONF"
@@ -49,7 +52,8 @@ internal static class SimulateCommand
             }
         });
         command.SetAction((parsed, cancellation) => parsed.GetValue(file) is { } path
-            ? RunAsync(path, parsed.GetValue(down) ?? [], parsed.GetValue(running) ?? [], parsed.GetValue(json))
+            ? RunAsync(
+                path, parsed.GetValue(down) ?? [], parsed.GetValue(running) ?? [], parsed.GetValue(attribute) ?? [], parsed.GetValue(json))
             : LiveSimulation.RunAsync(
                 new LiveQuestion(
                     parsed.GetValue(down) ?? [], parsed.GetValue(enable) ?? [], parsed.GetValue(disable) ?? [], parsed.GetValue(relocate) ?? [], parsed.GetValue(configuration)),
@@ -60,7 +64,7 @@ internal static class SimulateCommand
     private static Option<string[]> Names(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value, DefaultValueFactory = _ => [] };
 
-    private static async Task<int> RunAsync(string file, string[] down, string[] running, bool asJson)
+    private static async Task<int> RunAsync(string file, string[] down, string[] running, string[] attributes, bool asJson)
     {
         if (ConfigurationFile.ReadUsable(file, ResourceTypeCatalog.BuiltIn, Console.Error) is not { } configuration)
         {
@@ -69,13 +73,14 @@ internal static class SimulateCommand
         }
 
         if (!SimulateOptions.TryReadNodes(down, configuration, out ImmutableHashSet<NodeName> nodesDown, out string problem)
-            || !SimulateOptions.TryReadRunning(running, configuration, out ImmutableDictionary<ServiceName, NodeName> owners, out problem))
+            || !SimulateOptions.TryReadRunning(running, configuration, out ImmutableDictionary<ServiceName, NodeName> owners, out problem)
+            || !SimulateOptions.TryReadAttributes(attributes, configuration, out List<NodeAttributeValue> values, out problem))
         {
             await Console.Error.WriteLineAsync($"quorate: {problem}");
             return ExitCode.Usage;
         }
 
-        WhatIfPlan plan = WhatIf.Plan(configuration, nodesDown, owners);
+        WhatIfPlan plan = WhatIf.Plan(configuration, nodesDown, owners, values.Count == 0 ? null : values);
         await Console.Out.WriteLineAsync(asJson ? SimulateOutput.Json(plan) : SimulateOutput.Table(plan));
         return ExitCode.Done;
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Cli.Simulate;
@@ -76,6 +77,32 @@ internal static class SimulateOptions
                 problem = Explain(pending.Split(',')[0].Trim(), configuration);
                 return false;
             }
+        }
+
+        return true;
+    }
+
+    /// <summary>Reads items of the form <c>NODE:NAME=VALUE</c>.</summary>
+    /// <returns>False with a sentence if an item has another form, or its node is not configured.</returns>
+    public static bool TryReadAttributes(
+        IEnumerable<string> items, ClusterConfiguration configuration, out List<NodeAttributeValue> values, out string problem)
+    {
+        (values, problem) = ([], "");
+        foreach (string item in items)
+        {
+            if (item.Split('=', 2) is not [var key, var value] || key.Split(':', 2) is not [var node, { Length: > 0 } name])
+            {
+                problem = $"--attribute takes NODE:NAME=VALUE, not '{item}'";
+                return false;
+            }
+
+            if (node.Length == 0 || configuration.FindNode(new(node)) is null)
+            {
+                problem = UnknownNode(node, configuration);
+                return false;
+            }
+
+            values.Add(new() { Node = new(node), Name = name, Value = value });
         }
 
         return true;

@@ -18,14 +18,26 @@ public static class WhatIf
     /// <param name="running">Where services run, or ran until their node went down; all others have never run.</param>
     /// <returns>Whether the membership is quorate, and one plan for each service in document order.</returns>
     public static WhatIfPlan Plan(
-        ClusterConfiguration configuration, ImmutableHashSet<NodeName> down, ImmutableDictionary<ServiceName, NodeName> running)
+        ClusterConfiguration configuration, ImmutableHashSet<NodeName> down, ImmutableDictionary<ServiceName, NodeName> running) =>
+        Plan(configuration, down, running, attributes: null);
+
+    /// <summary>The same with the nodes' attributes. If they are null, every node meets every rule and has a promotion score.</summary>
+    internal static WhatIfPlan Plan(
+        ClusterConfiguration configuration, ImmutableHashSet<NodeName> down, ImmutableDictionary<ServiceName, NodeName> running,
+        IEnumerable<NodeAttributeValue>? attributes)
     {
+        running = SettledWhatIf.WithHosts(configuration, running);
         MembershipView membership = Membership(configuration, down);
         Dictionary<ServiceName, ServiceRecord> records = configuration.Services.ToDictionary(
             service => service.Name,
             service => running.TryGetValue(service.Name, out NodeName node) ? Running(service.Name, node) : ServiceRecord.New(service.Name, Now));
-        Dictionary<ServiceName, ServicePlan> plans = PlanAll(configuration, membership, new(records));
-        if (!membership.IsQuorate || configuration.ResourceManager.IsDisabled)
+        bool isPermitted = membership.IsQuorate && !configuration.ResourceManager.IsDisabled;
+        PlacementSituation situation =
+            new() { Configuration = configuration, Membership = membership, Services = [.. records.Values], Now = Now };
+        Dictionary<ServiceName, ServicePlan> plans = isPermitted && SettledWhatIf.IsNeededFor(configuration)
+            ? SettledWhatIf.Plan(situation, attributes)
+            : PlanAll(configuration, membership, new(records));
+        if (!isPermitted)
         {
             plans = plans.ToDictionary(plan => plan.Key, plan => WithoutPermission(plan.Value, membership, records[plan.Key]));
         }
@@ -44,8 +56,7 @@ public static class WhatIf
         // are at most as many rounds as services.
         for (int round = 0; round < configuration.Services.Length && plans.Values.Any(IsReady); round++)
         {
-            if (!configuration.Services.Any(service => !service.Hosts.IsEmpty)
-                && last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
+            if (last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
             {
                 ChainedStarts chain = new(Situation(), records);
                 while ((last = chain.After([.. last.Where(IsPlaced).Select(plan => plan.Service)])) is [_, ..])
@@ -75,7 +86,7 @@ public static class WhatIf
         };
 
         bool IsReady(ServicePlan plan) => plan is { Action: PlacementAction.LeaveAlone, Node: null }
-            && configuration.FindService(plan.Service) is { } definition and not { Dependencies: [], Hosts: [] }
+            && configuration.FindService(plan.Service) is { } definition and not { Dependencies: [] }
             && definition.Needs.All(needed => records.GetValueOrDefault(needed) is { State: ServiceState.Started });
 
         void Carry(IEnumerable<ServicePlan> next)

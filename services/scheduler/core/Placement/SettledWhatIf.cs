@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Model.Clones;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Attributes;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Answers a <see cref="WhatIf"/> by a <see cref="Forecast"/>, for services whose moves cause further moves.</summary>
+internal static class SettledWhatIf
+{
+    public static bool IsNeededFor(ClusterConfiguration configuration) => configuration.Services.Any(service =>
+        NodeRequirements.AppliesTo(service) || service.PreferWhere is not null || !service.Preferences.IsEmpty);
+
+    /// <summary>Adds the instances and other hosts without which the running services could not be where they are.</summary>
+    public static ImmutableDictionary<ServiceName, NodeName> WithHosts(
+        ClusterConfiguration configuration, ImmutableDictionary<ServiceName, NodeName> running)
+    {
+        Queue<KeyValuePair<ServiceName, NodeName>> followers = new(running.OrderBy(pair => pair.Key));
+        while (followers.TryDequeue(out KeyValuePair<ServiceName, NodeName> follower))
+        {
+            IEnumerable<HostRequirement> requirements = configuration.FindService(follower.Key)?.Hosts ?? [];
+            foreach (ServiceName host in requirements.SelectMany(requirement => requirement.Hosts))
+            {
+                if (!running.ContainsKey(host) && (configuration.FindService(host)?.InClone?.Node ?? follower.Value) == follower.Value)
+                {
+                    running = running.Add(host, follower.Value);
+                    followers.Enqueue(new(host, follower.Value));
+                }
+            }
+        }
+
+        return running;
+    }
+
+    public static Dictionary<ServiceName, ServicePlan> Plan(PlacementSituation situation, IEnumerable<NodeAttributeValue>? attributes)
+    {
+        IEnumerable<NodeAttributeValue> reported = situation.Configuration.Nodes
+            .Select(node => new NodeAttributeValue { Node = node.Name, Name = AttributeNames.Sequence, Value = "0" });
+        AttributeTable? table = attributes is null ? null : AttributeTable.Empty.With([.. reported, .. attributes], situation.Membership);
+        ForecastOutcome outcome = Forecast.Of(new()
+        {
+            Situation = situation with { Attributes = table },
+            Causes = [new PlacementEvent.QuorumFormed()],
+            ChangeOf = static _ => null,
+        });
+        return outcome.Services.ToDictionary(forecast => forecast.Before.Name, forecast => new ServicePlan
+        {
+            Service = forecast.Before.Name,
+            Action = ActionOf(forecast, situation.Membership),
+            Node = forecast.Node,
+            Scores = forecast.Scores,
+            Reason = forecast.Reason,
+        });
+    }
+
+    private static PlacementAction ActionOf(ServiceForecast forecast, MembershipView membership) =>
+        (forecast.Before.Owner, forecast.Node) switch
+        {
+            (null, null) when forecast.After.State == ServiceState.Disabled => PlacementAction.MarkDisabled,
+            (null, null) => PlacementAction.LeaveAlone,
+            (null, _) => PlacementAction.Start,
+            ({ } owner, null) => membership.IsOnline(owner) ? PlacementAction.Stop : PlacementAction.LeaveAlone,
+            ({ } owner, { } node) when owner == node => PlacementAction.LeaveAlone,
+            ({ } owner, _) when !membership.IsOnline(owner) => PlacementAction.TakeOver,
+            _ => forecast.Action == ForecastAction.Migrate ? PlacementAction.Migrate : PlacementAction.Relocate,
+        };
+}

@@ -53,12 +53,24 @@ internal static class NodeCommand
     {
         Argument<string> node = new("NODE") { Description = "The node's name." };
         Option<bool> force = new("--force") { Description = "Only stop and reset this machine, without checks or changes to the cluster." };
+        Option<bool> keep = new("--keep-services") { Description = "With --force, in maintenance mode: leave the services running." };
+        Command command = new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.")
+        {
+            node, force, keep,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(keep) && !result.GetValue(force))
+            {
+                result.AddError("--keep-services needs --force");
+            }
+        });
         return SetupSteps.Define(
-            new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.") { node, force },
+            command,
             (parsed, steps, cancellation) =>
             {
                 NodeRemoval removal = new(parsed.GetRequiredValue(node), cancellation);
-                return parsed.GetValue(force) ? removal.ForceAsync(steps) : removal.RunAsync(steps);
+                return parsed.GetValue(force) ? removal.ForceAsync(steps, parsed.GetValue(keep)) : removal.RunAsync(steps);
             });
     }
 

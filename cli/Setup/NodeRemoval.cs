@@ -48,9 +48,18 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
     }
 
     /// <summary>For a cluster that is being dismantled or no longer exists. The other machines see an ordinary shutdown.</summary>
-    public async Task ForceAsync(SetupSteps steps)
+    public async Task ForceAsync(SetupSteps steps, bool keepsServices)
     {
-        Preflight.Require([IsSelf ? null : $"--force resets only this machine, which is {_machine.Node}"]);
+        Preflight.Require(
+        [
+            IsSelf ? null : $"--force resets only this machine, which is {_machine.Node}",
+            keepsServices ? await ServiceRelease.CheckAsync(cancellation) : null,
+        ]);
+        if (keepsServices)
+        {
+            await steps.RunAsync("end the node and leave its services running", () => ServiceRelease.RunAsync(cancellation));
+        }
+
         await StopAsync(steps);
         await ArchiveAsync(steps);
     }

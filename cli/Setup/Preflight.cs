@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.NetworkInformation;
 
 namespace Quorate.Cli.Setup;
@@ -24,11 +23,8 @@ internal static class Preflight
             problems.Add("systemd is not running on this machine");
         }
 
-        if (Process.GetProcesses().Any(process => process.ProcessName is "rgmanager" or "clurgmgrd"))
-        {
-            problems.Add("rgmanager is running, and would manage the same services; stop it on all machines");
-        }
-
+        problems.AddRange(role.IsWitness ? [] : OtherClusters.Running());
+        await OtherClusters.WarnOfEnabledAsync(cancellation);
         string[] shared = role.IsServer || role.IsWitness ? ["/etc/quorate", "/etc/cluster"] : [];
         problems.AddRange(shared.Where(path => Directory.Exists(path) && !File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherExecute))
             .Select(path => $"the daemons' users cannot enter {path}; run chmod go+x {path}"));

@@ -2,6 +2,7 @@ using Quorate.Cli;
 using Quorate.Cli.Broker;
 using Quorate.Cli.Demo;
 using Quorate.Cli.Faces.Clurmtabd;
+using Quorate.Cli.Import;
 using Quorate.Cli.Setup;
 
 if (CommandLine.IsClientCommand(args))
@@ -18,6 +19,7 @@ static AdminCommands Admin() => new(
         ("init", InitCommand.Create),
         ("join", JoinCommand.Create),
         ("node", NodeCommand.Create),
+        ("import", ImportCommand.Create),
         ("certificates", CertificateRenewal.Create),
         ("database", DatabaseUpgrade.Create),
         ("broker", BrokerCommand.Create),

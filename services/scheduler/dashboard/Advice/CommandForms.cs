@@ -59,7 +59,7 @@ internal static class CommandForms
 
         .. Shell(OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair"),
         .. Shell(OnServer, "broker users"),
-        .. Shell(OnMachine, "init", "join", "node refresh", "health"),
+        .. Shell(OnMachine, "init", "join", "node refresh", "health", "import pacemaker"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo", "attributes", "attributes set", "attributes delete"),
     ];
 

@@ -1,0 +1,141 @@
+using System.Xml.Linq;
+using Quorate.Cli.Import.Cib;
+using Quorate.Model.Resources;
+
+namespace Quorate.Cli.Import.Conversion;
+
+/// <summary>Converts a primitive with its parameters and operations.</summary>
+internal sealed class ResourceElement(Primitive primitive, ImportReport report)
+{
+    private const string Depth = "OCF_CHECK_LEVEL";
+
+    private static readonly string[] UnitTypes = [".service", ".socket", ".mount", ".timer", ".path", ".target", ".swap", ".automount"];
+
+    public XElement Create()
+    {
+        XElement element = primitive.Class switch
+        {
+            "ocf" => Named("ocf", [
+                new("agent", primitive.Agent), new(AgentCall.EnvironmentAttribute, "pacemaker"),
+                .. primitive.Parameters.Pairs.Select(
+                    pair => new XAttribute(pair.Name == "name" ? AgentCall.NameParameterAttribute : pair.Name, pair.Value)),
+            ]),
+            "lsb" => Named("lsb", [new("file", primitive.Type.StartsWith('/') ? primitive.Type : $"/etc/init.d/{primitive.Type}")]),
+            _ => Named("systemd",
+                [new("unit", UnitTypes.Contains(Path.GetExtension(primitive.Type)) ? primitive.Type : $"{primitive.Type}.service")]),
+        };
+        if (primitive.Class == "service")
+        {
+            report.Differs(primitive.Id, "it becomes a systemd unit; if Pacemaker runs it as an init script, change it to <lsb>");
+        }
+
+        if (primitive.Class != "ocf" && primitive.Parameters.Pairs.Any())
+        {
+            report.Note(primitive.Id, "its parameters are left out; only OCF agents take any");
+        }
+
+        element.Add(Timeouts(), Checks());
+        foreach (Operation operation in primitive.Operations)
+        {
+            ReportOptions(operation);
+        }
+
+        return element;
+    }
+
+    private XElement Named(string type, XAttribute[] attributes) => new(type, new XAttribute("name", primitive.Id), attributes);
+
+    private IEnumerable<XElement> Timeouts() =>
+        from operation in primitive.Operations.DistinctBy(operation => operation.Name)
+        where operation.Name is "start" or "stop" || (operation.Name is "promote" or "demote" && CanBePromoted)
+        let timeout = TimeoutOf(operation)
+        where timeout is not null
+        select new XElement("action", new XAttribute("name", operation.Name), timeout);
+
+    private bool CanBePromoted => primitive is { Top.IsPromotable: true, Class: "ocf" };
+
+    private List<XElement> Checks()
+    {
+        List<XElement> checks = [];
+        foreach (Operation check in primitive.Operations.Where(operation => operation.IsCheck).OrderBy(DepthOf))
+        {
+            bool isPromoted = check.Role == Role.Promoted;
+            if (check.Role == Role.Stopped || check.Meta["on-fail"] == "ignore" || (isPromoted && !CanBePromoted))
+            {
+                report.Differs(
+                    check.Id, check.Role == Role.Stopped ? "it is left out: nodes are searched for stray copies only before some starts"
+                    : "it is left out, because a failed check would cause a recovery that Pacemaker does not make");
+            }
+            else if (isPromoted ? checks.All(other => other.Text("role") is null)
+                : checks.All(other => other.Text("depth") != $"{DepthOf(check)}"))
+            {
+                checks.Add(Check(check, isPromoted));
+            }
+            else
+            {
+                report.Differs(check.Id, "it is left out, because another check has the same role");
+            }
+        }
+
+        if (checks.All(check => check.Text("depth") != "0"))
+        {
+            checks.Insert(0, new("action", new XAttribute("name", "monitor"), new XAttribute("depth", 0), new XAttribute("interval", 0)));
+        }
+
+        if (checks.Count == 1)
+        {
+            checks[0].SetAttributeValue("depth", null);
+        }
+
+        if (checks is [var only] && only.Text("interval") == "0")
+        {
+            report.Note(primitive.Id, "it has no recurring monitor, so its failures are not noticed; remove interval=\"0\" to check it");
+        }
+
+        return checks;
+    }
+
+    private XElement Check(Operation check, bool isPromoted) => new(
+        "action", new XAttribute("name", "monitor"), isPromoted ? new XAttribute("role", "promoted")
+            : new XAttribute("depth", DepthOf(check)),
+        new XAttribute("interval", CibText.Format(check.Interval)),
+        TimeoutOf(check) ?? (DepthOf(check) > 0 ? new XAttribute("timeout", "30s") : null));
+
+    private static int DepthOf(Operation check) => Math.Max(0, check.Parameters.Score(Depth) ?? check.Meta.Score(Depth) ?? 0);
+
+    private XAttribute? TimeoutOf(Operation operation)
+    {
+        TimeSpan? timeout = CibText.Duration(operation.Meta["timeout"]);
+        if (timeout is null && operation.Meta.Find("timeout") is { } unreadable)
+        {
+            report.Differs(unreadable.Id, "its timeout cannot be read, so Quorate's default applies");
+        }
+
+        return timeout > TimeSpan.Zero ? new("timeout", CibText.Format(timeout.Value)) : null;
+    }
+
+    private void ReportOptions(Operation operation)
+    {
+        foreach (NamedValue option in operation.Meta.Pairs.Concat(operation.Parameters.Pairs))
+        {
+            if (option.Name is "start-delay" or "interval-origin" && CibText.Duration(option.Value) != TimeSpan.Zero)
+            {
+                report.Differs(option.Id, $"{option.Name} is ignored: a start is not delayed, and checks begin one interval after it");
+            }
+            else if (option.Name != Depth && operation.Parameters.Pairs.Contains(option))
+            {
+                report.Differs(option.Id, $"the parameter {option.Name} of one operation is left out");
+            }
+            else if (option.Name is not ("timeout" or "on-fail" or "enabled" or "start-delay" or "record-pending" or "depth" or Depth))
+            {
+                report.Note(option.Id, $"the operation's option {option.Name} is not used");
+            }
+        }
+
+        if (operation.Interval > TimeSpan.Zero
+            && operation.Name is not ("monitor" or "status" or "start" or "stop" or "promote" or "demote"))
+        {
+            report.Differs(operation.Id, $"it is left out: {operation.Name} is not repeated");
+        }
+    }
+}

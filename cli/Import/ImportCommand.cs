@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Text;
+using System.Xml;
+using Quorate.Cli.Import.Cib;
+using Quorate.Cli.Import.Verification;
+using Quorate.Cli.Setup;
+using Quorate.Model;
+
+namespace Quorate.Cli.Import;
+
+/// <summary><c>quorate import pacemaker</c>.</summary>
+internal static class ImportCommand
+{
+    private const int Unreadable = 3;
+    private const int CharactersMax = 64 * 1024 * 1024;
+    private const string LocalCorosync = "/etc/corosync/corosync.conf";
+
+    public static Command Create()
+    {
+        Argument<string?> cib = new("CIB")
+        {
+            Description = "The output of cibadmin --query or pcs cluster cib; - reads standard input. Default: ask the local Pacemaker.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option<string?> corosync = new("--corosync")
+        {
+            Description = $"The cluster's corosync.conf, for its token and quorum settings. Default without CIB: {LocalCorosync}.",
+            HelpName = "FILE",
+        };
+        Option<bool> verify =
+            new("--verify") { Description = "Compare the placement with that of crm_simulate, also with each node down." };
+        Option<bool> json = new("--json") { Description = "Print the configuration and the report as one JSON object." };
+        Command pacemaker =
+            new("pacemaker", "Write a cluster.conf for a Pacemaker cluster to standard output, and a report to standard error. "
+            + "Exit: 0 same behavior, 1 differences, 2 resources refused, 3 unreadable.") { cib, corosync, verify, json };
+        pacemaker.SetAction((parsed, cancellation) =>
+            RunAsync(parsed.GetValue(cib), parsed.GetValue(corosync), parsed.GetValue(verify), parsed.GetValue(json), cancellation));
+        return new("import", "Convert the configuration of another cluster manager.") { pacemaker };
+    }
+
+    private static async Task<int> RunAsync(
+        string? cibFile, string? corosyncFile, bool verifies, bool asJson, CancellationToken cancellation)
+    {
+        corosyncFile ??= cibFile is null && File.Exists(LocalCorosync) ? LocalCorosync : null;
+        string source = cibFile ?? "the local Pacemaker";
+        try
+        {
+            string text = cibFile is null
+                ? await SystemProgram.RunAsync([Find("cibadmin"), "--query"], cancellation, TimeSpan.FromMinutes(1))
+                : await ReadAsync(cibFile, cancellation);
+            CibDocument cib = CibDocument.Parse(text, DateTimeOffset.UtcNow);
+            source = corosyncFile ?? source;
+            CorosyncFile? corosync = corosyncFile is null ? null : CorosyncFile.Parse(await ReadAsync(corosyncFile, cancellation));
+            PacemakerImport import = PacemakerImport.Of(cib, corosync);
+            source = "--verify";
+            Comparison? comparison = !verifies ? null : await new PlacementComparison(
+                    cib, import.Configuration ?? throw new SetupException("the output cannot be loaded"), import.Services,
+                    Find("crm_simulate"))
+                .CompareAsync(cancellation);
+            source = "standard output";
+            await using Stream output = Console.OpenStandardOutput();
+            await output.WriteAsync(Encoding.UTF8.GetBytes(asJson ? ImportOutput.Json(import, comparison) : import.Text), cancellation);
+            await Console.Error.WriteAsync(asJson ? "" : ImportOutput.Report(import, comparison));
+            return Math.Max(import.Report.ExitCode, comparison is { Differences: [_, ..] } ? (int)FindingKind.Difference : 0);
+        }
+        catch (Exception failure)
+            when (failure is IOException or UnauthorizedAccessException or XmlException or FormatException or SetupException)
+        {
+            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {source}: {failure.Message}"));
+            return Unreadable;
+        }
+    }
+
+    private static string Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
+            .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists)
+        ?? SystemProgram.Find(program) ?? throw new SetupException($"{program} is not installed; it is in the package pacemaker-cli-utils");
+
+    /// <summary>Reads up to a bound, because a pipe has no length.</summary>
+    private static async Task<string> ReadAsync(string path, CancellationToken cancellation)
+    {
+        if (path.Length == 0 || Directory.Exists(path))
+        {
+            throw new IOException("this is not a file");
+        }
+
+        using StreamReader reader = path == "-" ? new(Console.OpenStandardInput()) : new(path);
+        StringBuilder text = new();
+        char[] buffer = new char[64 * 1024];
+        while (await reader.ReadAsync(buffer, cancellation) is > 0 and int count)
+        {
+            if (text.Append(buffer, 0, count).Length > CharactersMax)
+            {
+                throw new IOException("it is larger than 64 MiB");
+            }
+        }
+
+        return text.ToString();
+    }
+}

@@ -49,6 +49,23 @@ public sealed class When_an_instance_is_promoted
         Assert.Equal(("b", "b"), (cluster[Role], cluster["ip"]));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_plan_that_demotes_it_does_not_start_a_follower_unawaited(bool isFollowerFirst)
+    {
+        const string Follower = "<service name='ip' depend='primary:db'/>";
+        Cluster cluster = new ClonedCluster(isFollowerFirst ? Follower + ClonedCluster.Database : ClonedCluster.Database + Follower)
+            .Scores("1", null, null).Cluster.Running("clone:db@a", "a").Running(Role, "a");
+        cluster.Command("clone:db@a", CommandKind.Stop);
+
+        Dictionary<string, ServicePlan> plans = cluster.Plan(new PlacementEvent.Sweep()).Services.ToDictionary(plan => plan.Service.Value);
+
+        Assert.Equal(PlacementAction.Stop, plans[Role].Action);
+        Assert.Equal(isFollowerFirst, plans["service:ip"].Action == PlacementAction.Start);
+        Assert.Equal(isFollowerFirst, plans[Role].DependentsTimeout > TimeSpan.Zero);
+    }
+
     [Fact]
     public void A_drain_keeps_a_soft_follower_until_the_demotion()
     {

@@ -16,7 +16,7 @@ internal static class NodeRequirements
     public static string? ObjectionToStart(Board board, ServiceDefinition definition, NodeName node) => !AppliesTo(definition) ? null
         : definition.InClone is not null && board.Situation.Attributes is not null && board.Attribute(node, AttributeNames.Sequence) is null
             ? "it has not reported that it can run clones; a node of an older release never does"
-        : Objection(board, definition, node, IsReady);
+        : Objection(board, definition, node, host => IsReady(host) && board.WillBe(host) == node);
 
     /// <summary>Why the service cannot go on running on its node; null if it can. A host counts until its stop is verified.</summary>
     public static string? ObjectionToStay(Board board, ServiceRecord record) =>

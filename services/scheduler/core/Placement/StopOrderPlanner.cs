@@ -6,12 +6,10 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Stops the hard dependents of a service ahead of its <see cref="DeferredStop"/>, and then lets that stop continue.</summary>
 internal sealed class StopOrderPlanner(Board board)
 {
-    private readonly HardDependencies _graph = new(board.Situation.Configuration, board.Situation.Changes)
-    {
-        // A service whose record was not loaded may run anywhere.
-        RunsOnHost = (service, host) => board.Find(service) is not { } follower || board.Find(host) is not { } followed
-            || (board.NodeOf(follower) is { } node && node == board.NodeOf(followed)),
-    };
+    private readonly HardDependencies _graph = GraphOf(board, board.NodeOf);
+
+    /// <summary>Also has the followers that this plan starts, so it is used only when all services are planned.</summary>
+    private readonly HardDependencies _plannedGraph = GraphOf(board, follower => board.NodeOf(follower) ?? board.PlannedNodeOf(follower));
 
     private MembershipView Membership => board.Situation.Membership;
 
@@ -84,7 +82,7 @@ internal sealed class StopOrderPlanner(Board board)
     /// <summary>Adds to a plan that stops a service how long it may wait for its dependents.</summary>
     public ServicePlan WithTimeout(ServicePlan plan) =>
         plan.Action is PlacementAction.Stop or PlacementAction.Relocate or PlacementAction.Replace
-            ? plan with { DependentsTimeout = _graph.TimeToStopDependents(plan.Service) }
+            ? plan with { DependentsTimeout = _plannedGraph.TimeToStopDependents(plan.Service) }
             : plan;
 
     /// <summary>The node that a stopped dependent prefers: its last, unless a node has joined since that it might fail back to.</summary>
@@ -93,6 +91,14 @@ internal sealed class StopOrderPlanner(Board board)
             && !membership.Nodes.Any(member => member.State == NodeState.Online && member.Since > record.Since)
             ? node
             : null;
+
+    private static HardDependencies GraphOf(Board board, Func<ServiceRecord, NodeName?> nodeOfFollower) =>
+        new(board.Situation.Configuration, board.Situation.Changes)
+        {
+            // A service whose record was not loaded may run anywhere.
+            RunsOnHost = (service, host) => board.Find(service) is not { } follower || board.Find(host) is not { } followed
+                || (nodeOfFollower(follower) is { } node && node == board.NodeOf(followed)),
+        };
 
     /// <summary>In maintenance an operator's command stopped the dependent, so starting it again is part of that command.</summary>
     private ServicePlan? ResumeInMaintenance(Case @case)

@@ -1,4 +1,5 @@
 using Quorate.Model.Configuration;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation;
@@ -10,8 +11,9 @@ internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsS
     public static ClusterSetup Draw(World world)
     {
         bool isSelfFencing = world.Chance.PerThousand(550);
+        ClusterConfiguration plain = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(isSelfFencing ? 300 : 650));
         return new(
-            RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(isSelfFencing ? 300 : 650)), isSelfFencing,
+            world.HasClones ? CloneConfiguration.Draw(world, plain) : plain, isSelfFencing,
             world.Chance.OneOf([2_000, 2_000, 2_000, 600]), world.HasFailsafe && world.Chance.PerThousand(700) ? 3 : 2);
     }
 }

@@ -25,6 +25,7 @@ internal static class Coverage
     /// <summary>The first seed whose schedule can notice this mutation.</summary>
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
+        : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
         : broken is Mutation.WitnessReleaseKeepsSync ? Schedule.FirstWitnessSeed
         : broken is >= Mutation.ArmedAcrossBoot and <= Mutation.EtcdLeftRunning ? Schedule.FirstPairSeed
         : broken is >= Mutation.NeverReleases and <= Mutation.LeaderKeyOverwritten ? Schedule.FirstFailoverSeed

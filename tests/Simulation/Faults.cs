@@ -83,6 +83,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
         foreach (Machine machine in cluster.Machines)
         {
+            machine.CloneAgent.Heal();
             machine.SwitchOn();
             EndSecond(machine);
             // One that was just about to start.
@@ -349,7 +350,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         Machine machine = AnyMachine();
         if (machine.Running.Count > 0 && Chance.PerThousand(700))
         {
-            machine.End(Chance.OneOf([.. machine.Running.Keys]), "crashed");
+            machine.Crash(Chance.OneOf([.. machine.Running.Keys]));
         }
         else
         {

@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Clones;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service;
@@ -38,7 +39,7 @@ internal sealed class Judge
             if (owners > 1)
             {
                 string where = string.Join(" and ", _cluster.AllMachines.Where(machine => machine.Running.ContainsKey(service)).Select(machine => machine.Running[service]));
-                _world.Violate($"two owners: {service} runs in {where}");
+                _world.Violate($"two {(service.Type == CloneMember.RoleType ? "primaries" : "owners")}: {service} runs in {where}");
             }
         }
 
@@ -67,7 +68,7 @@ internal sealed class Judge
             }
         }
 
-        return null;
+        return _cluster.CloneJudge.Unsettled();
     }
 
     /// <summary>Every command that was accepted.</summary>

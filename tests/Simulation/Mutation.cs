@@ -224,4 +224,22 @@ internal enum Mutation
 
     /// <summary>S16 with a witness: a release does not rewrite the sync key, so the former primary can commit alone.</summary>
     WitnessReleaseKeepsSync,
+
+    /// <summary>S6: a lost node counts as fenced for the scheduler, which promotes another instance.</summary>
+    PromotionBeforeFencing,
+
+    /// <summary>S9: a guard whose lease has expired neither demotes nor stops its instance.</summary>
+    PrimaryOutlivesLease,
+
+    /// <summary>S9: a failed demotion counts as done.</summary>
+    DemotionUnproven,
+
+    /// <summary>S9: the guard forgets that a failed promotion may still take effect.</summary>
+    FailedPromotionForgotten,
+
+    /// <summary>Every instance seems to have a promotion score.</summary>
+    ScoreAssumed,
+
+    /// <summary>A follower stops after its host, although it should stop first.</summary>
+    FollowerStopsLast,
 }

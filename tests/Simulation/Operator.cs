@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
+using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
@@ -133,7 +134,7 @@ internal sealed class Operator(SimulatedCluster cluster)
             {
                 Send(service, ServiceCommands.Unfreeze, null);
             }
-            else if (record.State == ServiceState.Failed)
+            else if (record.State == ServiceState.Failed || IsHeldFollower(record))
             {
                 Send(service, ServiceCommands.Disable, null);
             }
@@ -143,6 +144,10 @@ internal sealed class Operator(SimulatedCluster cluster)
             }
         }
     }
+
+    /// <summary>Its host may have moved away from its hold, so only another stop frees it. The refusal of an enable says so.</summary>
+    private bool IsHeldFollower(ServiceRecord record) => record is { State: ServiceState.Disabled, Hold: not null, Journey: null }
+        && cluster.Configuration.FindService(record.Name) is { Hosts.IsEmpty: false };
 
     private void Undrain(NodeName node) =>
         cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new UndrainNode { RequestId = $"undrain{++_requests}", Node = node }));

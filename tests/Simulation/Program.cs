@@ -55,12 +55,12 @@ internal static class Program
         Stopwatch watch = Stopwatch.StartNew();
         Campaign campaign = new(mutation, isSlow);
 
-        // Without --from, half of the schedules have failsafe, and a fifth as many are added for each layout of the database.
+        // Without --from, half of the schedules have failsafe, and a fifth as many are added for clones and each layout of the database.
         (ulong First, int Count)[] ranges = from is null && mutation == Mutation.None
             ?
             [
                 (1, seeds - (seeds / 2)), (Schedule.FirstFailsafeSeed, seeds / 2), (Schedule.FirstFailoverSeed, seeds / 5),
-                (Schedule.FirstWitnessSeed, seeds / 5), (Schedule.FirstPairSeed, seeds / 5),
+                (Schedule.FirstWitnessSeed, seeds / 5), (Schedule.FirstPairSeed, seeds / 5), (Schedule.FirstCloneSeed, seeds / 5),
             ]
             : [(from ?? mutation.FirstSeed(), seeds)];
         Array.ForEach(ranges, range => campaign.Run(range.First, range.Count, stopsAtFirst: false));

@@ -44,12 +44,15 @@ internal static class RandomConfiguration
         return Of(none, hasDevices) with { Services = [first, ServiceOf("files", none) with { Domain = "d2" }] };
     }
 
-    /// <summary>Another version, in which every service but a guest has a different resource.</summary>
+    /// <summary>Another version, in which every service but a guest or a clone has a different resource.</summary>
     public static ClusterConfiguration AsVersion(ClusterConfiguration configuration, int version) => configuration with
     {
         Version = version,
         Digest = version.ToString("x64", CultureInfo.InvariantCulture),
-        Services = [.. configuration.Services.Select(service => service with { Tree = TreeOf(service.Name, version) })],
+        Services =
+        [
+            .. configuration.Services.Select(each => each.InClone is null ? each with { Tree = TreeOf(each.Name, version) } : each),
+        ],
     };
 
     /// <summary>True for a virtual machine. It can migrate, and is the same resource in every configuration version.</summary>

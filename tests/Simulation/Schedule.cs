@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
@@ -14,6 +15,9 @@ internal static class Schedule
 
     /// <summary>From this seed to the first with failsafe, nodes search before a start. Even seeds move guests by hand.</summary>
     public const ulong FirstSearchSeed = 500_001;
+
+    /// <summary>From this seed to the first of the database servers, the cluster has clones. Odd seeds have failsafe.</summary>
+    public const ulong FirstCloneSeed = 1_500_001;
 
     /// <summary>From this seed on, a schedule plays the database servers and the quorum replicas' early release.</summary>
     public const ulong FirstFailoverSeed = 2_000_001;
@@ -33,6 +37,8 @@ internal static class Schedule
     private const int LookEvery = 500;
     private const int EventsMax = 400_000;
     private const int EventsMin = 500;
+
+    public static bool HasClones(ulong seed) => seed is >= FirstCloneSeed and < FirstFailoverSeed;
 
     /// <summary>Plays the schedule of a seed.</summary>
     /// <param name="seed">Any.</param>
@@ -65,8 +71,10 @@ internal static class Schedule
         world.After(trouble, null, () =>
         {
             faults.Begin();
-            Action inject = world.HasSearch && seed % 2 == 0 ? new HandMigration(cluster).Inject : faults.Inject;
-            InjectUntil(world, failsafe is null ? inject : failsafe.Inject, healing);
+            Action inject = failsafe is not null ? failsafe.Inject
+                : world is { HasSearch: true, HasClones: false } && seed % 2 == 0 ? new HandMigration(cluster).Inject
+                : faults.Inject;
+            InjectUntil(world, world.HasClones ? new CloneFaults(cluster, @operator, inject).Inject : inject, healing);
         });
         bool isHealed = false;
         bool isSettled = false;

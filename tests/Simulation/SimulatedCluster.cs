@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
@@ -45,6 +46,8 @@ internal sealed class SimulatedCluster
         Store = new Store(world, Network);
         Judge = new Judge(this);
         FailsafeJudge = new FailsafeJudge(this);
+        CloneJudge = new CloneJudge(this);
+        Store.Committing += (_, _, before, after) => CloneJudge.OnCommitting(before, after);
         Machines = [.. Configuration.Nodes.Select((_, index) => new Machine(this, index))];
         foreach (ServiceName service in Services)
         {
@@ -80,6 +83,8 @@ internal sealed class SimulatedCluster
     public Judge Judge { get; }
 
     public FailsafeJudge FailsafeJudge { get; }
+
+    public CloneJudge CloneJudge { get; }
 
     public ImmutableArray<Host> QuorumHosts { get; }
 

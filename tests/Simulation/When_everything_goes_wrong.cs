@@ -26,6 +26,10 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstPairSeed)]
     public void No_rule_is_violated(ulong firstSeed) => Play(firstSeed, FirstLevelSchedules);
 
+    /// <summary>These schedules are several times as long as the others.</summary>
+    [Fact]
+    public void No_rule_is_violated_with_clones() => Play(Schedule.FirstCloneSeed, 20);
+
     [Fact]
     public void A_status_check_that_loses_its_guard_does_not_crash_the_exiting_executor() => Play(904, 1);
 
@@ -46,6 +50,10 @@ public sealed class When_everything_goes_wrong
         Schedule.FirstFailsafeSeed, 200, "Failsafe has ended", "replica set shrinks", "replica set cleared", "reports lease", "reports era",
         "failsafe permits no start", "replaced by a replica with a new ID", "alone reaches the database")]
     [InlineData(
+        Schedule.FirstCloneSeed, 60, "primary:db demoted", "primary:db crashed", "the promotion lingers", "the demotion fails",
+        "its agent has set no promotion score", "its promotion score is -1", "waiting for service:address to stop first",
+        "service:reader runs", "service:site runs", "its lease expired")]
+    [InlineData(
         Schedule.FirstFailoverSeed, 300, "Deleted its leader key", "not every standby is synchronous", "deleted less than", "is promoted",
         "is demoted", "retakes the leader key", "the leader key expires")]
     [InlineData(Schedule.FirstWitnessSeed, 300, "Deleted its leader key", "is promoted", "is demoted", "synchronous standbys to []")]
@@ -55,14 +63,16 @@ public sealed class When_everything_goes_wrong
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 
-    [Fact]
-    public void A_seed_gives_the_same_transcript_each_time()
+    [Theory]
+    [InlineData(42UL)]
+    [InlineData(Schedule.FirstCloneSeed)]
+    public void A_seed_gives_the_same_transcript_each_time(ulong seed)
     {
         using StringWriter first = new(CultureInfo.InvariantCulture);
         using StringWriter second = new(CultureInfo.InvariantCulture);
 
-        Replay.PrintTranscript(first, 42, Mutation.None, hasSlowEvaluators: false);
-        Replay.PrintTranscript(second, 42, Mutation.None, hasSlowEvaluators: false);
+        Replay.PrintTranscript(first, seed, Mutation.None, hasSlowEvaluators: false);
+        Replay.PrintTranscript(second, seed, Mutation.None, hasSlowEvaluators: false);
 
         Assert.Equal(first.ToString(), second.ToString());
     }

@@ -104,7 +104,7 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     Guard guard;
     try
     {
-        CloneRunner agents = new(new VerifyingRunner(runner, containment, log), options.Node, tools.AttributeFile);
+        CloneRunner agents = new(new VerifyingRunner(runner, containment, log), options.Node, tools.AttributeFile, system.Clock);
         guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents));
         FeedWatchdog(guard);
     }

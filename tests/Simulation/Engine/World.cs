@@ -27,10 +27,13 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public List<string> Violations { get; } = [];
 
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
-    public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed;
+    public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0);
 
     /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
-    public bool HasSearch { get; init; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed;
+    public bool HasSearch { get; init; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed || Schedule.HasClones(seed);
+
+    /// <summary>True when the configuration has clones, and the guards can run them.</summary>
+    public bool HasClones { get; init; } = Schedule.HasClones(seed);
 
     public bool IsTold => transcript is not null;
 

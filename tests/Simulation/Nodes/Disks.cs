@@ -101,6 +101,9 @@ internal sealed class ExecutorDisk(Machine machine, Life life, LeaseJudge judge)
 
     public IFailsafeFile OpenFailsafe(Incarnation incarnation) => this;
 
+    public void UpdateShared(string path, Func<string?, string?> change) =>
+        machine.Attributes = change(machine.Attributes) ?? machine.Attributes;
+
     public Task WatchAsync(NodeHealth health, string? guardDirectory, CancellationToken cancellation) => Task.CompletedTask;
 
     public IEnumerable<TakenOperation> Read() => machine.Operations.Taken.Values;

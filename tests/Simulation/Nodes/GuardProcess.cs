@@ -1,7 +1,9 @@
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard;
+using Quorate.Executor.Guard.Clones;
 using Quorate.Executor.Guard.Session;
 using Quorate.Hosting.Timing;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Nodes;
@@ -73,7 +75,11 @@ internal sealed class GuardProcess : IGuardSystem
         Log log = new((_, _, text) => _world.Tell($"{Life}: {text}"));
         GuardDisk disk = new(_machine, Life);
         SimulatedAgents agents = new(_machine, Life, Clock);
-        _guard = new Guard(new GuardParts(options, log, this, disk, disk, agents, agents));
+        CloneRunner NewRunner() => new(agents, _machine.Name, "/simulated/attributes.json", Clock);
+        IResourceAgents runner = !_world.HasClones ? agents
+            : _world.Breaks(Mutation.FailedPromotionForgotten) ? new ForgetfulRunner(NewRunner)
+            : NewRunner();
+        _guard = new Guard(new GuardParts(options, log, this, disk, disk, agents, runner));
         ExecutorSupervisor supervisor = new(_guard, StartExecutor, agents, Clock, log);
         _guard.KillExecutor = supervisor.Kill;
         _guard.Start();

@@ -5,6 +5,7 @@ using Quorate.Executor.Core.Leases;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Nodes;
@@ -96,6 +97,11 @@ internal sealed class Machine
     /// <summary>The newest executor, whichever guard started it.</summary>
     public ExecutorProcess? Executor { get; set; }
 
+    public CloneAgent CloneAgent => field ??= new(this);
+
+    /// <summary>On disk: the text of the attribute file.</summary>
+    public string? Attributes { get; set; }
+
     public bool FailsStarts { get; set; }
 
     /// <summary>Milliseconds that each start takes in addition.</summary>
@@ -168,6 +174,7 @@ internal sealed class Machine
         if (!Running.ContainsKey(service))
         {
             Cluster.World.Note($"{Name}: {service} runs");
+            Cluster.CloneJudge.Begins(this, service, incarnation);
         }
 
         (Running[service], _resources[service]) = (incarnation, resource);
@@ -209,6 +216,16 @@ internal sealed class Machine
         }
     }
 
+    /// <summary>A resource dies by itself. An instance takes its promoted role along.</summary>
+    public void Crash(ServiceName service)
+    {
+        foreach (ServiceName dead in CloneAgent.EndingWith(service).Where(Running.ContainsKey))
+        {
+            Cluster.CloneJudge.Crashes(this, dead);
+            End(dead, "crashed");
+        }
+    }
+
     /// <summary>What a person finds who looks: false when that life of the node runs nothing and can begin nothing.</summary>
     public bool MayLive(Incarnation incarnation) =>
         IsOn && (Running.ContainsValue(incarnation) || (Incarnation == incarnation && Guard is { Life.IsDead: false }));
@@ -217,7 +234,7 @@ internal sealed class Machine
     public void LoseDisk()
     {
         Journal.Clear();
-        (Record, Operations, StopDeadline, OnLeaseLoss) = (null, default, default, default);
+        (Record, Operations, StopDeadline, OnLeaseLoss, Attributes) = (null, default, default, default, null);
     }
 
     public Incarnation NewIncarnation() => new($"{Name}{(_first is null ? "" : "b")}-{++_lives}");

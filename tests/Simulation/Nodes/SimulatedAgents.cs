@@ -29,12 +29,14 @@ internal sealed class SimulatedAgents(Machine machine, Life guard, BootClock clo
         CancellationToken cancellation)
     {
         TaskCompletionSource<int> exit = new();
-        int duration = run.Action == "monitor" ? _world.Chance.Between(2, 40) : _world.Chance.Between(10, 250);
+
+        // A clone's stop takes several actions, which must fit into the stop deadline in most schedules.
+        int duration = run.Action == "monitor" || run.InClone is not null ? _world.Chance.Between(2, 40) : _world.Chance.Between(10, 250);
         int effectAt = _world.Chance.Between(0, duration);
         Incarnation incarnation = machine.Incarnation;
         World.Event agent = _world.After(effectAt + (run.Action == "start" ? machine.StartDelay : 0), machine.Life, () =>
         {
-            if (Act(service, journal, run, incarnation) is { } code)
+            if ((run.InClone is null ? Act(service, journal, run, incarnation) : machine.CloneAgent.Act(run, incarnation)) is { } code)
             {
                 _world.After(duration - effectAt, guard, () => exit.SetResult(code));
             }

@@ -7,6 +7,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Service;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Consumers;
 using Quorate.Scheduler.Service.Deadlines;
@@ -32,6 +33,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     private readonly EvaluationSignals _signals;
     private readonly ServiceTransitions _transitions;
     private readonly InventoryComparison _inventories;
+    private readonly AttributeHub _attributes;
     private readonly Func<CancellationToken, Task>[] _loops;
 
     public SchedulerReplica(SimulatedCluster cluster, Host host)
@@ -47,6 +49,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         _signals = new EvaluationSignals(time, Inline);
         _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, time, Log<ServiceTransitions>());
         _inventories = new InventoryComparison(_transitions, _looks, progress, time, Log<InventoryComparison>());
+        _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
         EvaluationLoader loader = new(configuration);
         _loops =
@@ -97,8 +100,12 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     Task<bool> IBusSender.TrySendAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken)
+    {
+        string[] names = exchangeName.Split('.', '?');
+        string queue = _cluster.QueueOf(new NodeName(names[1]), new Incarnation(names[2]));
+        return Task.FromResult(_cluster.Bus.Publish(Life.Host, new Envelope(queue, message)) ? SendOutcome.Sent : SendOutcome.NoBroker);
+    }
 
     // The transcript has these failures from the evaluator's log.
     public Task RaiseAsync(RowMoment moment, RowStep step, ServiceName service, Exception failure, CancellationToken ct) =>
@@ -116,6 +123,10 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         if (envelope.IsSeen && !_world.Breaks(Mutation.InboxForgotten))
         {
             return;
+        }
+        if (envelope.Message is NodeInventory reported)
+        {
+            await _attributes.ReceiveAsync(reported, CancellationToken.None);
         }
         try
         {

@@ -8,6 +8,7 @@ using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Placing;
@@ -18,6 +19,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public const string NewestMembership = "membership/newest";
     public const string EvaluatedMembership = "membership/evaluated";
     private const string EvaluatedConfiguration = "configuration/evaluated";
+    private const string Attributes = "attributes";
 
     private readonly World _world = cluster.World;
 
@@ -41,7 +43,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     {
         if (await work.LockAsync<MembershipChanged>(NewestMembership) is not { } known || known.Generation < membership.Generation)
         {
-            work.Write(NewestMembership, membership);
+            work.Write(NewestMembership, CloneMutations.AsStored(_world, membership));
             work.OnCommitted(stored);
         }
     }
@@ -73,7 +75,13 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     public Task MarkEvaluatedAsync(ClusterConfiguration configuration) => PutAsync(EvaluatedConfiguration, configuration.Digest);
 
-    public Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration) => Task.FromResult<AttributeTable?>(null);
+    public async Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration) =>
+        configuration.UsesAttributes ? CloneMutations.AsPlanned(cluster, await ReadAttributesAsync(locks: false)) : null;
+
+    public async Task<AttributeTable> ReadAttributesAsync(bool locks) =>
+        await (locks ? work.LockAsync<AttributeTable>(Attributes) : work.ReadAsync<AttributeTable>(Attributes)) ?? AttributeTable.Empty;
+
+    public Task WriteAttributesAsync(AttributeTable table) => PutAsync(Attributes, table);
 
     public Task<IReadOnlyList<StoredService>> ReadAllAsync() => ReadScopeAsync(cluster.Services);
 

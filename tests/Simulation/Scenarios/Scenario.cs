@@ -4,6 +4,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Placing;
@@ -26,8 +27,10 @@ internal sealed class Scenario
         _world = new World(seed: 0, mutation, hasSlowEvaluators: false, log)
         {
             Chance = new Chance(seed: null), HasSearch = true, HasFailsafe = !options.Contains("no-failsafe"),
+            HasClones = options.Contains("clone"),
         };
         var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));
+        configuration = _world.HasClones ? CloneConfiguration.Fixed(_world, configuration) : configuration;
         SimulatedCluster cluster = new(_world, new ClusterSetup(configuration, !options.Contains("no-reboot"), Ttl, QuorumReplicas: 3));
         cluster.Machines[0].Rate = options.Contains("slow-clock") ? 0.96 : 1;
         cluster.Start();

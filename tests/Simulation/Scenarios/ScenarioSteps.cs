@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
@@ -49,7 +50,10 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["connect", var host, .. var others]: Connect(HostOf(host), Peers(others)); break;
             case ["no-node-was-lost"]: CheckRows(); break;
             case ["runs", var service]: CheckRuns(ServiceName.Parse(service)); break;
-            case ["crash", var service, var node]: MachineOf(node).End(ServiceName.Parse(service), "crashed"); break;
+            case ["crash", var service, var node]: MachineOf(node).Crash(ServiceName.Parse(service)); break;
+            case ["promotions", var fault, var node]: MachineOf(node).CloneAgent.Promotions = FaultOf(fault); break;
+            case ["demotions", var fault, var node]: MachineOf(node).CloneAgent.Demotions = FaultOf(fault); break;
+            case ["replication", "lags" or "works", var node]: MachineOf(node).CloneAgent.Lags = step[1] == "lags"; break;
             case ["starts", "fail" or "work", var node]: MachineOf(node).FailsStarts = step[1] == "fail"; break;
             case ["starts", "slow", var node]: MachineOf(node).StartDelay = 2_000; break;
             case ["stops", "fail" or "work", var node]:
@@ -77,6 +81,8 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
     }
 
     private static int NumberOf(string word) => int.Parse(word, CultureInfo.InvariantCulture);
+
+    private static AgentFault FaultOf(string word) => Enum.Parse<AgentFault>(word, ignoreCase: true);
 
     private static Host HostOf(string name) => Enum.Parse<Host>(name, ignoreCase: true);
 

@@ -4,6 +4,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Containment;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Clones;
 
 namespace Quorate.Executor.Guard.Clones;
@@ -12,7 +13,7 @@ namespace Quorate.Executor.Guard.Clones;
 /// Runs the agents of clones. An instance and the promoted role are two services with one agent, so their actions take turns and
 /// share the instance's process group. The role's start promotes, its stop demotes, and it runs while the instance is promoted.
 /// </summary>
-internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string attributeFile) : IResourceAgents
+internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string attributeFile, BootClock clock) : IResourceAgents
 {
     private const string Monitor = "monitor";
     private const string Stop = "stop";
@@ -44,16 +45,18 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
         CloneContext clone, AgentInvocation run, TimeSpan limit, RunAction act, CancellationToken cancellation)
     {
         Instance instance = _instances.GetOrAdd((clone.Name, run.Resource), _ => new());
-        Task<bool> turn = instance.Turn.WaitAsync(limit, cancellation);
-        await ((Task)turn).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!turn.IsCompletedSuccessfully || !await turn)
-        {
-            AgentEnd end = turn.IsCanceled ? AgentEnd.Cancelled : AgentEnd.TimedOut;
-            return new() { End = end, Reason = "another action of the instance was running" };
-        }
-
+        Signal done = new();
+        Task turn = instance.Enqueue(done.Task);
         try
         {
+            await turn.WaitAsync(limit, clock, cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            if (!turn.IsCompleted || cancellation.IsCancellationRequested)
+            {
+                AgentEnd end = cancellation.IsCancellationRequested ? AgentEnd.Cancelled : AgentEnd.TimedOut;
+                return new() { End = end, Reason = "another action of the instance was running" };
+            }
+
             return await ((clone, run.Action) switch
             {
                 ({ IsRole: true }, "start") => PromoteAsync(instance, act),
@@ -65,7 +68,7 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
         }
         finally
         {
-            instance.Turn.Release();
+            done.Set();
         }
     }
 
@@ -118,9 +121,21 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
 
     private sealed class Instance
     {
-        public SemaphoreSlim Turn { get; } = new(1);
+        private readonly Lock _gate = new();
+        private Task _idle = Task.CompletedTask;
 
-        /// <summary>True from a promotion that did not succeed until the instance has stopped. Guarded by <see cref="Turn"/>.</summary>
+        /// <summary>True from a promotion that did not succeed until the instance has stopped. Used only during a turn.</summary>
         public bool MayBePromoting { get; set; }
+
+        /// <summary>Returns a task that completes when all earlier actions have ended. Later ones wait for this action too.</summary>
+        public Task Enqueue(Task action)
+        {
+            lock (_gate)
+            {
+                Task earlier = _idle;
+                _idle = Task.WhenAll(earlier, action);
+                return earlier;
+            }
+        }
     }
 }

@@ -2,19 +2,21 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Service.Leases;
-using Quorate.Hosting.Files;
+using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Clones;
 
 /// <summary>Keeps the node's attribute file in step with the schedulers: inventories carry writes, snapshots confirm them.</summary>
+/// <param name="disk">Holds the file.</param>
 /// <param name="file">The file that the agents' tools use.</param>
 /// <param name="empty">The attributes at the beginning of this incarnation.</param>
 /// <param name="send">Sends an inventory now.</param>
 /// <param name="clock">The node's clock.</param>
 /// <param name="logger">Gets the failures of the disk.</param>
-internal sealed class AttributeExchange(string file, LocalAttributes empty, Action send, BootClock clock, ILogger logger)
+internal sealed class AttributeExchange(
+    IExecutorDisk disk, string file, LocalAttributes empty, Action send, BootClock clock, ILogger logger)
 {
     /// <summary>A wait ends if no scheduler responds for this long.</summary>
     private const long SilenceMaxMilliseconds = 5_000;
@@ -29,6 +31,7 @@ internal sealed class AttributeExchange(string file, LocalAttributes empty, Acti
     private readonly OutageLog _outage = new(logger, "Writing the attribute file", clock);
     private AttributeSnapshot? _received;
     private long _heardAt;
+    private long _keys;
     private int _waiting;
     private bool _isFileBehind;
 
@@ -36,6 +39,9 @@ internal sealed class AttributeExchange(string file, LocalAttributes empty, Acti
 
     /// <summary>Completes when <see cref="View"/> may have changed.</summary>
     public Task Changed => _changed.Next;
+
+    /// <summary>A text that no other call returns, on any node. The time tells the executors of one incarnation apart.</summary>
+    public string NewKey() => $"{_empty.Incarnation}.{clock.Now}.{Interlocked.Increment(ref _keys)}";
 
     /// <summary>For an inventory. Does not touch the disk.</summary>
     public AttributeReport Report() => View.Report(asks: Volatile.Read(ref _waiting) > 0);
@@ -74,7 +80,7 @@ internal sealed class AttributeExchange(string file, LocalAttributes empty, Acti
             LocalAttributes next = View;
             try
             {
-                SharedFile.Update(file, text =>
+                disk.UpdateShared(file, text =>
                 {
                     LocalAttributes stored = LocalAttributes.Parse(text) ?? _empty;
                     next = Apply(_isFileBehind ? View : stored.Incarnation == _empty.Incarnation ? stored : _empty);

@@ -72,7 +72,7 @@ internal sealed class CloneActions
         }
 
         // A new value forces a round trip, so the agent sees the current instances and attributes.
-        Exchange.Update(attributes => attributes.WriteOwn("#promoting", Guid.NewGuid().ToString("N")));
+        Exchange.Update(attributes => attributes.WriteOwn("#promoting", Exchange.NewKey()));
         return await Exchange.FlushAsync(step.Cancellation)
             ? await ChangeAsync(step, Notice.Before(Exchange.View, step.Id, "promote"), InstanceStates.Promoted)
             : CloneRuns.Failure(Unreachable);

@@ -25,7 +25,7 @@ internal sealed class CloneNotices(
     /// <summary>Notifies all instances on online nodes. False if one did not confirm in time, or the schedulers do not respond.</summary>
     public async Task<bool> PostAsync(Notice notice, CancellationToken cancellation)
     {
-        string key = Guid.NewGuid().ToString("N");
+        string key = exchange.NewKey();
         exchange.Update(attributes => attributes.WriteOwn(Notice.Posted + key, notice.Format()));
         try
         {

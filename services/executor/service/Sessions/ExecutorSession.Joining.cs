@@ -37,7 +37,7 @@ internal sealed partial class ExecutorSession
     {
         LocalAttributes empty = LocalAttributes.Empty(_greeting.Node, _greeting.Incarnation);
         return _greeting.AttributeFile is not { } file ? null
-            : new(new(file, empty, () => _heartbeats.TellAgain(), _parts.Clock, _logger), _actors, _parts.Guard, _logger);
+            : new(new(_parts.Disk, file, empty, () => _heartbeats.TellAgain(), _parts.Clock, _logger), _actors, _parts.Guard, _logger);
     }
 
     private async Task BeginAsync(CancellationToken cancellation)

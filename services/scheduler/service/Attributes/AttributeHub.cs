@@ -4,7 +4,6 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
-using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Attributes;
 using Quorate.Scheduler.Service.Configuration;
@@ -16,7 +15,7 @@ namespace Quorate.Scheduler.Service.Attributes;
 /// <summary>Stores changes of attributes, and sends the result to the nodes.</summary>
 /// <remarks>Nothing here is retried: each inventory repeats the node's writes and names the snapshot that the node has.</remarks>
 internal sealed class AttributeHub(
-    UnitOfWorkFactory units, ConfigurationHolder configuration, IBusSender bus, EvaluationSignals signals, TimeProvider time,
+    ISchedulerStore store, ConfigurationHolder configuration, IBusSender bus, EvaluationSignals signals, TimeProvider time,
     ILogger<AttributeHub> logger)
 {
     private readonly OutageLog _outage = new(logger, "Storing attributes", time);
@@ -49,29 +48,27 @@ internal sealed class AttributeHub(
     /// <summary>Applies a pure change in one transaction. A change that returns its argument takes no lock.</summary>
     public async Task<Outcome> ChangeAsync(Func<AttributeTable, MembershipView, AttributeTable> change, CancellationToken ct)
     {
-        Outcome outcome = await units.Create().RunAsync((work, token) => StoreAsync(work, change, token), ct);
+        Outcome outcome = await store.RunAsync(work => StoreAsync(work, change), ct);
         await Task.WhenAll(outcome.Membership.Nodes
             .Where(node => outcome.IsChanged && outcome.Table.ValueOf(node.Name, AttributeNames.Sequence, outcome.Membership) is not null)
             .Select(node => SendAsync(outcome, node.Name, ct)));
         return outcome;
     }
 
-    private async Task<Outcome> StoreAsync(
-        UnitOfWork work, Func<AttributeTable, MembershipView, AttributeTable> change, CancellationToken ct)
+    private async Task<Outcome> StoreAsync(ISchedulerTransaction work, Func<AttributeTable, MembershipView, AttributeTable> change)
     {
-        Task<MembershipChanged?> ReadMembershipAsync() => MembershipStore.NewestAsync(work, ct);
-        AttributeTable before = await AttributeStore.ReadAsync(work, ct);
-        MembershipView membership = await ReadMembershipAsync() is { } newest ? MembershipView.From(newest) : MembershipView.Empty;
+        AttributeTable before = await work.ReadAttributesAsync(locks: false);
+        MembershipView membership = await work.ReadMembershipAsync();
         if (ReferenceEquals(change(before, membership), before))
         {
             return new(before, membership, IsChanged: false);
         }
 
         // Read again under the lock, so that a later version never comes with an older membership.
-        before = await AttributeStore.ReadAsync(work, ct, locks: true);
-        membership = await ReadMembershipAsync() is { } locked ? MembershipView.From(locked) : membership;
+        before = await work.ReadAttributesAsync(locks: true);
+        membership = await work.ReadMembershipAsync();
         AttributeTable after = change(before, membership);
-        await AttributeStore.WriteAsync(work, after, ct);
+        await work.WriteAttributesAsync(after);
         if (!after.PlacesLike(before))
         {
             work.OnCommitted(signals.NeedSweep);

@@ -49,6 +49,12 @@ internal interface ISchedulerTransaction
     /// <summary>Null if the configuration has no use for them.</summary>
     Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration);
 
+    /// <summary>With <paramref name="locks"/>, no other transaction changes them until the commit.</summary>
+    Task<AttributeTable> ReadAttributesAsync(bool locks);
+
+    /// <inheritdoc cref="Attributes.AttributeStore.WriteAsync"/>
+    Task WriteAttributesAsync(AttributeTable table);
+
     Task<IReadOnlyList<StoredService>> ReadAllAsync();
 
     /// <summary>The named services, and all held or parked ones.</summary>

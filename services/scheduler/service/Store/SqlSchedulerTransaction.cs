@@ -78,6 +78,10 @@ internal sealed class SqlSchedulerTransaction(
     public Task<AttributeTable?> ReadAttributesAsync(ClusterConfiguration configuration) =>
         AttributeStore.ReadAsync(work, configuration, ct);
 
+    public Task<AttributeTable> ReadAttributesAsync(bool locks) => AttributeStore.ReadAsync(work, ct, locks);
+
+    public Task WriteAttributesAsync(AttributeTable table) => AttributeStore.WriteAsync(work, table, ct);
+
     public Task<IReadOnlyList<StoredService>> ReadAllAsync() => services.ReadAllAsync(work, _unreadable.Add, ct);
 
     public Task<IReadOnlyList<StoredService>> ReadScopeAsync(IEnumerable<ServiceName> names) =>

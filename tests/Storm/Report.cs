@@ -46,6 +46,8 @@ internal sealed record Report(
         Row(to, "commands lost", reports, report => Text(report.Verdict.LostCommands.Length));
         Row(to, "starts witnessed", reports, report => Text(report.Evidence.Lines.Count(line => line.Event == "start")));
         Row(to, "stops witnessed", reports, report => Text(report.Evidence.Lines.Count(line => line.Event == "stop")));
+        Row(to, "promotions witnessed", reports, report => Text(report.Evidence.Lines.Count(line =>
+            line.Event == "start" && line.Name == StormCluster.WitnessOf(StormCluster.Primary))));
         Row(to, "nodes proven off by a fence device", reports, report => Text(report.Evidence.Fencings.Count(attempt => attempt.Outcome == "isOff")));
         Row(to, "longest outage of a service", reports, report => report.Outage());
         Row(to, "longest healing", reports, report => Seconds(report.LongestHealing));

@@ -1,17 +1,25 @@
 using System.Security;
+using Quorate.Contracts;
 
 namespace Quorate.Tests.Storm;
 
-/// <summary>The cluster that a storm goes through: three nodes, and services with different domains and policies.</summary>
+/// <summary>The cluster that a storm goes through: three nodes, services with different domains and policies, and a clone.</summary>
 /// <param name="HasFenceDevices">Whether a management board and a power supply can cut each node's power.</param>
 internal sealed record StormCluster(bool HasFenceDevices)
 {
+    /// <summary>The promoted role of the clone.</summary>
+    public const string Primary = "primary:db";
+
+    /// <summary>The hard follower of <see cref="Primary"/>.</summary>
+    public const string Follower = "address";
+
     private const int AgentSeconds = 5;
     private const int StatusSeconds = 2;
 
     public IReadOnlyList<string> Nodes { get; } = ["n1", "n2", "n3"];
 
-    public IReadOnlyList<string> Services { get; } = ["web", "mail", "files", "batch", "ledger"];
+    /// <summary>The services that have a witness, by the names that commands use.</summary>
+    public IReadOnlyList<string> Services { get; } = ["web", "mail", "files", "batch", "ledger", Follower, Primary];
 
     /// <summary>True for the layout of <c>./lab up --ha</c>.</summary>
     public bool IsReplicated { get; init; }
@@ -24,6 +32,12 @@ internal sealed record StormCluster(bool HasFenceDevices)
 
     public IReadOnlyList<string> Databases => IsReplicated ? Numbered("postgres") : ["postgres"];
 
+    /// <summary>The name that commands use.</summary>
+    public static string NameOf(ServiceName service) => service.Type == "service" ? service.Name : service.Value;
+
+    /// <summary>The name in the witness files, which permit no colon.</summary>
+    public static string WitnessOf(string service) => service.Replace(':', '-');
+
     /// <summary>Its cluster.conf.</summary>
     /// <param name="lab">The lab's directory, where its fence devices look.</param>
     /// <param name="witness">Where agents leave their tracks.</param>
@@ -32,8 +46,8 @@ internal sealed record StormCluster(bool HasFenceDevices)
     {
         string nodes = string.Join('\n', Nodes.Select((node, index) =>
             $"""    <clusternode name="{node}" nodeid="{index + 1}" votes="1">{(HasFenceDevices ? Methods : "")}</clusternode>"""));
-        string resources(string name) => $"""
-                  <ocf agent="storm:Witness" name="{name}" directory="{Text(witness)}" faults="{Text(faults)}" beat="0.1">
+        string resources(string name, string agent = "Witness") => $"""
+                  <ocf agent="storm:{agent}" name="{name}" directory="{Text(witness)}" faults="{Text(faults)}" beat="0.1">
                     <action name="start" timeout="{AgentSeconds}"/>
                     <action name="stop" timeout="{AgentSeconds}"/>
                     <action name="status" depth="*" timeout="{AgentSeconds}" interval="{StatusSeconds}"/>
@@ -58,6 +72,8 @@ internal sealed record StormCluster(bool HasFenceDevices)
                 <service name="files" domain="last-two" recovery="relocate">{resources("files")}</service>
                 <service name="batch" recovery="disable">{resources("batch")}</service>
                 <service name="ledger" recovery="relocate" on_stop_failure="fence">{resources("ledger")}</service>
+                <clone name="db" promotable="1">{resources("db", "Replica")}</clone>
+                <service name="{Follower}" depend="{Primary}">{resources(Follower)}</service>
               </rm>
             </cluster>
 

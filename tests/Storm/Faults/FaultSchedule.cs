@@ -109,7 +109,8 @@ internal static class FaultSchedule
         FaultKind.BusInboundLoss or FaultKind.BusOutboundLoss => [.. cluster.QuorumReplicas, .. cluster.Schedulers],
         FaultKind.BrokerKill => cluster.Brokers,
         FaultKind.DatabaseKill or FaultKind.DatabasePause => ["postgres"],
-        FaultKind.AgentFails or FaultKind.AgentHangs => [$"{chance.OneOf(cluster.Services)}.{chance.OneOf(Actions)}"],
+        FaultKind.AgentFails or FaultKind.AgentHangs =>
+            [$"{StormCluster.WitnessOf(chance.OneOf(cluster.Services))}.{chance.OneOf(Actions)}"],
         FaultKind.FenceDeviceFails => ["board"],
         _ => cluster.Nodes,
     };

@@ -34,6 +34,7 @@ public sealed class When_a_round_is_drawn
         Assert.Equal(["disable", "enable", "relocate", "restart", "stop"], orders.Select(order => order.Verb).Distinct().Order(StringComparer.Ordinal));
         Assert.Contains(orders, order => order.IsOnBus);
         Assert.Contains(orders, order => order.Node is not null);
+        Assert.Contains(orders, order => order is { Service: StormCluster.Primary, Verb: "relocate" });
     }
 
     /// <summary>Source: DESIGN 3, S7: a pause of a whole machine is promised only with a fence device.</summary>

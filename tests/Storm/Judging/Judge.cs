@@ -108,7 +108,18 @@ internal static class Judge
             return $"{service.Name} is {service.State}: {service.Reason}";
         }
 
-        string name = service.Name.Value.Split(':', 2)[^1];
+        if (service.Name.Type == "clone")
+        {
+            return null; // Only the promoted instance has a witness.
+        }
+
+        if (StormCluster.NameOf(service.Name) == StormCluster.Follower
+            && evidence.Cluster?.Services.Any(other => other.Name.Value == StormCluster.Primary && other.Owner == owner) != true)
+        {
+            return $"{service.Name} is started on {owner}, where {StormCluster.Primary} is not";
+        }
+
+        string name = StormCluster.WitnessOf(StormCluster.NameOf(service.Name));
         WitnessLine? last = evidence.Lines.Where(line => line.Name == name && line.Event is "start" or "alive" or "stop").MaxBy(line => line.Time);
         return last is { Event: not "stop" } && last.Node == owner.Value && evidence.Now - last.Time <= FreshNanoseconds
             ? null

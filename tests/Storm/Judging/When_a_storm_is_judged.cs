@@ -157,6 +157,24 @@ public sealed class When_a_storm_is_judged
         Assert.Equal(("web", TimeSpan.FromSeconds(7)), Outages.Longest(seen, new HashSet<string> { "r1" }));
     }
 
+    [Theory]
+    [InlineData("n2", 0)]
+    [InlineData("n1", 1)]
+    public void A_follower_runs_only_beside_the_primary(string node, int violations)
+    {
+        ClusterView cluster = Running("n2");
+        ServiceView primary = cluster.Services[0] with { Name = new(StormCluster.Primary) };
+        ServiceView follower = primary with { Name = ServiceName.Parse(StormCluster.Follower), Owner = new(node) };
+
+        Verdict verdict = Judge.Decide(Healthy() with
+        {
+            Lines = [new(99 * Second, "n2", "start", "primary-db"), new(99 * Second, node, "start", StormCluster.Follower)],
+            Cluster = cluster with { Services = [primary, follower] },
+        });
+
+        Assert.Equal(violations, verdict.Violations.Count());
+    }
+
     private static Evidence Healthy() => Seen("6 n2 start", "99 n2 alive");
 
     /// <summary>Lines as <c>SECOND NODE EVENT</c>, seen at second 100, which is noon.</summary>

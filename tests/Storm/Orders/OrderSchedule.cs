@@ -10,6 +10,7 @@ internal static class OrderSchedule
     private const int GapMillisecondsMax = 1_600;
     private const int BusPerThousand = 250;
     private const int NodePerThousand = 500;
+    private const int SwitchoverPerThousand = 100;
     private const int Doors = 2;
 
     /// <summary>Mostly such as keep services running: what is off cannot have two owners.</summary>
@@ -26,10 +27,12 @@ internal static class OrderSchedule
         ImmutableArray<Order>.Builder orders = ImmutableArray.CreateBuilder<Order>();
         for (TimeSpan at = Gap(chance); at < length; at += Gap(chance))
         {
-            string verb = chance.OneOf(Verbs);
+            (string service, string verb) = chance.PerThousand(SwitchoverPerThousand)
+                ? (StormCluster.Primary, "relocate")
+                : (chance.OneOf(cluster.Services), chance.OneOf(Verbs));
             string? node = verb is "enable" or "relocate" && chance.PerThousand(NodePerThousand) ? chance.OneOf(cluster.Nodes) : null;
             bool isOnBus = chance.PerThousand(BusPerThousand);
-            orders.Add(new Order(at, $"{round}-{orders.Count + 1}", chance.OneOf(cluster.Services), verb, node, isOnBus, chance.Below(Doors)));
+            orders.Add(new Order(at, $"{round}-{orders.Count + 1}", service, verb, node, isOnBus, chance.Below(Doors)));
         }
 
         return orders.ToImmutable();

@@ -70,7 +70,7 @@ internal sealed class Healing(Lab lab, StormCluster cluster, FaultInjector injec
 
     private async Task PutRightAsync(ServiceView service, string prefix, CancellationToken isOver)
     {
-        string name = service.Name.Value.Split(':', 2)[^1];
+        string name = StormCluster.NameOf(service.Name);
         if (_pending.TryGetValue(name, out Task? pending) && !pending.IsCompleted)
         {
             return;
@@ -79,6 +79,8 @@ internal sealed class Healing(Lab lab, StormCluster cluster, FaultInjector injec
         string? verb = service.State switch
         {
             ServiceState.Failed => "disable",
+            // The primary may have left the node of the hold, so only another stop frees its follower.
+            ServiceState.Disabled when name == StormCluster.Follower && service.Flags.Contains("held") => "disable",
             ServiceState.Disabled => "enable",
             ServiceState.Stopped when await IsStoppedOnOrderAsync(name) => "enable",
             _ => null,

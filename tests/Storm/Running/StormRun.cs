@@ -165,7 +165,7 @@ internal sealed class StormRun : IAsyncDisposable
             ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<TransitionView>>(StringComparer.Ordinal);
         foreach (string service in _cluster.Services)
         {
-            histories[service] = [.. await _lab.HistoryAsync(service) ?? []];
+            histories[StormCluster.WitnessOf(service)] = [.. await _lab.HistoryAsync(service) ?? []];
         }
 
         IReadOnlyList<FenceAttempted> fencings = await _lab.FencingAsync();

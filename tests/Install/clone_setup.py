@@ -39,25 +39,32 @@ repl-diskless-sync-delay 0
 
 def set_up(bed: Testbed) -> None:
     """Does nothing on machines that have the clones."""
-    first, *others = bed.servers
+    first = bed.servers[0]
     if "<clone " in first.run("quorate config show"):
         return
     fencing.set_fence_devices(first, True)
-    bed.on_each(lambda machine: machine.run("cat >/etc/redis-clone.conf", stdin=REDIS_SETTINGS))
-    first.run(f"rm -rf {DATA}; install -d -m 700 -o postgres {DATA}; cd /; runuser -u postgres -- {BIN}/initdb --no-sync {DATA}")
-    _configure(first)
-    first.run(f"""cd /; runuser -u postgres -- sh -ec '{BIN}/pg_ctl -D {DATA} -l /tmp/ledger.log start
-        PGOPTIONS="-c synchronous_commit=local" psql -h /tmp -p {Postgres.port} -c "CREATE TABLE rows (number bigint)"'""")
-    for machine in others:
-        copy_database(machine, ADDRESSES[first.name])
-    first.run(f"cd /; runuser -u postgres -- {BIN}/pg_ctl -D {DATA} stop")
-
+    create_databases(*bed.servers)
     cluster = ElementTree.fromstring(first.run("quorate config show"))
     for old in cluster.findall("rm"):
         cluster.remove(old)
     cluster.append(ElementTree.fromstring(RM))
     cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
     first.run("cat >/root/clones.conf; quorate config apply /root/clones.conf", stdin=ElementTree.tostring(cluster, "unicode"))
+
+
+def create_databases(first: Machine, *others: Machine) -> None:
+    """Leaves them stopped. Replication is synchronous only if a standby remains after a failover."""
+    for machine in (first, *others):
+        machine.run("cat >/etc/redis-clone.conf", stdin=REDIS_SETTINGS)
+    first.run(f"rm -rf {DATA}; install -d -m 700 -o postgres {DATA}; cd /; runuser -u postgres -- {BIN}/initdb --no-sync {DATA}")
+    _configure(first)
+    if len(others) > 1:
+        first.run(f"cat >>{DATA}/postgresql.conf", stdin="synchronous_standby_names = 'ANY 1 (*)'\n")
+    first.run(f"""cd /; runuser -u postgres -- sh -ec '{BIN}/pg_ctl -D {DATA} -l /tmp/ledger.log start
+        PGOPTIONS="-c synchronous_commit=local" psql -h /tmp -p {Postgres.port} -c "CREATE TABLE rows (number bigint)"'""")
+    for machine in others:
+        copy_database(machine, ADDRESSES[first.name])
+    first.run(f"cd /; runuser -u postgres -- {BIN}/pg_ctl -D {DATA} stop")
 
 
 def copy_database(machine: Machine, source: str) -> None:
@@ -76,7 +83,6 @@ wal_keep_size = 128MB
 wal_retrieve_retry_interval = 500ms
 wal_receiver_timeout = 5s
 wal_sender_timeout = 5s
-synchronous_standby_names = 'ANY 1 (*)'
 primary_conninfo = 'host={Postgres.address} port={Postgres.port} user=postgres connect_timeout=2 application_name={machine.name}'
 """)
     machine.run(f"cat >{directory}/pg_hba.conf", stdin=f"""local all all trust

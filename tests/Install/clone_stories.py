@@ -8,8 +8,10 @@ from functools import partial
 
 import clone_setup
 import network
+import pacemaker
 from databases import Database, Load, Postgres, Redis
 from layout import ADDRESSES, NAMES
+from machine import Machine
 from shell import Failure, say
 from testbed import Testbed
 
@@ -30,6 +32,20 @@ class Cluster:
         services = json.loads(result.stdout)["services"] if result.stdout.startswith("{") else []
         return {service["name"]: service.get("owner") if service["state"] == "started" else None for service in services}
 
+    def report(self) -> str:
+        return self.machines[self.asked].attempt("quorate status").stdout
+
+    def switch_over(self, clone: str, node: str) -> None:
+        self.quorate(f"relocate clone:{clone} --node {node}")
+
+    def scored(self, resource: str) -> set[str]:
+        """The nodes with a positive promotion score."""
+        rows = json.loads(self.quorate("attributes --json"))
+        return {row["node"] for row in rows if row["name"] == f"master-{resource}" and int(row["value"]) > 0}
+
+    def admit(self, node: str) -> None:
+        """Lets a fenced node rejoin, which Quorate does by itself."""
+
     def owner(self, service: str) -> str:
         self.wait(f"{service} runs", lambda: bool(self.owners().get(service)))
         return str(self.owners()[service])
@@ -38,11 +54,47 @@ class Cluster:
         deadline = time.monotonic() + WAIT_SECONDS_MAX
         while not _holds(is_met):
             if time.monotonic() > deadline:
-                raise Failure(f"not within {WAIT_SECONDS_MAX} s: {goal}\n{self.machines[self.asked].attempt('quorate status').stdout}")
+                raise Failure(f"not within {WAIT_SECONDS_MAX} s: {goal}\n{self.report()}")
             time.sleep(0.5)
+
+    def wait_for_doctor(self) -> None:
+        try:
+            self.wait("doctor finds nothing", lambda: self.machines[self.asked].attempt("quorate doctor").returncode == 0)
+        except Failure as failure:
+            raise Failure(f"{failure}{self.machines[self.asked].attempt('quorate doctor').stdout}") from None
 
     def wait_until_complete(self) -> None:
         self.wait("every service runs", lambda: bool(owners := self.owners()) and all(owners.values()))
+
+
+class PacemakerCluster(Cluster):
+    """The same machines under Pacemaker, which does not start at boot."""
+
+    def form(self, *parts: tuple[str, str]) -> None:
+        members = list(self.machines.values())
+        for machine in members:
+            pacemaker.prepare(machine, members)
+            self.admit(machine.name)
+        self.wait("Pacemaker's nodes are online", lambda: pacemaker.online(members[0]) == set(self.machines))
+        pacemaker.configure(members[0], members, *parts)
+
+    def owners(self) -> dict[str, str | None]:
+        return pacemaker.owners(self.machines[self.asked])
+
+    def report(self) -> str:
+        return self.machines[self.asked].attempt("crm_mon --one-shot --inactive --show-node-attributes").stdout
+
+    def switch_over(self, clone: str, node: str) -> None:
+        resource = f"crm_resource --resource {clone}"
+        self.machines[self.asked].run(f"{resource} --move --promoted --node {node}; crm_resource --wait; {resource} --clear")
+
+    def scored(self, resource: str) -> set[str]:
+        nodes = pacemaker.status(self.machines[self.asked]).iterfind("node_attributes/node")
+        return {node.attrib["name"] for node in nodes
+                for score in node.iterfind(f"attribute[@name='master-{resource}']") if int(score.attrib["value"]) > 0}
+
+    def admit(self, node: str) -> None:
+        self.machines[node].run("systemctl start pacemaker")
 
 
 def _holds(condition: Callable[[], bool]) -> bool:
@@ -52,11 +104,12 @@ def _holds(condition: Callable[[], bool]) -> bool:
         return False
 
 
-def address_follows_nginx(cluster: Cluster) -> None:
-    def responds() -> bool:
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{clone_setup.SITE_ADDRESS}/", timeout=1) as page:
-            return bool(page.status == 200)
+def responds() -> bool:
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{clone_setup.SITE_ADDRESS}/", timeout=1) as page:
+        return bool(page.status == 200)
 
+
+def address_follows_nginx(cluster: Cluster) -> None:
     old = cluster.machines[cluster.owner("service:site")]
     cluster.wait("the site responds", responds)
     old.run("systemctl mask --runtime nginx; systemctl kill --signal KILL nginx")
@@ -81,7 +134,7 @@ def service_follows_ping(cluster: Cluster) -> None:
 
 
 def switchover(cluster: Cluster, database: Database, old: str) -> None:
-    cluster.quorate(f"relocate clone:{database.clone} --node {next(name for name in NAMES if name != old)}")
+    cluster.switch_over(database.clone, next(name for name in NAMES if name != old))
 
 
 def kill(cluster: Cluster, database: Database, old: str) -> None:
@@ -105,6 +158,7 @@ def partition(cluster: Cluster, database: Database, old: str) -> None:
     cluster.wait("PostgreSQL has a primary", lambda: cluster.owners().get("service:ledger-ip") in peers)
     say(f"  copying the ledger to {old}, whose {'primary' if has_ledger else 'standby'} crashed")
     clone_setup.copy_database(cluster.machines[old], Postgres.address)
+    cluster.admit(old)
 
 
 def under_load(fault: Callable[[Cluster, Database, str], None], database: Database, cluster: Cluster) -> None:
@@ -112,7 +166,7 @@ def under_load(fault: Callable[[Cluster, Database, str], None], database: Databa
     try:
         _await_writes(cluster, load)
         _await_replicas(cluster, database, load)
-        cluster.wait("each instance has a score", lambda: _scored(cluster, database) == set(NAMES))
+        cluster.wait("each instance has a score", lambda: cluster.scored("pg" if isinstance(database, Postgres) else "redis") == set(NAMES))
         fault(cluster, database, old)
         _await_writes(cluster, load)
         cluster.wait_until_complete()
@@ -126,11 +180,6 @@ def under_load(fault: Callable[[Cluster, Database, str], None], database: Databa
         raise Failure(f"writable in this order: {primaries}")
     if lost and (isinstance(database, Postgres) or fault is not partition):  # Redis replicates asynchronously
         raise Failure(f"{len(lost)} acknowledged writes are lost")
-
-
-def _scored(cluster: Cluster, database: Database) -> set[str]:
-    name = "master-pg" if isinstance(database, Postgres) else "master-redis"
-    return {row["node"] for row in json.loads(cluster.quorate("attributes --json")) if row["name"] == name and int(row["value"]) > 0}
 
 
 def _await_writes(cluster: Cluster, load: Load) -> None:
@@ -156,10 +205,23 @@ STORIES: dict[str, Callable[[Cluster], None]] = {
 def play(bed: Testbed, names: list[str]) -> None:
     clone_setup.set_up(bed)
     cluster = Cluster(bed)
+    _play(cluster, names)
+    cluster.wait_for_doctor()
+    say(f"{len(names)} stories passed")
+
+
+def play_with_pacemaker(bed: Testbed, names: list[str]) -> None:
+    """The stories of the databases, to compare the pauses."""
+    cluster = PacemakerCluster(bed)
+    bed.on_each(Machine.await_boot)
+    if not cluster.owners():
+        clone_setup.create_databases(*bed.servers)
+        cluster.form(pacemaker.LEDGER, pacemaker.CACHE)
+    _play(cluster, [name for name in names if name.startswith(("postgres", "redis"))])
+
+
+def _play(cluster: Cluster, names: list[str]) -> None:
     for name in names:
         cluster.wait_until_complete()
         say(f"story {name}")
         STORIES[name](cluster)
-    if "does not support" in (findings := bed.machines[cluster.asked].attempt("quorate doctor").stdout):
-        raise Failure(findings)
-    say(f"{len(names)} stories passed")

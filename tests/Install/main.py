@@ -7,6 +7,7 @@ import random
 import signal
 import sys
 import time
+from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
@@ -15,6 +16,7 @@ import clone_stories
 import images
 import installation
 import layout_changes
+import migration
 import testbed
 from api import Unavailable
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
@@ -65,6 +67,9 @@ def parse_arguments() -> argparse.Namespace:
     cloning.add_argument("stories", nargs="*", metavar="STORY", help=f"{', '.join(clone_stories.STORIES)} (default: all)")
     cloning.add_argument("--keep", action="store_true", help="leave the machines running")
     cloning.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
+    cloning.add_argument("--pacemaker", action="store_true", help="play the stories of the databases under Pacemaker instead")
+    migrating = actions.add_parser("migration", parents=[common], help="move a running Pacemaker cluster to Quorate and back")
+    migrating.add_argument("--keep", action="store_true", help="leave the machines running")
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
     playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     actions.add_parser("up", parents=[judged, shaped], help="install the cluster and keep it")
@@ -188,22 +193,36 @@ def run_playbooks(options: argparse.Namespace) -> None:
 def run_clones(options: argparse.Namespace) -> None:
     if unknown := set(options.stories) - set(clone_stories.STORIES):
         raise Failure(f"no such story: {', '.join(sorted(unknown))}")
-    package = None if options.reuse else images.package(options.packages)
-    if package:
-        testbed.create(images.clone_image())
+    package = None if options.reuse or options.pacemaker else images.package(options.packages)
+    with clone_machines(None if options.reuse else THREE, options.keep or options.reuse) as bed:
+        if package:
+            installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
+        play = clone_stories.play_with_pacemaker if options.pacemaker else clone_stories.play
+        play(bed, options.stories or list(clone_stories.STORIES))
+
+
+def run_migration(options: argparse.Namespace) -> None:
+    package = images.package(options.packages)
+    with clone_machines(PAIR, options.keep) as bed:
+        migration.play(bed, package)
+
+
+@contextlib.contextmanager
+def clone_machines(layout: Layout | None, is_kept: bool) -> Iterator[Testbed]:
+    """Machines with the software of the clone stories; without a layout, the kept ones."""
+    if layout:
+        testbed.create(images.clone_image(), layout)
     else:
         testbed.end_keeper()
     bed = Testbed()
     try:
-        if package:
-            installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
-        clone_stories.play(bed, options.stories or list(clone_stories.STORIES))
+        yield bed
     except Failure:
         bed.save_journals()
         raise
     finally:
         bed.close()
-        if options.keep or options.reuse:
+        if is_kept:
             testbed.start_keeper()
         else:
             testbed.remove()
@@ -239,6 +258,8 @@ def main() -> int:
             run_update(options)
         elif options.action == "clones":
             run_clones(options)
+        elif options.action == "migration":
+            run_migration(options)
         elif options.action == "ansible":
             run_playbooks(options)
         elif not run_test(options):

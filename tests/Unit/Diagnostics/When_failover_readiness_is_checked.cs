@@ -84,6 +84,33 @@ public sealed class When_failover_readiness_is_checked
     }
 
     [Theory]
+    [InlineData("n2", "ok")]
+    [InlineData(null, "critical")]
+    public void Losing_an_instance_is_critical_only_if_it_is_the_last(string? survivor, string severity)
+    {
+        ClusterConfiguration configuration = ClusterConfigurationReader.Read(
+            "<cluster name='a' config_version='1'><clusternodes><clusternode name='n1' nodeid='1'/><clusternode name='n2' nodeid='2'/>"
+                + "</clusternodes><rm><clone name='c'/></rm></cluster>",
+            ResourceTypeCatalog.BuiltIn).Configuration!;
+        SimulatedServiceView lost =
+            new() { Name = new("clone:c@n1"), State = ServiceState.Started, Owner = Node.Name, Action = "stop", Reason = "", Nodes = [] };
+        NodeName? other = survivor is null ? null : new(survivor);
+        SimulationView loss = Harmless with { Services = [lost, lost with { Name = new("clone:c@n2"), Owner = other, Node = other }] };
+
+        DoctorView view = Doctor.Examine(configuration, Status, [Healthy with { Loss = loss }], []);
+
+        Assert.Equal(severity, Assert.Single(view.Findings, finding => finding.Check == "node-loss").Severity);
+    }
+
+    [Fact]
+    public void An_instance_that_is_not_meant_to_run_is_no_finding()
+    {
+        ServiceView dormant = Web with { State = ServiceState.Stopped, Owner = null, CloneName = "c", Health = ServiceHealth.Off };
+
+        Assert.Empty(Doctor.Examine(Configuration, Status with { Services = [dormant] }, [], []).Findings);
+    }
+
+    [Theory]
     [InlineData("quorum-n1", "scheduler-n2", "critical")]
     [InlineData("quorum-n2", "scheduler-n1", "critical")]
     [InlineData("quorum-n1 quorum-n2", "scheduler-n1 scheduler-n2", "ok")]

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
@@ -46,7 +47,7 @@ public static class Doctor
             : [OfSelfFencing(node)];
         IEnumerable<Finding> loss = ControlPlaneLoss.Of(name, cluster) is var (effect, remedy)
             ? [new Finding(Critical, $"If {name} fails, {effect}.", remedy)]
-            : OfLoss(node, nodes, fencing.Any(found => found.Severity == Critical));
+            : OfLoss(configuration, node, nodes, fencing.Any(found => found.Severity == Critical));
         return
         [
             .. Label("installation", OfInstallation(cluster, node), name),
@@ -112,6 +113,7 @@ public static class Doctor
                 when cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>
                 new(Critical, $"{service.Name} may be down: {service.HealthReason}.", remedy, service.Name),
             { Flags.Count: > 0 } => new(Warning, $"{service.Name} is {string.Join(" and ", service.Flags)}.", remedy, service.Name),
+            { CloneName: not null, Health: ServiceHealth.Off } => null,
             { State: ServiceState.Stopped or ServiceState.Recoverable or ServiceState.Recovering } =>
                 new(Warning, $"{service.Name} is enabled but not running.", remedy, service.Name),
             _ => null,
@@ -178,7 +180,8 @@ public static class Doctor
         }
     }
 
-    private static IEnumerable<Finding> OfLoss(NodeEvidence node, IReadOnlyList<NodeEvidence> nodes, bool lacksFencing)
+    private static IEnumerable<Finding> OfLoss(
+        ClusterConfiguration configuration, NodeEvidence node, IReadOnlyList<NodeEvidence> nodes, bool lacksFencing)
     {
         string prefix = $"If {node.Node.Name} fails,";
         string simulate = $"Run: quorate simulate --down {ShellWord.Of(node.Node.Name)}";
@@ -200,7 +203,7 @@ public static class Doctor
         SimulatedServiceView[] affected =
         [
             .. loss.Services.Where(service => service is { Owner: { } owner } and not { State: ServiceState.Stopping, Node: null }
-                && (owner == node.Node.Name || service.Node != owner)),
+                && (owner == node.Node.Name || service.Node != owner) && !IsSpareInstance(configuration, service, loss, node.Node.Name)),
         ];
         Finding[] stranded =
         [
@@ -221,6 +224,12 @@ public static class Doctor
             : lacksFencing ? [new(Critical, $"{prefix} its services wait for fencing.", "Repair the node's fencing.")]
             : [new Finding(Ok, $"{prefix} {Names([.. affected.Select(service => service.Name)])} would move to {targets}.")];
     }
+
+    /// <summary>True for a clone's instance on the lost node, if another instance would go on running.</summary>
+    private static bool IsSpareInstance(
+        ClusterConfiguration configuration, SimulatedServiceView service, SimulationView loss, NodeName lost) =>
+        configuration.FindService(service.Name)?.InClone is { } clone && clone.Node == lost
+        && loss.Services.Any(other => other.Node is { } node && node != lost && other.Name == CloneMember.InstanceOf(clone.Name, node));
 
     private static string Names(HashSet<ServiceName> services) =>
         string.Join(", ", services.Order().Take(NamesMax)) + (services.Count > NamesMax ? $" and {services.Count - NamesMax} more" : "");

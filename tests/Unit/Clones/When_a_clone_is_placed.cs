@@ -81,6 +81,19 @@ public sealed class When_a_clone_is_placed
     }
 
     [Fact]
+    public void A_follower_that_is_adopted_on_a_late_node_waits_there_for_its_instance()
+    {
+        ClonedCluster cluster = new(Proxy() + Address, old: "a");
+        cluster.Cluster.At("clone:proxy@a", ServiceState.Stopped).Running("ip", "a").Now += TimeSpan.FromMinutes(10);
+        cluster.Cluster.Since["a"] = cluster.Cluster.Now;
+        Assert.Equal("a", cluster.Start()["ip"]);
+
+        cluster.Cluster.Now += TimeSpan.FromMinutes(2);
+
+        Assert.Equal("b", cluster.Settle()["ip"]);
+    }
+
+    [Fact]
     public void A_clone_that_runs_nowhere_is_down()
     {
         ClonedCluster cluster = new ClonedCluster(Proxy(" where='site eq east'")).Start();

@@ -48,11 +48,13 @@ internal static class NodeRequirements
         .SelectMany(requirement => requirement.Hosts).Select(board.Situation.Configuration.FindService).OfType<ServiceDefinition>()
         .Concat(board.Situation.Configuration.Services.Where(other => definition.Where is not null && other.InClone?.Node == owner))
         .Where(other => (other.InClone?.Node ?? owner) == owner).Select(other => board.Find(other.Name))
-        .Any(other => other is not null && (board.Renames.RunsUnderOldName(other) || IsArriving(other, board.Situation.Now)));
+        .Any(other => other is not null && (board.Renames.RunsUnderOldName(other) || IsArriving(board, other, owner)));
 
-    private static bool IsArriving(ServiceRecord record, DateTimeOffset now) => record is { LastOwner: null, StartFailures: 0 }
-        && (record.State == ServiceState.Starting
-            || (record.State is ServiceState.Uninitialized or ServiceState.Stopped && now - record.Since < ArrivalTimeMax));
+    /// <summary>The time also counts from the node's join, because a service can be adopted there before its hosts are.</summary>
+    private static bool IsArriving(Board board, ServiceRecord record, NodeName node) => record is { LastOwner: null, StartFailures: 0 }
+        && (record.State == ServiceState.Starting || (record.State is ServiceState.Uninitialized or ServiceState.Stopped
+            && board.Situation.Membership.Nodes.Where(member => member.Name == node).Select(member => member.Since).Append(record.Since)
+                .Any(since => board.Situation.Now - since < ArrivalTimeMax)));
 
     private static bool IsReady(ServiceRecord host) => host is { State: ServiceState.Started, Journey: null, FailedResource: null };
 

@@ -89,7 +89,8 @@ public sealed class NodeRule
         public override string ToString() => Value.Length == 0 ? $"{Operator} {Name}" : $"{Name} {Operator} {Value}";
 
         private int Compare(string actual) =>
-            NumberOf(actual) is { } left && NumberOf(Value) is { } right ? left.CompareTo(right) : string.CompareOrdinal(actual, Value);
+            NumberOf(actual) is { } left && NumberOf(Value) is { } right ? left.CompareTo(right)
+                : string.Compare(actual, Value, StringComparison.OrdinalIgnoreCase);
 
         private static decimal? NumberOf(string text) => decimal.TryParse(
             text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)

@@ -21,6 +21,8 @@ internal sealed class CorosyncFile(string name)
             {
                 case [] or ['#', ..]:
                     break;
+                case var _ when line.Any(letter => letter != '\t' && (char.IsControl(letter) || letter >= '\uFFFE')):
+                    throw new FormatException($"line {index + 1} has a control character");
                 case [.. var name, '{']:
                     open.Peek()._sections.Add(new(name.Trim()));
                     open.Push(open.Peek()._sections[^1]);

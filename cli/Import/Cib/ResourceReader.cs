@@ -75,13 +75,15 @@ internal sealed class ResourceReader(CibDocument cib, ImportReport report)
     private ImmutableArray<Operation> Operations(XElement[] own, XElement agent, bool isPromotable)
     {
         string[] always = isPromotable ? ["start", "stop", "promote", "demote"] : ["start", "stop"];
-        IEnumerable<XElement> given = own.Elements("operations").Select(cib.Resolve).OfType<XElement>().Elements("op");
-        return
+        IEnumerable<XElement>[] sources =
         [
-            .. given.Concat(always.Select(name => new XElement("op", new XAttribute("name", name), new XAttribute("id", own[0].Id()))))
-                .Select(op => Read(op, agent))
-                .DistinctBy(operation => (operation.Name, operation.Role, operation.Parameters["OCF_CHECK_LEVEL"], operation.IsCheck)),
+            .. own.Select(source => source.Elements("operations").Select(cib.Resolve).OfType<XElement>().Elements("op")),
+            always.Select(name => new XElement("op", new XAttribute("name", name), new XAttribute("id", own[0].Id()))),
         ];
+
+        // An operation hides those of the same name and role in the template.
+        return sources.Aggregate(ImmutableArray<Operation>.Empty, (earlier, source) => earlier.AddRange(source.Select(op => Read(op, agent))
+            .Where(next => !earlier.Any(known => (known.Name, known.Role) == (next.Name, next.Role)))));
     }
 
     private Operation Read(XElement op, XElement agent)

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Quorate.Cli.Import.Cib;
+using Quorate.Model.Fencing;
 
 namespace Quorate.Cli.Import.Conversion;
 
@@ -8,8 +9,10 @@ internal sealed class FenceDevice
 {
     /// <summary>Agents that control the one machine at their address, whatever node they are asked to fence.</summary>
     private static readonly string[] OfOneMachine =
-        ["fence_ipmi", "fence_ilo", "fence_idrac", "fence_drac", "fence_imm", "fence_redfish", "fence_amt", "fence_rsa", "fence_rsb",
-            "fence_alom"];
+    [
+        "fence_ipmi", "fence_ilo", "fence_idrac", "fence_drac", "fence_imm", "fence_redfish", "fence_amt", "fence_rsa", "fence_rsb",
+        "fence_alom", "fence_irmc", "fence_rcd_serial",
+    ];
 
     private static readonly Dictionary<string, string> IpmiOptions = new(StringComparer.Ordinal)
     {
@@ -39,7 +42,10 @@ internal sealed class FenceDevice
     public bool NeedsUnfencing => _primitive.Meta["provides"] == "unfencing" || Agent is "fence_scsi" or "fence_mpath";
 
     /// <summary>True if asking it for another node would switch the wrong machine.</summary>
-    public bool HasOneTarget => ControlsOneMachine || FixedPort is not null;
+    public bool HasOneTarget => FixedPort is not null
+        || (ControlsOneMachine && (_ports.Count == 0 || _parameters.Find("ip", "ipaddr") is not null));
+
+    public bool CutsPower => !FenceClassifier.IsFabricAgent(Agent) && Agent != "fence_kdump";
 
     public string? FixedPort => _parameters.Find("plug", "port")?.Value;
 
@@ -64,7 +70,8 @@ internal sealed class FenceDevice
     /// <summary>True if the output defines it. A device with an obstacle can be defined for the operator to add.</summary>
     public bool IsDefined => Obstacle is null || (Agent == "fence_sbd" && AgentOptions.All(option => CibText.IsAttributeName(option.Name)));
 
-    private bool ControlsOneMachine => OfOneMachine.Any(prefix => Agent.StartsWith(prefix, StringComparison.Ordinal));
+    private bool ControlsOneMachine =>
+        Agent != "fence_ilo_moonshot" && OfOneMachine.Any(prefix => Agent.StartsWith(prefix, StringComparison.Ordinal));
 
     private IEnumerable<NamedValue> AgentOptions =>
         _parameters.Pairs.Where(option => !option.Name.StartsWith("pcmk_", StringComparison.Ordinal)
@@ -109,9 +116,10 @@ internal sealed class FenceDevice
             report.Differs(Id, $"{_primitive.Type} is replaced by {Agent}; install that agent and test it");
         }
 
-        if (Agent == "fence_scsi")
+        if (Agent is "fence_scsi" or "fence_mpath")
         {
-            report.Differs(Id, "Quorate registers other keys than Pacemaker, and needs the disks in the option devices (see fencing.md)");
+            report.Differs(Id, Agent == "fence_mpath" ? "the quorum replicas must run as root to use it (see fencing.md)"
+                : "Quorate registers other keys than Pacemaker, and needs the disks in the option devices (see fencing.md)");
         }
 
         foreach (NamedValue option in _parameters.Pairs.Except(AgentOptions))

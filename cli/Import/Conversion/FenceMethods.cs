@@ -22,7 +22,7 @@ internal sealed class FenceMethods
             FenceDevice device = new(primitive);
             _devices.Add(device);
             CibNode[] banned = [.. cib.ClusterNodes.Except(locations.Of(primitive.Top.Members[0]).With(locations.Of(primitive)).Possible)];
-            if (IsUsed(device))
+            if (IsUsed(device, isBanned: banned.Length == cib.ClusterNodes.Length))
             {
                 device.ReportOptions(report);
                 _targets[device] = TargetsOf(device, all.Length > 1 && banned is [var only] ? only : null);
@@ -34,6 +34,12 @@ internal sealed class FenceMethods
             && _methods.Where(pair => pair.Value.Count == 0).Select(pair => pair.Key.Name).ToArray() is [_, ..] unfenced)
         {
             report.Differs(string.Join(", ", unfenced), $"no fence device is left: {WithoutDevices}");
+        }
+        else if (cib.IsFencingEnabled && cib.ClusterNodes.Length == 2
+            && _methods.Values.Any(methods => !methods.Any(method => method.Devices.All(device => device.CutsPower))))
+        {
+            report.Differs(string.Join(", ", _targets.Keys.Where(device => !device.CutsPower).Select(device => device.Id)),
+                "two machines take over only after a device has cut the power; add one, or a witness (see two-machines.md)");
         }
     }
 
@@ -63,9 +69,10 @@ internal sealed class FenceMethods
         return sections.Where(section => section.HasElements);
     }
 
-    private bool IsUsed(FenceDevice device)
+    private bool IsUsed(FenceDevice device, bool isBanned)
     {
-        if (!_cib.IsFencingEnabled || device.IsStopped)
+        bool isIdle = !_cib.IsFencingEnabled || device.IsStopped || isBanned;
+        if (isIdle)
         {
             _report.Note(device.Id, "Pacemaker does not use this device, so no node does");
         }
@@ -74,7 +81,7 @@ internal sealed class FenceMethods
             _report.Differs(device.Id, $"no node uses this device: {obstacle}");
         }
 
-        return _cib.IsFencingEnabled && device is { IsStopped: false, Obstacle: null };
+        return !isIdle && device.Obstacle is null;
     }
 
     /// <param name="device">The device.</param>
@@ -82,19 +89,17 @@ internal sealed class FenceMethods
     private CibNode[] TargetsOf(FenceDevice device, CibNode? avoided)
     {
         CibNode[] nodes = [.. _cib.ClusterNodes];
-        if (device.Hosts.Any())
+        CibNode[] named = device.Hosts.Any()
+            ? [.. nodes.Where(node => device.Hosts.Contains(node.Name, StringComparer.OrdinalIgnoreCase))]
+            : [.. nodes.Where(node => LevelsOf(node).Any(level => DevicesOf(level).Contains(device.Id)))];
+        if (named.Length == 1 || (named.Length == 0 ? device.Hosts.Any() : !device.HasOneTarget))
         {
-            return [.. nodes.Where(node => device.Hosts.Contains(node.Name, StringComparer.OrdinalIgnoreCase))];
-        }
-
-        CibNode[] levelled = [.. nodes.Where(node => LevelsOf(node).Any(level => DevicesOf(level).Contains(device.Id)))];
-        if (levelled.Length == 1 || (levelled.Length > 1 && !device.HasOneTarget))
-        {
-            return levelled;
+            return named;
         }
 
         CibNode? single = Array.Find(nodes, node => node.Name == device.FixedPort) ?? avoided;
-        _report.Differs(device.Id, "it has no pcmk_host_list or pcmk_host_map; " + (
+        string cause = named.Length > 0 ? "it is listed for several nodes; " : "it has no pcmk_host_list or pcmk_host_map; ";
+        _report.Differs(device.Id, cause + (
             single is not null ? $"it is taken to fence {single.Name} only; check this, and test it with quorate fence"
             : device.HasOneTarget ? "it controls one machine, and no node uses it because the CIB does not say which"
             : "it is taken to fence every node by its name; test this with quorate fence"));

@@ -33,6 +33,11 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
                 report.Differs(location.Id, "a manual move has left this constraint behind, and it is now part of the configuration; "
                     + $"to drop it, run crm_resource -U -r {location.Subject.Id} and import again");
             }
+            else if (location.Id.StartsWith("drbd-fence-by-", StringComparison.Ordinal))
+            {
+                report.Differs(location.Id, "DRBD's handler has set this ban for an outdated disk, and nothing would ever lift it; "
+                    + "import again after the resynchronization has removed it");
+            }
             else if (location.Element.Text("resource-discovery") is "never" or "exclusive")
             {
                 report.Note(location.Id, "resource-discovery does not limit the search for running copies, which asks all nodes");
@@ -42,9 +47,8 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
 
     private NodeStandings Sum(Primitive primitive, bool isPromoted)
     {
-        Tally tally = new(cib);
-        bool isOptIn = cib.Properties.Flag("symmetric-cluster") == false
-            || _constraints[primitive].Any(location => location.Element.Text("resource-discovery") == "exclusive");
+        Tally tally = new(cib) { IsExclusive = _constraints[primitive].Any(IsExclusive) };
+        bool isOptIn = cib.Properties.Flag("symmetric-cluster") == false || tally.IsExclusive;
         foreach (LocationConstraint location in _constraints[primitive])
         {
             XElement[] rules =
@@ -52,6 +56,15 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
             foreach (XElement rule in rules.Where(rule => IsForPrimary(location, rule) == isPromoted))
             {
                 Add(tally, primitive, location, rule);
+            }
+        }
+
+        foreach (CibNode node in cib.ClusterNodes.Where(node => !isPromoted && tally.Scores[node] is < 0 and > -CibText.Infinity))
+        {
+            if (primitive.Stickiness > 0 || primitive.Top.Members.Count > 1)
+            {
+                report.Differs(
+                    primitive.Top.Id, $"its negative score bans it from {node.Name}, which no stickiness or other score outweighs");
             }
         }
 
@@ -63,6 +76,8 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
                 tally.Scores[node])),
             tally.Wishes);
     }
+
+    private static bool IsExclusive(LocationConstraint location) => location.Element.Text("resource-discovery") == "exclusive";
 
     private static bool IsForPrimary(LocationConstraint location, XElement rule) => location.Subject.First.Top.IsPromotable
         && (rule.Name == "rule" && rule.Text("role") is { } role ? CibText.RoleOf(role) : location.Subject.Role) == Role.Promoted;
@@ -86,7 +101,7 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
         {
             int score =
                 attribute is null ? given : cib.IsFixed(attribute) ? CibText.Score(rules.ValueOf(node, attribute)) ?? -CibText.Infinity : 0;
-            tally.Add(node, match, counts ? score : 0, isNamed: score >= 0);
+            tally.Add(node, match, counts ? score : 0, isNamed: score >= 0 && (!tally.IsExclusive || IsExclusive(location)));
         }
 
         if (counts && attribute is not null && !cib.IsFixed(attribute))
@@ -129,6 +144,9 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
 
     private sealed class Tally(CibDocument cib)
     {
+        /// <summary>True if only the constraints with exclusive discovery name nodes.</summary>
+        public bool IsExclusive { get; init; }
+
         public Dictionary<CibNode, int> Scores { get; } = cib.Nodes.ToDictionary(node => node, _ => 0);
 
         public Dictionary<CibNode, Condition> Named { get; } = cib.Nodes.ToDictionary(node => node, _ => Condition.False);

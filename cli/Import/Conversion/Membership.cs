@@ -46,7 +46,7 @@ internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, Import
     private CorosyncFile? Find(CibNode node) => Listed.FirstOrDefault(listed => IsSame(listed, node));
 
     private static bool IsSame(CorosyncFile listed, CibNode node) =>
-        (listed["name"] ?? listed["ring0_addr"]) == node.Name || listed["nodeid"] == node.Id;
+        listed["name"] is { } name ? name == node.Name : listed["ring0_addr"] == node.Name || listed["nodeid"] == node.Id;
 
     private IEnumerable<XElement> Quorum()
     {

@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Quorate.Cli.Import.Cib;
+using Quorate.Contracts;
 using Quorate.Model.Clones;
 
 namespace Quorate.Cli.Import.Conversion;
@@ -13,6 +14,7 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
     public void LimitInstances(ImportedService service)
     {
         NodeStandings standings = service.Main.Standings;
+        service.IsStopped |= service.CloneOf?.Meta.Score("clone-node-max") == 0;
         if (service.CloneOf?.Meta.Score("clone-max") is not { } most || most >= standings.Possible.Count())
         {
             return;
@@ -111,14 +113,21 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
         foreach (string name in parts.SelectMany(part => part.Attributes)
             .Where(name => name != NodeRule.NodeNameAttribute && IsUnset(name)))
         {
-            report.Differs(placed.Service.Id, $"its rule tests {name}, which only an agent in a clone or quorate attributes can set");
+            report.Differs(placed.Service.Id, $"its rule tests {name}, which no imported clone is known to set; it is unset until "
+                + "an agent in a clone or quorate attributes sets it, and the rule applies at once");
         }
 
         return parts is [] or [{ IsTrue: true }] ? null : string.Join(" or ", parts.Where(part => !part.IsFalse));
     }
 
-    private bool IsUnset(string attribute) => attribute.StartsWith("runs_ers_", StringComparison.OrdinalIgnoreCase)
-        || !services.Any(service => service.CloneOf is not null && service.Members.Any(member => member.Class == "ocf"));
+    private bool IsUnset(string attribute) => !services.Where(service => service is { CloneOf: not null, IsStopped: false })
+        .SelectMany(service => service.Members)
+        .Any(member => attribute == AttributeNames.Score + member.Id || attribute == member.Type switch
+        {
+            "ping" or "pingd" => member.Parameters["name"] ?? "pingd",
+            "ethmonitor" => member.Parameters["name"] ?? $"ethmonitor-{member.Parameters["interface"]}",
+            _ => member.Parameters["name"],
+        });
 
     private static bool HasLeader(Placed placed) => placed.Links.Any(link => link is { Follows: true, Target.HasManyNodes: false });
 

@@ -57,7 +57,8 @@ internal sealed class ResourceElement(Primitive primitive, ImportReport report)
     private List<XElement> Checks()
     {
         List<XElement> checks = [];
-        foreach (Operation check in primitive.Operations.Where(operation => operation.IsCheck).OrderBy(DepthOf))
+        foreach (Operation check in primitive.Operations.Where(operation => operation.IsCheck)
+            .OrderBy(DepthOf).ThenBy(operation => operation.Interval))
         {
             bool isPromoted = check.Role == Role.Promoted;
             if (check.Role == Role.Stopped || check.Meta["on-fail"] == "ignore" || (isPromoted && !CanBePromoted))
@@ -73,7 +74,7 @@ internal sealed class ResourceElement(Primitive primitive, ImportReport report)
             }
             else
             {
-                report.Differs(check.Id, "it is left out, because another check has the same role");
+                report.Differs(check.Id, "it is left out, because a more frequent check has the same role and depth");
             }
         }
 

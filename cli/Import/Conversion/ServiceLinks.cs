@@ -12,7 +12,7 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
     {
         foreach (ColocationConstraint colocation in constraints.Colocations.OrderByDescending(colocation => colocation.IsMandatory))
         {
-            if (Ends(colocation.Id, colocation.Dependent, colocation.Target) is var (dependent, target))
+            if (Ends(colocation.Id, colocation.Dependent, colocation.Target, colocation.IsMandatory) is var (dependent, target))
             {
                 Add(colocation, dependent, target);
             }
@@ -20,7 +20,7 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
 
         foreach (OrderConstraint order in constraints.Orders.OrderByDescending(order => order.IsRequirement))
         {
-            if (Ends(order.Id, order.Then, order.First) is var (then, first))
+            if (Ends(order.Id, order.Then, order.First, order.IsRequirement) is var (then, first))
             {
                 Add(order, first, then);
             }
@@ -29,11 +29,17 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
         services.ForEach(JoinPrimaries);
     }
 
-    /// <summary>Null, with a finding, if a side is not in the output. A need is for the last member, a preference for the first.</summary>
-    private (Placed Dependent, Placed Target)? Ends(string id, Subject dependent, Subject target)
+    /// <summary>Null, with a finding, if a side is not in the output.</summary>
+    private (Placed Dependent, Placed Target)? Ends(string id, Subject dependent, Subject target, bool isNeed)
     {
         if (Find(dependent, dependent.First) is { } one && (Find(target, target.Last) ?? Find(target, target.First)) is { } other)
         {
+            if (isNeed && Find(target, target.Last) is null)
+            {
+                one.Service.IsStopped = true;
+                report.Differs(id, $"{one.Service.Id} is disabled, because it needs the stopped resource {target.Last.Id}");
+            }
+
             return (one, other);
         }
 
@@ -80,10 +86,21 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
 
     private void Follow(ColocationConstraint colocation, Placed dependent, Placed target)
     {
-        if (OrdersOf(dependent, target).Any(order => order.IsRequirement) && !target.HasManyNodes)
+        // A service knows nothing about promotion scores, so the primary leads unless the service must start first.
+        if (!target.HasManyNodes && (OrdersOf(dependent, target).Any(order => order.IsRequirement)
+            || (dependent.IsPrimary && !target.IsPrimary && !target.Service.IsStopped && !HasRequirement(target, dependent.Service))))
         {
             (dependent, target) = (target, dependent);
-            report.Differs(colocation.Id, $"{dependent.Name} follows {target.Name}, not the reverse, because it starts later");
+            report.Differs(colocation.Id, $"{dependent.Name} follows {target.Name}, not the reverse");
+        }
+        else if (!target.HasManyNodes && dependent.Service.CloneOf is not null)
+        {
+            foreach (Placed part in new[] { dependent, dependent.Service.Main }.Distinct())
+            {
+                target.Consider(part);
+            }
+
+            report.Differs(colocation.Id, $"{target.Name} is placed without regard to promotion scores and failures of {dependent.Name}");
         }
 
         if (target.Needs(dependent, link => link.IsNeed))
@@ -141,6 +158,11 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
         }
 
         Add(dependent, new(target, null, colocation.Score > 0 ? "prefer" : "avoid"));
+        if (scores.Length > 1 || target.Standings.Possible.Except(dependent.Standings.Possible).Any())
+        {
+            report.Differs(colocation.Id, $"the location constraints of {dependent.Name} no longer influence where {target.Name} runs");
+        }
+
         if (strength <= CibText.Add(scores.LastOrDefault() - scores.FirstOrDefault(), dependent.Stickiness))
         {
             report.Differs(colocation.Id, $"this preference now outweighs the stickiness and the preferred nodes of {dependent.Name}");
@@ -209,6 +231,9 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
     private IEnumerable<OrderConstraint> OrdersOf(Placed first, Placed then) => constraints.Orders.Where(order =>
         Find(order.First, order.First.Last) is { } earlier && Find(order.Then, order.Then.First) is { } later
         && (earlier == first || earlier == first.Service.Primary) && later == then);
+
+    private bool HasRequirement(Placed first, ImportedService then) =>
+        OrdersOf(first, then.Main).Concat(OrdersOf(first, then.In(Role.Promoted))).Any(order => order.IsRequirement);
 
     private static bool Covers(Placed clone, Placed other) =>
         !other.Standings.Possible.Intersect(other.Service.Main.Standings.Possible).Except(clone.Standings.Possible).Any();

@@ -106,6 +106,7 @@ public sealed class When_a_clone_is_configured
     [InlineData("n ne 5", null, true)]
     [InlineData("defined n", "", true)]
     [InlineData("undefined n", "1", false)]
+    [InlineData("n ne bad", "Bad", false)]
     [InlineData("n gt 1 or undefined n", null, true)]
     [InlineData("n gt 1 or undefined n", "1", false)]
     [InlineData("n eq 1 or n gt 2 and n lt 0", "1", true)]

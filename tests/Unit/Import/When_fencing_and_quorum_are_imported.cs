@@ -38,6 +38,9 @@ public sealed class When_fencing_and_quorum_are_imported
     [Theory]
     [InlineData("fence_ipmilan", "ip=x password=hunter2", "")]
     [InlineData("fence_apc", "port=7 password=hunter2", "")]
+    [InlineData("fence_ipmilan", "ip=x pcmk_host_list=a,b", "")]
+    [InlineData("fence_apc", "port=1 pcmk_host_map=a:1;b:2", "")]
+    [InlineData("fence_apc", "pcmk_host_list=a,b,c", "symmetric-cluster=false")]
     [InlineData("fence_sbd", "devices=/dev/a", "")]
     [InlineData("external/ssh", "hostlist=a", "")]
     [InlineData("fence_apc", "pcmk_host_list=a,b,c", "stonith-enabled=false")]
@@ -61,6 +64,17 @@ public sealed class When_fencing_and_quorum_are_imported
     }
 
     [Fact]
+    public void Two_nodes_without_a_power_device_are_told_to_add_a_witness()
+    {
+        ImportedCib cib = new($"""
+            <configuration><nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes>
+            <resources>{Primitive("san", "stonith:fence_brocade", "pcmk_host_map=a:1;b:2")}</resources></configuration>
+            """);
+
+        Assert.Contains("witness", cib.Import.Report.Findings.Single(finding => finding.Id == "san").Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Corosync_gives_the_token_the_votes_and_the_tie_breaker()
     {
         ImportedCib cib = Of("", corosync: """
@@ -79,11 +93,13 @@ public sealed class When_fencing_and_quorum_are_imported
             nodelist {
               node {
                 name: b
+                nodeid: 1
                 quorum_votes: 2
               }
             }
             """);
 
+        Assert.Null(cib.Find("clusternode", "a").Attribute("votes"));
         Assert.Equal("shop", cib.Import.Configuration!.ClusterName);
         Assert.Equal(
             ["token=5000", "votes=2", "nodeid=2 votes=2"],
@@ -95,6 +111,7 @@ public sealed class When_fencing_and_quorum_are_imported
     [InlineData("}")]
     [InlineData("<cib/>")]
     [InlineData("")]
+    [InlineData("totem {\ncluster_name: a\u0001\n}")]
     public void Other_text_is_no_corosync_file(string text) => Assert.Throws<FormatException>(() => CorosyncFile.Parse(text));
 
     private static IEnumerable<string> Methods(ImportedCib cib) =>

@@ -111,7 +111,8 @@ public sealed class When_resources_and_constraints_are_imported
     [InlineData("<rsc_location rsc-pattern='^[[:alpha:]]$' node='b' score='-INFINITY'/>", "", "a c")]
     [InlineData("<rsc_location rsc-pattern='!^x' node='b' score='-INFINITY'/>", "", "a b c")]
     [InlineData("<rsc_location rsc='x' node='c' score='0'/>", "symmetric-cluster=false", "c")]
-    [InlineData("<rsc_location rsc='x' node='c' score='0' resource-discovery='exclusive'/>", "", "c")]
+    [InlineData("<rsc_location rsc='x' node='c' score='0' resource-discovery='exclusive'/><rsc_location rsc='x' node='b' score='1'/>",
+        "", "c")]
     public void Locations_restrict_the_nodes(string constraints, string options, string nodes) =>
         Assert.Equal(nodes, Allowed(Of(Primitive("x"), constraints, options: options)));
 
@@ -137,6 +138,7 @@ public sealed class When_resources_and_constraints_are_imported
     [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='INFINITY' node-attribute='site'/><rsc_order first='y' then='x'/>")]
     [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='-INFINITY'/>")]
     [InlineData("<rsc_location id='it' rsc='x' node='a' score='1'><lifetime/></rsc_location>")]
+    [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='500'/><rsc_location rsc='x' node='a' score='-INFINITY'/>")]
     [InlineData("<rsc_future id='it'/>")]
     public void A_constraint_without_an_exact_equivalent_is_listed(string constraints) =>
         Assert.Equal(["it"], Of(Three, constraints).Ids(FindingKind.Difference));
@@ -148,6 +150,7 @@ public sealed class When_resources_and_constraints_are_imported
     [InlineData("", "<op id='it' name='monitor' interval='5' on-fail='ignore'/>", "", "", "it")]
     [InlineData("", "<op id='it' name='monitor' interval='soon'/>", "", "", "it")]
     [InlineData("", "<op id='it' name='stop' interval='0' on-fail='ignore'/>", "", "", "it")]
+    [InlineData("", "<op id='it' name='monitor' interval='60'/>" + Check, "", "", "it")]
     [InlineData("", Check, "<alerts><alert id='it' path='/bin/mail'/></alerts>", "", "it")]
     [InlineData("", Check, "<acls><acl_role id='it'/></acls>", "", "it")]
     [InlineData("", Check, "", "no-quorum-policy=freeze", "no-quorum-policy")]
@@ -182,6 +185,43 @@ public sealed class When_resources_and_constraints_are_imported
             """);
 
         Assert.Equal("primary:db", cib.Find("service", "y").Attribute("depend")!.Value);
+    }
+
+    [Theory]
+    [InlineData("<rsc_location id='drbd-fence-by-handler-r0' rsc='x' node='a' score='-INFINITY'/>", "drbd-fence-by-handler-r0")]
+    [InlineData("<rsc_location rsc='x' node='a' score='-50'/>", "x")]
+    [InlineData("<rsc_location rsc='x'><rule score='-INFINITY'><expression attribute='ready' operation='not_defined'/></rule>"
+        + "</rsc_location>", "x")]
+    public void A_ban_that_Pacemaker_could_lift_is_listed(string constraints, string id) => Assert.Equal(
+        [id],
+        Of(Primitive("x", meta: "resource-stickiness=100") + Clone("c", Primitive("y", "ocf:pacemaker:ping")), constraints)
+            .Ids(FindingKind.Difference));
+
+    [Theory]
+    [InlineData("", "<rsc_location rsc='c' node='a' score='-INFINITY'/>", "clone:c@b")]
+    [InlineData("promotable=true", "", "primary:c")]
+    public void A_clone_that_is_colocated_with_a_service_runs_where_it_can(string meta, string constraints, string placed)
+    {
+        ImportedCib cib = Of(
+            Clone("c", Primitive("x"), meta) + Primitive("y"),
+            "<rsc_colocation id='it' rsc='c' rsc-role='Promoted' with-rsc='y' score='INFINITY'/>" + constraints);
+
+        var owners = cib.Place("", [], "b:master-x=1");
+
+        Assert.Equal(("b", "b"), (owners[new(placed)].Value, owners[new("service:y")].Value));
+        Assert.Contains("it", cib.Ids(FindingKind.Difference));
+    }
+
+    [Theory]
+    [InlineData("clone-node-max=0", "")]
+    [InlineData("", "target-role=Stopped")]
+    public void Nothing_starts_that_needs_a_stopped_member_of_a_clone(string clone, string member)
+    {
+        ImportedCib cib = Of(
+            Clone("c", $"<group id='g'>{Primitive("x")}{Primitive("y", meta: member)}</group>", clone) + Primitive("z"),
+            "<rsc_colocation rsc='z' with-rsc='c' score='INFINITY'/>");
+
+        Assert.DoesNotContain(new("service:z"), cib.Place("", [], "").Keys);
     }
 
     private static string Allowed(ImportedCib cib) =>

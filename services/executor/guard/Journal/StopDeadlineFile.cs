@@ -23,6 +23,7 @@ internal sealed class StopDeadlineFile : IStopDeadlineFile
     private bool _isNew;
     private bool _isWriting;
     private bool _isFailing;
+    private bool _isFlushBegun;
 
     /// <param name="directory">The guard's own.</param>
     /// <param name="log">Where it is told that nothing can be written.</param>
@@ -117,6 +118,11 @@ internal sealed class StopDeadlineFile : IStopDeadlineFile
             using Microsoft.Win32.SafeHandles.SafeFileHandle file = File.OpenHandle(_path, FileMode.OpenOrCreate, FileAccess.Write);
             RandomAccess.Write(file, Encoding.ASCII.GetBytes(text), fileOffset: 0);
             _isFailing = false;
+            if (!_isFlushBegun)
+            {
+                _isFlushBegun = true;
+                new Thread(Flush) { IsBackground = true, Name = "stop deadline flush" }.Start();
+            }
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -126,6 +132,21 @@ internal sealed class StopDeadlineFile : IStopDeadlineFile
             }
 
             _isFailing = true;
+        }
+    }
+
+    /// <summary>One text must survive a power loss. Without it, the next guard cannot tell that the machine has booted.</summary>
+    private void Flush()
+    {
+        try
+        {
+            using Microsoft.Win32.SafeHandles.SafeFileHandle file =
+                File.OpenHandle(_path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            RandomAccess.FlushToDisk(file);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            _log.JournalUnwritable("the stop deadline", failure.Message);
         }
     }
 

@@ -156,9 +156,23 @@ def partition(cluster: Cluster, database: Database, old: str) -> None:
     cluster.wait(f"{old} is switched on", lambda: cluster.machines[old].attempt("true").returncode == 0)
     cluster.machines[old].await_boot()
     cluster.wait("PostgreSQL has a primary", lambda: cluster.owners().get("service:ledger-ip") in peers)
-    say(f"  copying the ledger to {old}, whose {'primary' if has_ledger else 'standby'} crashed")
-    clone_setup.copy_database(cluster.machines[old], Postgres.address)
+    if has_ledger or isinstance(cluster, PacemakerCluster):
+        say(f"  copying the ledger to {old}")
+        clone_setup.copy_database(cluster.machines[old], Postgres.address)
     cluster.admit(old)
+
+
+def standby_loses_power(cluster: Cluster) -> None:
+    """Its agent refuses to stop the crashed standby, and yet the node must join without help."""
+    cluster.asked = cluster.owner("primary:ledger")
+    victim = next(machine for name, machine in cluster.machines.items() if name != cluster.asked)
+    boots = victim.boots
+    victim.lose_power()
+    cluster.wait("its instance is down", lambda: cluster.owners().get(f"clone:ledger@{victim.name}", "") is None)
+    victim.restore_power()
+    cluster.wait_until_complete()
+    if victim.boots > boots + 1:
+        raise Failure(f"{victim.name} rebooted itself")
 
 
 def under_load(fault: Callable[[Cluster, Database, str], None], database: Database, cluster: Cluster) -> None:
@@ -199,6 +213,7 @@ STORIES: dict[str, Callable[[Cluster], None]] = {
         f"{name}-{fault.__name__}": partial(under_load, fault, database)
         for fault in (switchover, kill, partition) for name, database in (("postgres", Postgres()), ("redis", Redis()))
     },
+    "standby-power": standby_loses_power,
 }
 
 

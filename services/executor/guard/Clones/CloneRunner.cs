@@ -38,8 +38,15 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
             : RunInTurnAsync(
                 clone, run, limit,
                 action => agents.RunAsync(
-                    CloneMember.InstanceOf(clone.Name, node), journal, CloneRuns.As(run, action), limit, killLimit, cancellation),
+                    CloneMember.InstanceOf(clone.Name, node), journal, ForAction(run, action), limit, killLimit, cancellation),
                 cancellation);
+
+    /// <summary>The guard's only notification announces the recovery of this node's replica.</summary>
+    private AgentInvocation ForAction(AgentInvocation run, string action) => action != CloneRuns.Notify || run.Action == action
+        ? CloneRuns.As(run, action)
+        : CloneRuns.With(
+            CloneRuns.As(run, action),
+            Notice.Before(LocalAttributes.Empty(node), CloneRuns.IdOf(run), Stop, isRecovery: true).OfType("pre").Variables);
 
     private async Task<AgentResult> RunInTurnAsync(
         CloneContext clone, AgentInvocation run, TimeSpan limit, RunAction act, CancellationToken cancellation)
@@ -60,9 +67,9 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
             return await ((clone, run.Action) switch
             {
                 ({ IsRole: true }, "start") => PromoteAsync(instance, act),
-                ({ IsRole: true }, Stop) => DemoteAsync(instance, act),
+                ({ IsRole: true }, Stop) => DemoteAsync(instance, act, clone),
                 ({ IsRole: true }, Monitor) => MonitorRoleAsync(instance, act),
-                ({ IsPromotable: true }, Stop) => StopAsync(instance, act),
+                ({ IsPromotable: true }, Stop) => StopAsync(instance, act, clone),
                 _ => act(run.Action),
             });
         }
@@ -87,14 +94,14 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
     }
 
     /// <summary>Where a demotion fails or proves nothing, the whole instance is stopped. Its own monitor then has it restarted.</summary>
-    private static async Task<AgentResult> DemoteAsync(Instance instance, RunAction act)
+    private static async Task<AgentResult> DemoteAsync(Instance instance, RunAction act, CloneContext clone)
     {
         AgentResult monitor = await MonitorRoleAsync(instance, act);
         AgentResult result = AgentMeaning.Judge(Model.Resources.AgentClass.Ocf, monitor) == ResourceRunState.NotRunning
             ? monitor with { ExitCode = 0, Reason = "" }
             : await act("demote");
         return (result.IsSuccess && !instance.MayBePromoting) || result.End == AgentEnd.Cancelled
-            ? result : await StopOnlyAsync(instance, act);
+            ? result : await StopOnlyAsync(instance, act, clone);
     }
 
     private static async Task<AgentResult> MonitorRoleAsync(Instance instance, RunAction act) =>
@@ -102,19 +109,30 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
             ? CloneRuns.Failure("a failed promotion may still take effect")
             : CloneRuns.AsRole(monitor);
 
-    private static async Task<AgentResult> StopAsync(Instance instance, RunAction act)
+    private static async Task<AgentResult> StopAsync(Instance instance, RunAction act, CloneContext clone)
     {
         if (await act(Monitor) is var monitor && (CloneRuns.IsPromoted(monitor) || monitor.ExitCode == (int)OcfExitCode.FailedPromoted))
         {
             await act("demote");
         }
 
-        return await StopOnlyAsync(instance, act);
+        return await StopOnlyAsync(instance, act, clone);
     }
 
-    private static async Task<AgentResult> StopOnlyAsync(Instance instance, RunAction act)
+    /// <remarks>
+    /// Some agents stop a crashed replica only after a notification has let them repair it, and a node that has not joined gets none.
+    /// A crashed primary is never repaired here, because that would start it beside its successor.
+    /// </remarks>
+    private static async Task<AgentResult> StopOnlyAsync(Instance instance, RunAction act, CloneContext clone)
     {
         AgentResult result = await act(Stop);
+        if (clone.Notifies && result is { End: AgentEnd.Exited, IsSuccess: false } && !instance.MayBePromoting
+            && await act(Monitor) is { End: AgentEnd.Exited, ExitCode: (int)OcfExitCode.GenericError })
+        {
+            await act(CloneRuns.Notify);
+            result = await act(Stop);
+        }
+
         instance.MayBePromoting &= !result.IsSuccess;
         return result;
     }

@@ -14,6 +14,9 @@ internal sealed record Notice(string Id, ImmutableSortedDictionary<string, strin
     /// <summary>Followed by the same key: the node's agent has been notified.</summary>
     public const string Seen = "#seen.";
 
+    /// <summary>Followed by a resource: it failed here as the primary, and no instance has been promoted since.</summary>
+    public const string FailedPrimary = "#failed-primary.";
+
     /// <summary>A starting instance is told only that the primary has changed, which it may have missed.</summary>
     public bool IsForStarting => Variables.GetValueOrDefault("type") == "post" && Variables["operation"] is "promote" or "demote";
 
@@ -28,7 +31,9 @@ internal sealed record Notice(string Id, ImmutableSortedDictionary<string, strin
         Dictionary<NodeName, bool> active = attributes.Active(id).ToDictionary();
         if (operation != "start")
         {
-            active[attributes.Node] = operation == "demote";
+            // A primary that is being recovered counts as promoted throughout. Agents then hold no election, which it could lose.
+            active[attributes.Node] = operation == "demote"
+                || (operation == "promote" && attributes.ValueOf(attributes.Node, FailedPrimary + id) is not null);
         }
 
         NodeName[] promoted = [.. active.Where(node => node.Value).Select(node => node.Key)];

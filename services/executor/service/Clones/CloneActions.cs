@@ -57,7 +57,7 @@ internal sealed class CloneActions
     private async Task<AgentResult> StartAsync(Step step)
     {
         Exchange.Update(attributes => attributes.WithState(step.Id, InstanceStates.Starting)
-            .WriteOwn(AttributeNames.Unsupported + step.Id, null));
+            .WriteOwn(AttributeNames.Unsupported + step.Id, null).WriteOwn(Notice.FailedPrimary + step.Id, null));
         return await Exchange.FlushAsync(step.Cancellation) || !step.InClone.IsPromotable
             ? await ChangeAsync(step, Notice.Before(Exchange.View, step.Id, "start"), InstanceStates.Started)
             : CloneRuns.Failure(Unreachable);
@@ -81,6 +81,9 @@ internal sealed class CloneActions
     private async Task<AgentResult> StopAsync(Step step)
     {
         ResourceRunState state = await ProbeAsync(step);
+        bool isFailedPrimary = step.InClone.IsRole && state == ResourceRunState.Unknown
+            && Exchange.View.StateOf(Exchange.View.Node, step.Id) == InstanceStates.Promoted;
+        Exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + step.Id, isFailedPrimary ? "1" : null));
         AgentResult result = step.InClone.IsRole && state == ResourceRunState.NotRunning
             ? await step.Execute(step.Run)
             : await ChangeAsync(
@@ -139,6 +142,12 @@ internal sealed class CloneActions
             : AgentMeaning.Judge(AgentClass.Ocf, result) == ResourceRunState.NotRunning ? null
             : known;
         Exchange.Update(attributes => state == known ? attributes : attributes.WithState(step.Id, state));
+        if (view.Active(step.Id).Any(other => other.IsPromoted && other.Node != view.Node))
+        {
+            // This node was not notified if it was offline then.
+            Exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + step.Id, null));
+        }
+
         return isStray && !isFound && step.Run.Environment.GetValueOrDefault(CloneRuns.MetaPrefix + "interval") != "0"
             ? result with { ExitCode = (int)OcfExitCode.FailedPromoted, Reason = "it is promoted, but not by the cluster" }
             : result;

@@ -86,6 +86,11 @@ internal sealed class CloneNotices(
     /// <summary>As in Pacemaker, a failed notification fails nothing.</summary>
     private async Task RespondAsync(string key, Notice notice, CancellationToken cancellation)
     {
+        if (notice.Variables["operation"] == "promote")
+        {
+            exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + notice.Id, null));
+        }
+
         LocalAttributes view = exchange.View;
         if (findInstance(notice.Id) is var (service, monitor)
             && (notice.IsForStarting || view.StateOf(view.Node, notice.Id) != InstanceStates.Starting))

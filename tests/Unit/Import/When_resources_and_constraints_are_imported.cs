@@ -177,6 +177,16 @@ public sealed class When_resources_and_constraints_are_imported
     }
 
     [Fact]
+    public void An_address_with_a_finite_colocation_joins_the_primary()
+    {
+        ImportedCib cib = Of(
+            Primitive("y") + Clone("db", Primitive("x"), "promotable=true"),
+            "<rsc_colocation rsc='y' with-rsc='db' with-rsc-role='Promoted' score='2000'/>");
+
+        Assert.Equal("c", cib.Place("", [], "c:master-x=1")[new("service:y")].Value);
+    }
+
+    [Fact]
     public void A_primary_that_must_be_promoted_before_its_partner_leads_it()
     {
         ImportedCib cib = Of(Clone("db", Primitive("x"), "promotable=true") + Primitive("y"), """

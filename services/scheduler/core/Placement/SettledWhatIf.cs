@@ -39,13 +39,16 @@ internal static class SettledWhatIf
         IEnumerable<NodeAttributeValue> reported = situation.Configuration.Nodes
             .Select(node => new NodeAttributeValue { Node = node.Name, Name = AttributeNames.Sequence, Value = "0" });
         AttributeTable? table = attributes is null ? null : AttributeTable.Empty.With([.. reported, .. attributes], situation.Membership);
-        ForecastOutcome outcome = Forecast.Of(new()
+        ImmutableArray<ServiceForecast> forecasts = Settle(situation with { Attributes = table });
+        if (situation.Configuration.Services.Any(service => !service.Preferences.IsEmpty))
         {
-            Situation = situation with { Attributes = table },
-            Causes = [new PlacementEvent.QuorumFormed()],
-            ChangeOf = static _ => null,
-        });
-        return outcome.Services.ToDictionary(forecast => forecast.Before.Name, forecast => new ServicePlan
+            // No time passes in a forecast, so a service does not notice that the target of its preference has started after it.
+            ImmutableArray<ServiceForecast> again =
+                Settle(situation with { Attributes = table, Services = [.. forecasts.Select(forecast => forecast.After)] });
+            forecasts = [.. forecasts.Zip(again, (first, then) => then.Node == first.Node ? first : then with { Before = first.Before })];
+        }
+
+        return forecasts.ToDictionary(forecast => forecast.Before.Name, forecast => new ServicePlan
         {
             Service = forecast.Before.Name,
             Action = ActionOf(forecast, situation.Membership),
@@ -54,6 +57,9 @@ internal static class SettledWhatIf
             Reason = forecast.Reason,
         });
     }
+
+    private static ImmutableArray<ServiceForecast> Settle(PlacementSituation situation) =>
+        Forecast.Of(new() { Situation = situation, Causes = [new PlacementEvent.QuorumFormed()], ChangeOf = static _ => null }).Services;
 
     private static PlacementAction ActionOf(ServiceForecast forecast, MembershipView membership) =>
         (forecast.Before.Owner, forecast.Node) switch

@@ -37,6 +37,11 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
     /// <summary>Pacemaker promotes where the followers want to run, so the primary takes over their scores and rules.</summary>
     public void Attract(Placed primary)
     {
+        if (primary.Standings.Nodes.Values.Any(standing => standing.Score > 0))
+        {
+            report.Differs(primary.Service.Id, "a location constraint alone promotes no instance; its agent must set a promotion score");
+        }
+
         NodeStandings instances = primary.Service.Main.Standings;
         primary.Standings =
             primary.Standings.Map((node, own) => own with { Score = CibText.Add(own.Score, Math.Max(0, instances.Nodes[node].Score)) });

@@ -62,6 +62,8 @@ internal sealed class PacemakerSimulation(
         configuration.AddFirst(
             new XElement("crm_config", Set("cluster_property_set", "options", properties.DistinctBy(pair => pair.Item1))));
         configuration.Descendants("primitive").GroupBy(CibText.Id).SelectMany(copies => copies.Skip(1)).Remove();
+        configuration.Elements("resources").Elements()
+            .Where(top => top.Name.LocalName is "group" or "clone" or "master" && !top.Descendants("primitive").Any()).Remove();
         foreach (XElement primitive in configuration.Descendants("primitive").ToList())
         {
             if (situation.Stickiness.TryGetValue(primitive.Id(), out int stickiness))

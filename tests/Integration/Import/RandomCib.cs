@@ -101,7 +101,9 @@ internal sealed class RandomCib(int seed)
         }
         else if (Chance(50))
         {
-            Rule(clone, $"role='{Promoted}' score='100'", Expression("#uname", "eq", Pick(_nodes)));
+            // Pacemaker would promote a preferred node even without a score, which the import lists as a difference.
+            string[] scored = [.. _nodes.Where(node => _attributes[node].Contains($"'master-{instance}'", StringComparison.Ordinal))];
+            Rule(clone, $"role='{Promoted}' score='100'", Expression("#uname", "eq", Pick(scored)));
         }
     }
 

@@ -89,6 +89,11 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
         Assert.Contains("cli-prefer-inner-ip", cib.Ids(FindingKind.Difference));
     }
 
+    [Fact]
+    public void A_location_that_would_promote_without_a_score_is_listed() => Assert.Contains(
+        Read("drbd-guests").Import.Report.Findings,
+        finding => finding.Id == "wiki-ms" && finding.Text.Contains("alone promotes no instance", StringComparison.Ordinal));
+
     [Theory]
     [InlineData("postgres-replicas", "ledger-ip", "depend=primary:ledger-clone depend_mode=soft ")]
     [InlineData("drbd-nfs", "files", "depend=primary:mirror-clone recovery")]

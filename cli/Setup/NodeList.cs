@@ -99,8 +99,7 @@ internal static class NodeList
         }
     });
 
-    private static bool CutsPower(FenceMethod method) =>
-        !method.Devices.Any(device => FenceClassifier.IsFabricAgent(device.Agent) || device.Agent == "fence_kdump");
+    private static bool CutsPower(FenceMethod method) => method.Devices.All(device => FenceClassifier.MayCutPower(device.Agent));
 
     private static string Edit(string text, Action<XElement> edit)
     {

@@ -22,6 +22,9 @@ public static class FenceClassifier
     public static bool IsFabricAgent(string agent) => IsReservationAgent(agent)
         || agent is "fence_brocade" or "fence_cisco_mds" or "fence_compute" or "fence_ifmib" or "fence_sanbox2";
 
+    /// <summary>False for the standard agents that leave a node's power on. For use where metadata is unavailable.</summary>
+    internal static bool MayCutPower(string agent) => !IsFabricAgent(agent) && agent != "fence_kdump";
+
     /// <summary>Combines a configured device with its agent's metadata.</summary>
     /// <param name="device">The device as configured.</param>
     /// <param name="metadata">The metadata of its agent.</param>

@@ -45,7 +45,7 @@ internal sealed class FenceDevice
     public bool HasOneTarget => FixedPort is not null
         || (ControlsOneMachine && (_ports.Count == 0 || _parameters.Find("ip", "ipaddr") is not null));
 
-    public bool CutsPower => !FenceClassifier.IsFabricAgent(Agent) && Agent != "fence_kdump";
+    public bool CutsPower => FenceClassifier.MayCutPower(Agent);
 
     public string? FixedPort => _parameters.Find("plug", "port")?.Value;
 

@@ -5,6 +5,7 @@ using Quorate.Cli.Import.Cib;
 using Quorate.Cli.Import.Verification;
 using Quorate.Cli.Setup;
 using Quorate.Model;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Cli.Import;
 
@@ -53,10 +54,7 @@ internal static class ImportCommand
             CorosyncFile? corosync = corosyncFile is null ? null : CorosyncFile.Parse(await ReadAsync(corosyncFile, cancellation));
             PacemakerImport import = PacemakerImport.Of(cib, corosync);
             source = "--verify";
-            Comparison? comparison = !verifies ? null : await new PlacementComparison(
-                    cib, import.Configuration ?? throw new SetupException("the output cannot be loaded"), import.Services,
-                    Find("crm_simulate"))
-                .CompareAsync(cancellation);
+            Comparison? comparison = verifies ? await VerifyAsync(cib, import, cancellation) : null;
             source = "standard output";
             await using Stream output = Console.OpenStandardOutput();
             await output.WriteAsync(Encoding.UTF8.GetBytes(asJson ? ImportOutput.Json(import, comparison) : import.Text), cancellation);
@@ -71,16 +69,23 @@ internal static class ImportCommand
         }
     }
 
+    private static Task<Comparison> VerifyAsync(CibDocument cib, PacemakerImport import, CancellationToken cancellation)
+    {
+        ClusterConfiguration configuration = import.Configuration
+            ?? throw new SetupException("the converted file is invalid; run the import without --verify to see why");
+        return new PlacementComparison(cib, configuration, import.Services, Find("crm_simulate")).CompareAsync(cancellation);
+    }
+
     private static string Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
             .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists)
-        ?? SystemProgram.Find(program) ?? throw new SetupException($"{program} is not installed; it is in the package pacemaker-cli-utils");
+        ?? SystemProgram.Find(program) ?? throw new SetupException($"{program} is missing; install the package pacemaker-cli-utils");
 
     /// <summary>Reads up to a bound, because a pipe has no length.</summary>
     private static async Task<string> ReadAsync(string path, CancellationToken cancellation)
     {
         if (path.Length == 0 || Directory.Exists(path))
         {
-            throw new IOException("this is not a file");
+            throw new IOException("this is not a file; name one, or - for standard input");
         }
 
         using StreamReader reader = path == "-" ? new(Console.OpenStandardInput()) : new(path);

@@ -22,6 +22,11 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
                 report.Differs(element.Id(), "its lifetime is ignored, so it always applies");
             }
 
+            if (element.DescendantsAndSelf().Attributes("score").Any(score => CibText.Score(score.Value) is null))
+            {
+                report.Differs(element.Id(), "its score is ignored; write a whole number or INFINITY, and import again");
+            }
+
             Action<XElement> read = element.Name.LocalName switch
             {
                 "rsc_location" => ReadLocation,

@@ -139,6 +139,8 @@ public sealed class When_resources_and_constraints_are_imported
     [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='-INFINITY'/>")]
     [InlineData("<rsc_location id='it' rsc='x' node='a' score='1'><lifetime/></rsc_location>")]
     [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='500'/><rsc_location rsc='x' node='a' score='-INFINITY'/>")]
+    [InlineData("<rsc_colocation id='it' rsc='x' with-rsc='y' score='always'/>")]
+    [InlineData("<rsc_location id='it' rsc='x' node='a' score='-never'/>")]
     [InlineData("<rsc_future id='it'/>")]
     public void A_constraint_without_an_exact_equivalent_is_listed(string constraints) =>
         Assert.Equal(["it"], Of(Three, constraints).Ids(FindingKind.Difference));

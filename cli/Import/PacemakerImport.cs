@@ -17,6 +17,7 @@ internal sealed record PacemakerImport(
     string Text, ClusterConfiguration? Configuration, List<ImportedService> Services, ImportReport Report)
 {
     /// <summary>Converts, validates the result, and repeats that without the services that validation rejects.</summary>
+    /// <remarks>Each repetition rejects at least one more primitive, so their number bounds the loop.</remarks>
     public static PacemakerImport Of(CibDocument cib, CorosyncFile? corosync)
     {
         Dictionary<string, string> rejected = new(StringComparer.Ordinal);

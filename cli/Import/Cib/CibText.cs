@@ -106,7 +106,7 @@ internal static partial class CibText
     public static bool IsAttributeName(string name) =>
         name.Length > 0 && XmlConvert.IsStartNCNameChar(name[0]) && name.All(XmlConvert.IsNCNameChar) && name != "xmlns";
 
-    public static TimeSpan? IsoDuration(string text)
+    private static TimeSpan? IsoDuration(string text)
     {
         try
         {

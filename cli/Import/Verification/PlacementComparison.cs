@@ -28,7 +28,6 @@ internal sealed class PlacementComparison
     /// <summary>Old schemas have the default among the cluster options, where current releases do not read it.</summary>
     private readonly Dictionary<string, int> _legacyStickiness;
     private readonly ImmutableArray<string> _assumed;
-    private int _situations;
 
     public PlacementComparison(CibDocument cib, ClusterConfiguration configuration, List<ImportedService> services, string program)
     {
@@ -60,20 +59,20 @@ internal sealed class PlacementComparison
     {
         List<string> lines = [];
         ImmutableDictionary<ServiceName, NodeName> cold = await CompareAsync("all nodes up", null, [], lines, cancellation);
-        foreach (CibNode node in _cib.ClusterNodes.Where(_ => _cib.ClusterNodes.Length > 1))
+        ImmutableArray<CibNode> losses = _cib.ClusterNodes.Length > 1 ? _cib.ClusterNodes : [];
+        foreach (CibNode node in losses)
         {
             ImmutableDictionary<ServiceName, NodeName> without =
                 await CompareAsync($"{node.Name} down", node.Name, cold, lines, cancellation);
             await CompareAsync($"{node.Name} back", null, without, lines, cancellation);
         }
 
-        return new(_situations, _assumed, lines);
+        return new(1 + (2 * losses.Length), _assumed, lines);
     }
 
     private async Task<ImmutableDictionary<ServiceName, NodeName>> CompareAsync(
         string title, string? down, ImmutableDictionary<ServiceName, NodeName> owners, List<string> lines, CancellationToken cancellation)
     {
-        _situations++;
         ImmutableDictionary<ServiceName, NodeName> planned = WhatIf.Plan(
                 _configuration, down is null ? [] : [new(down)], owners,
                 _attributes.Select(given => new NodeAttributeValue { Node = new(given.Node.Name), Name = given.Name, Value = given.Value }))
@@ -83,21 +82,30 @@ internal sealed class PlacementComparison
         ImmutableHashSet<Place> theirs = await _pacemaker.PlaceAsync(new(down, before, _legacyStickiness), cancellation);
         if (Differences(ours, theirs).Any())
         {
-            // Breaks Pacemaker's ties as Quorate does: what both place anew begins on Quorate's node, with a stickiness of 1.
-            ImmutableHashSet<string> moved = [.. Changed(before, ours)], loose = moved.Intersect(Changed(before, theirs));
-            ImmutableHashSet<Place> mixed =
-                [.. before.Where(place => !loose.Contains(place.Resource)), .. ours.Where(place => loose.Contains(place.Resource))];
-            Dictionary<string, int> stickiness = new(
-                from service in _services
-                from member in service.Members
-                let isLoose =
-                    loose.Contains(member.Id) || (!moved.Contains(member.Id) && service.Members.All(other => other.Stickiness == 0))
-                select KeyValuePair.Create(member.Id, !isLoose ? member.Stickiness : member == service.Members[0] ? 1 : 0));
-            theirs = await _pacemaker.PlaceAsync(new(down, mixed, stickiness), cancellation);
+            theirs = await _pacemaker.PlaceAsync(WithoutTies(down, before, ours, theirs), cancellation);
         }
 
         lines.AddRange(Differences(ours, theirs).Select(difference => $"{title}: {difference}"));
         return planned;
+    }
+
+    /// <summary>A situation in which Pacemaker chooses Quorate's node unless another one has a higher score.</summary>
+    /// <remarks>
+    /// A service that both sides start or move is put on Quorate's node with a stickiness of 1. A service without stickiness that
+    /// Quorate does not move gets 1 as well, because Pacemaker would otherwise move it to balance the load.
+    /// </remarks>
+    private Situation WithoutTies(
+        string? down, ImmutableHashSet<Place> before, ImmutableHashSet<Place> ours, ImmutableHashSet<Place> theirs)
+    {
+        ImmutableHashSet<string> moved = [.. Changed(before, ours)], movedByBoth = moved.Intersect(Changed(before, theirs));
+        IEnumerable<Place> kept = before.Where(place => !movedByBoth.Contains(place.Resource));
+        Dictionary<string, int> stickiness = new(
+            from service in _services
+            from member in service.Members
+            let isTied = movedByBoth.Contains(member.Id)
+                || (!moved.Contains(member.Id) && service.Members.All(other => other.Stickiness == 0))
+            select KeyValuePair.Create(member.Id, !isTied ? member.Stickiness : member == service.Members[0] ? 1 : 0));
+        return new(down, [.. kept, .. ours.Where(place => movedByBoth.Contains(place.Resource))], stickiness);
     }
 
     private static IEnumerable<string> Changed(ImmutableHashSet<Place> before, ImmutableHashSet<Place> after) =>

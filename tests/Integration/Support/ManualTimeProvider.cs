@@ -25,6 +25,7 @@ public sealed class ManualTimeProvider() : FakeTimeProvider(new DateTimeOffset(2
             {
                 return next > TimeSpan.Zero ? next : TimeSpan.Zero;
             }
+            // Polls, because nothing signals a new timer. The token bounds the wait.
             await Task.Delay(1, cancellationToken);
         }
     }

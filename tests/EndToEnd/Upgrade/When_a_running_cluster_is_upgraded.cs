@@ -22,6 +22,9 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     [ReleaseFact("0.2.0")]
     public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
 
+    [ReleaseFact("0.3.0")]
+    public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.3.0", addsClone: false);
+
     private async Task UpgradeAsync(string release, bool addsClone)
     {
         ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);

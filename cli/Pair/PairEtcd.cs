@@ -64,9 +64,11 @@ internal sealed class PairEtcd(PairNames names, Func<TimeSpan> timeout) : IPairE
 
     public Task StopAsync(CancellationToken cancellation) => Unit.KillAsync(cancellation);
 
-    public async Task DeleteAsync(CancellationToken cancellation)
+    public Task DeleteAsync(CancellationToken cancellation) => DeleteMemberAsync(cancellation);
+
+    public static async Task DeleteMemberAsync(CancellationToken cancellation)
     {
-        await StopAsync(cancellation);
+        await Unit.KillAsync(cancellation);
 
         // Without this file, the unit does not start at the next boot.
         File.Delete(EtcdCluster.BootstrapFile);

@@ -1,4 +1,5 @@
 using Quorate.Cli.Setup;
+using Quorate.Cli.Survival;
 
 namespace Quorate.Cli.Repair;
 
@@ -28,6 +29,11 @@ internal sealed class EtcdRepair(string node, CancellationToken cancellation) : 
 
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
+        if (TermStanding.Read().Obstacle is { } obstacle)
+        {
+            return obstacle;
+        }
+
         if (await WorksAsync(node))
         {
             return Diagnosis.Working;
@@ -38,25 +44,28 @@ internal sealed class EtcdRepair(string node, CancellationToken cancellation) : 
             return new("has no majority or no vote") { Advice = $"quorate-pair repairs this. See on {node}: journalctl -u quorate-pair" };
         }
 
-        bool? isVoter = await FindPeerAsync() is { } peer ? await peer.IsVoterAsync(node) : null;
+        bool? isVoter = await FindPeerAsync(WorksAsync) is { } peer ? await peer.IsVoterAsync(node) : null;
         bool responds = await new EtcdCluster(node, cancellation).RespondsAsync();
         return Diagnose(responds, isVoter, MachineChecks.FreeBytes(Unit) > RebuildBytesMin);
     }
 
     public async Task RebuildAsync()
     {
-        EtcdCluster peer = await FindPeerAsync() ?? throw new SetupException("no other etcd member works");
+        EtcdCluster peer = await FindPeerAsync(WorksInOwnTermAsync) ?? throw new SetupException("no other etcd member works");
         // Removed first: a member that starts without its data under its old id could vote twice.
         await peer.RemoveAsync(node);
         await Unit.ClearAsync(cancellation);
         await peer.StartAsync(node);
     }
 
-    private async Task<EtcdCluster?> FindPeerAsync()
+    private async Task<bool> WorksInOwnTermAsync(string server) => await WorksAsync(server)
+        && (await new ServerPeers(cancellation).TrySendAsync(server, SetupRequest.Fetch))?.Term == TermStanding.Read().Term;
+
+    private async Task<EtcdCluster?> FindPeerAsync(Func<string, Task<bool>> suits)
     {
         ClusterRecord cluster = MachineStore.Cluster();
         string[] peers = [.. cluster.WithWitness(cluster.JoinedServers()).Except([node])];
-        int index = Array.IndexOf(await Task.WhenAll(peers.Select(WorksAsync)), true);
+        int index = Array.IndexOf(await Task.WhenAll(peers.Select(suits)), true);
         return index < 0 ? null : new(peers[index], cancellation);
     }
 }

@@ -1,4 +1,5 @@
 using Quorate.Cli.Setup;
+using Quorate.Cli.Survival;
 
 namespace Quorate.Cli.Repair;
 
@@ -24,7 +25,10 @@ internal static class RepairService
         {
             ClusterRecord cluster = MachineStore.Cluster();
             ServerProblem[] problems =
-                [.. layout.Problems(cluster), .. machine.Problems(), .. watches.Select(watch => watch.Problem).OfType<ServerProblem>()];
+            [
+                .. layout.Problems(cluster), .. TermWatch.Problems(TermStanding.Read()), .. machine.Problems(),
+                .. watches.Select(watch => watch.Problem).OfType<ServerProblem>(),
+            ];
             string[] kinds = [.. engines.All.Select(engine => engine.Unit.Kind)];
             new ServerReport(node, cluster.JoinedServers(), kinds, DateTimeOffset.UtcNow, problems)
             {
@@ -38,6 +42,7 @@ internal static class RepairService
         [
             .. watches.Select(watch => RepeatAsync(watch.CheckAsync, CheckInterval, cancellation)),
             RepeatAsync(drain.CheckAsync, CheckInterval, cancellation),
+            RepeatAsync(new TermWatch(node, cancellation).CheckAsync, ReportInterval, cancellation),
             RepeatAsync(layout.CheckAsync, CheckInterval, cancellation),
             RepeatAsync(() => machine.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, cancellation),
             RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, cancellation),
@@ -58,6 +63,20 @@ internal static class RepairService
             await watch.CheckAsync();
             return watch.Problem is null;
         }, cancellation);
+    }
+
+    /// <summary>For another process: ends the repairs that are under way, does some work, and starts the service again.</summary>
+    public static async Task WhileStoppedAsync(Func<Task> work)
+    {
+        await SystemProgram.RunAsync(["systemctl", "stop", "quorate-repair"], CancellationToken.None);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            await SystemProgram.RunAsync(["systemctl", "start", "--no-block", "quorate-repair"], CancellationToken.None);
+        }
     }
 
     /// <summary>Repeats a step until cancelled, also after an expected failure.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
+using Quorate.Cli.Survival;
 
 namespace Quorate.Cli.Setup;
 
@@ -54,6 +55,15 @@ internal sealed partial record ClusterRecord
 
     /// <summary>Null in the copy of a machine that is not a server.</summary>
     public Secrets? Secrets { get; init; }
+
+    /// <summary>The latest one; null if there has been none.</summary>
+    public ForcedStart? ForcedStart { get; init; }
+
+    [JsonIgnore]
+    public int Term => ForcedStart?.Term ?? 0;
+
+    [JsonIgnore]
+    public bool HasBrokerCluster => Broker is null && !IsPair;
 
     [JsonIgnore]
     public bool HasOwnEngines => !UsesExistingDatabase && Broker is null;
@@ -126,7 +136,7 @@ internal sealed partial record ClusterRecord
                 ? this with
                 {
                     Revision = Revision + 1, Witness = node,
-                    Members = [.. Members, new Member(node, secret, sponsor, ChangedServers: true) { ChangedLayout = true }],
+                    Members = [.. Members, new Member(node, secret, sponsor, ChangedServers: true) { ChangedLayout = true, Term = Term }],
                 }
                 : throw new SetupException(Witness is null
                     ? "a witness needs a pair of two joined servers, and a third machine. See quorate status for what the pair lacks"
@@ -163,7 +173,10 @@ internal sealed partial record ClusterRecord
             IsPair = isPair,
             Vacancies = [.. Vacancies.Where(name => name != node && servers.Contains(name))],
             Members =
-                [.. Members, new Member(node, secret, sponsor, changesServers) { ChangedLayout = changesServers && (isPair || IsPair) }],
+            [
+                .. Members,
+                new Member(node, secret, sponsor, changesServers) { ChangedLayout = changesServers && (isPair || IsPair), Term = Term },
+            ],
         };
     }
 

@@ -23,6 +23,10 @@ internal static class Daemons
         }
     }
 
+    /// <summary>Does not wait until they are ready, which needs the database and a broker.</summary>
+    public static Task BeginReplicaRestartAsync(CancellationToken cancellation) =>
+        SystemProgram.RunAsync(["systemctl", "restart", "--no-block", .. OwnReplicas().Select(replica => replica.Unit)], cancellation);
+
     /// <summary>Refuses a restart that would stop the services of other nodes.</summary>
     public static async Task CheckRestartAsync(CancellationToken cancellation)
     {

@@ -1,3 +1,5 @@
+using Quorate.Cli.Survival;
+
 namespace Quorate.Cli.Setup;
 
 /// <summary>This machine's identity and progress. It is saved before the first change, so that a repeated command resumes.</summary>
@@ -22,6 +24,11 @@ internal sealed record MachineState(string Node, string Secret)
 
     /// <summary>The node ran before the machine became a server, so it must restart.</summary>
     public bool WasNode { get; init; }
+
+    /// <summary>The term of the last <see cref="ForcedStart"/> that this machine made or followed.</summary>
+    public int Term { get; init; }
+
+    public FounderPhase Phase { get; init; }
 
     public bool IsComplete { get; init; }
 }

@@ -10,6 +10,9 @@ internal sealed record Member(string Name, string Secret, string? Sponsor, bool 
     /// <summary>Its admission made, changed or ended a pair, so the other servers must adapt.</summary>
     public bool ChangedLayout { get; init; }
 
+    /// <summary>The cluster's term at its admission.</summary>
+    public int Term { get; init; }
+
     public string NodeToken() => Secrets.Derive(Secret, "node token");
 
     public string OperatorToken() => Secrets.Derive(Secret, "operator token");

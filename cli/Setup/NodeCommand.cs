@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using Quorate.Cli.Display;
 using Quorate.Cli.Pair;
 using Quorate.Cli.Repair;
+using Quorate.Cli.Survival;
 
 namespace Quorate.Cli.Setup;
 
@@ -20,6 +21,7 @@ internal static class NodeCommand
         new("node", "Manage the machines of a cluster that quorate init created.")
         {
             Token(), Remove(), Pair(), Refresh(), Serve(), Maintain(), Repair(), WatchPeer(), BeforeStop(), WriteEngineSettings(),
+            StartAloneCommand.Create(), TermCheck.Create(),
         };
 
     public static JoinToken IssueToken(int seconds)

@@ -1,5 +1,6 @@
 using Quorate.Cli.Fence;
 using Quorate.Cli.Repair;
+using Quorate.Cli.Survival;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -124,7 +125,8 @@ internal sealed class NodeRemoval(string node, CancellationToken cancellation)
         [
             responders.Contains(node) ? $"{node} is running; run this command on {node}" : null,
             IsSelf && !isServer && responders.Length == 0 ? "no server responds; if the cluster no longer exists, add --force" : null,
-            isServer && silent.Length > 0 ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
+            isServer && silent.Length > 0 && (IsSelf || _machine.Phase != FounderPhase.Alone)
+                ? $"all other servers must be up, but {string.Join(", ", silent)} did not respond" : null,
             isNeeded && cluster.IsPair ? $"the pair cannot continue without {node} now; see quorate status" : null,
             IsSelf && servers.Length > 1 && PairStatus.Read() is { IsAlone: true } or { IsPeerInSync: false }
                 ? $"only {node} has all data; wait until the other server has rejoined" : null,

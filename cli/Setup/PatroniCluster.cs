@@ -82,8 +82,22 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         return true;
     }
 
+    /// <summary>Sets the password of the current term. Fails until this server is the primary, and can commit.</summary>
+    public async Task<bool> TryChangeWriterPasswordAsync()
+    {
+        await CallAsync(HttpMethod.Get, "primary", null);
+        await using NpgsqlConnection connection = new(SuperuserConnection(cluster, node) + EngineApi.DatabaseTimeouts);
+        await connection.OpenAsync(cancellation);
+        await connection.ExecuteAsync($"ALTER ROLE {Writer} PASSWORD '{Password(cluster, Writer)}'");
+        return true;
+    }
+
+    /// <summary>The writer's password changes with the term, so that no process uses the primary of another term.</summary>
+    private static string Password(ClusterRecord cluster, string user) =>
+        cluster.RequireSecrets().For(user == Writer && cluster.Term > 0 ? $"{user} {cluster.Term}" : user);
+
     private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
-        $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={cluster.RequireSecrets().For(user)};"
+        $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={Password(cluster, user)};"
         + $"SSL Mode=VerifyFull;Root Certificate={InstalledCluster.AuthorityFile};GSS Encryption Mode=Disable";
 
     private async Task<bool> TryCreateDatabaseAsync()
@@ -97,7 +111,7 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         (string Name, string Statement)[] wanted =
         [
             ("quorate_reader", "CREATE ROLE quorate_reader NOLOGIN"),
-            (Writer, $"CREATE ROLE {Writer} LOGIN PASSWORD '{cluster.RequireSecrets().For(Writer)}'"),
+            (Writer, $"CREATE ROLE {Writer} LOGIN PASSWORD '{Password(cluster, Writer)}'"),
             ("quorate", $"CREATE DATABASE quorate OWNER {Writer}"),
         ];
         foreach ((_, string statement) in wanted.Where(entry => !existing.Contains(entry.Name)))
@@ -109,7 +123,8 @@ internal sealed class PatroniCluster(ClusterRecord cluster, string node, Cancell
         return true;
     }
 
-    private async Task<bool> TryRequireStandbyAsync()
+    /// <summary>Turns strict mode on. False until there is a synchronous standby.</summary>
+    public async Task<bool> TryRequireStandbyAsync()
     {
         await CallAsync(HttpMethod.Get, "health", null);
         JsonNode[] members = EngineApi.Items((await CallAsync(HttpMethod.Get, "cluster", null))["members"]);

@@ -10,6 +10,7 @@ namespace Quorate.Cli.Setup;
 internal sealed class RunningCluster(CancellationToken cancellation) : IDisposable
 {
     private static readonly TimeSpan DrainTimeMax = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan AcceptTimeMax = TimeSpan.FromSeconds(10);
 
     private readonly ClusterApi _api = InstalledCluster.Connect(token: null);
 
@@ -53,13 +54,20 @@ internal sealed class RunningCluster(CancellationToken cancellation) : IDisposab
         await _api.SetDrainAsync(new NodeName(node), isOn, new() { RequestId = NewId() }, DrainTimeMax, cancellation),
         DrainTimeMax));
 
+    /// <summary>As <c>quorate arbiter accept</c>, which is refused while old leases may last.</summary>
+    public async Task AcceptDatabaseAsync(int era)
+    {
+        CommandReply reply = await _api.AcceptArbiterAsync(new() { Era = era, RequestId = NewId() }, AcceptTimeMax, cancellation);
+        Require(Outcome.Of("accept the database", reply, AcceptTimeMax), isTransient: true);
+    }
+
     private static string NewId() => Guid.NewGuid().ToString("N");
 
-    private static void Require(Outcome outcome)
+    private static void Require(Outcome outcome, bool isTransient = false)
     {
         if (outcome.ExitCode != ExitCode.Done)
         {
-            throw new SetupException(string.Join('\n', outcome.Lines));
+            throw new SetupException(string.Join('\n', outcome.Lines)) { IsTransient = isTransient };
         }
     }
 }

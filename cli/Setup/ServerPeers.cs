@@ -1,3 +1,5 @@
+using Quorate.Cli.Survival;
+
 namespace Quorate.Cli.Setup;
 
 /// <summary>Keeps the copies of the cluster record in step.</summary>
@@ -64,7 +66,7 @@ internal sealed class ServerPeers(CancellationToken cancellation)
             ClusterRecord after = change(before);
             string[] peers = after.Revision == before.Revision ? [] : [.. Others(before).Intersect(Others(after))];
             SetupResponse?[] stored = await Task.WhenAll(peers.Select(peer => TrySendAsync(peer, SetupRequest.Store, after)));
-            return peers.Length == 0 || stored.Any(response => response is not null) ? after
+            return peers.Length == 0 || _machine.Phase == FounderPhase.Alone || stored.Any(response => response is not null) ? after
                 : throw new SetupException($"the change needs a second server; check {string.Join(", ", peers)}") { IsTransient = true };
         }, cancellation);
     }

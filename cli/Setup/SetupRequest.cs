@@ -32,6 +32,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string UpgradeDatabase = "upgrade-database";
     public const string ApplyLayout = "apply-layout";
     public const string RepairEtcd = "repair-etcd";
+    public const string Follow = "follow";
 
     /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
     public JoinKind? Kind { get; init; }

@@ -26,4 +26,7 @@ internal sealed record SetupResponse
 
     /// <summary>After a fetch, the revision of the server's record.</summary>
     public long Revision { get; init; }
+
+    /// <summary>After a fetch, the term to which the server's data belongs.</summary>
+    public int Term { get; init; }
 }

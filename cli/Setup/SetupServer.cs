@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Cli.Repair;
+using Quorate.Cli.Survival;
 
 namespace Quorate.Cli.Setup;
 
@@ -37,6 +38,7 @@ internal static class SetupServer
             return new()
             {
                 Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null, KnowsPairs = true,
+                Term = TermStanding.Read().Term,
             };
         }
 
@@ -107,6 +109,7 @@ internal static class SetupServer
         SetupRequest.UpgradeDatabase => new DatabaseUpgrade(MachineStore.State().Node, cancellation).ConvertAsync(),
         SetupRequest.ApplyLayout => ApplyLayoutAsync(cancellation),
         SetupRequest.RepairEtcd => RepairService.RepairEtcdAsync(cancellation),
+        SetupRequest.Follow when request.Cluster is { } offered => Follower.FollowAsync(offered, cancellation),
         SetupRequest.Restart => Daemons.RestartAsync(cancellation),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };

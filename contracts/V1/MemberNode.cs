@@ -52,4 +52,7 @@ public sealed record MemberNode
 
     /// <summary>True after a join with <c>--adopt</c>, while the node has unmanaged services or another has never joined.</summary>
     public bool IsAdopting { get; init; }
+
+    /// <summary>An operator started the cluster without this node. Quorum does not need its votes until it has rejoined.</summary>
+    public bool IsExcused { get; init; }
 }

@@ -13,8 +13,12 @@ public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVo
     public bool IsQuorate => Votes >= Needed;
 
     /// <summary>Counts the online members.</summary>
-    public static VoteCount Of(ClusterConfiguration configuration, IEnumerable<MemberNode> members, bool usesTieBreaker = true) => Of(
-        configuration, members.Where(node => node.State == NodeState.Online).Select(node => (node.Name, node.Problems)), usesTieBreaker);
+    public static VoteCount Of(ClusterConfiguration configuration, IEnumerable<MemberNode> members, bool usesTieBreaker = true)
+    {
+        ILookup<bool, MemberNode> byPresence = members.ToLookup(node => node.State == NodeState.Online);
+        return Of(configuration, byPresence[true].Select(node => (node.Name, node.Problems)), usesTieBreaker)
+            .Excusing(configuration, byPresence[false].Where(node => node.IsExcused).Select(node => node.Name));
+    }
 
     /// <summary>Counts the nodes that are present. The tie-breaker can give them quorum, but never takes it away.</summary>
     public static VoteCount Of(
@@ -33,6 +37,10 @@ public readonly record struct VoteCount(int Votes, int Needed, int? TieBreakerVo
         bool anyPasses = nodes.Any(node => tieBreaker.Heuristics.IsEmpty || node.Problems?.Any(IsAboutHeuristics) != true);
         return usesTieBreaker && anyPasses && (total.IsQuorate || !without.IsQuorate) ? total : without;
     }
+
+    /// <summary>Lowers the votes needed by those of absent nodes, but not below one. See <see cref="MemberNode.IsExcused"/>.</summary>
+    public VoteCount Excusing(ClusterConfiguration configuration, IEnumerable<NodeName> absent) =>
+        this with { Needed = Math.Max(1, Needed - absent.Sum(node => configuration.FindNode(node)?.Votes ?? 0)) };
 
     /// <summary>True for failed heuristics, and for heuristics that have not run yet.</summary>
     public static bool IsAboutHeuristics(NodeProblem problem) => problem.Check is TieBreaker.FailedCheck or TieBreaker.PendingCheck;

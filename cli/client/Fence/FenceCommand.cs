@@ -16,41 +16,67 @@ internal static class FenceCommand
     /// <summary>The subcommand with its own ones.</summary>
     public static Command Create()
     {
-        Argument<string> node = new("NODE")
+        Argument<string[]> node = new("NODE")
         {
+            Arity = ArgumentArity.ExactlyOne,
             Description = "The node to fence, even if it is online. Its services start elsewhere once fencing is confirmed.",
         };
         Command command = new("fence",
             "Fence a node with its fence devices, confirm manual fencing, or show fencing attempts.") { Acknowledge(), Log() };
         command.Arguments.Add(node);
-        AddOrder(command, "fence", node, (_, api, name, request, wait, cancellation) => api.FenceAsync(name, request, wait, cancellation));
+        AddOrder(command, "fence", node,
+            (_, api, names, request, wait, cancellation) => api.FenceAsync(new(names[0]), request, wait, cancellation));
         return command;
     }
 
     private static Command Acknowledge()
     {
-        Argument<string> node = new("NODE") { Description = "The lost node." };
+        Argument<string[]> node = new("NODE") { Description = "The lost nodes.", Arity = ArgumentArity.OneOrMore };
         Command acknowledge = new("ack",
             "Confirm that a lost node is powered off, so that its services can start elsewhere. Check first: "
             + "if it is still running, shared data can be corrupted.") { node };
         Option<bool> alone = new("--start-alone")
         {
-            Description = "On a server of a pair that booted without the other: start, and discard changes that only the other has.",
+            Description = "As root on a surviving server: start without the named servers, and discard changes that only they have.",
         };
         acknowledge.Options.Add(alone);
-        AddOrder(acknowledge, "fence ack", node, (parsed, api, name, request, wait, cancellation) =>
-            PeerAcknowledgement.Find(name) is { } status
-                ? PeerAcknowledgement.RunAsync(
-                    status, parsed.GetValue(alone),
-                    () => api.AcknowledgeFenceAsync(name, request with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
-                    cancellation)
-                : api.AcknowledgeFenceAsync(name, request, wait, cancellation));
+        AddOrder(acknowledge, "fence ack", node, async (parsed, api, names, request, wait, cancellation) =>
+        {
+            bool startsAlone = parsed.GetValue(alone);
+            return (startsAlone ? await SurvivorStart.TryAsync(names, cancellation) : null)
+                ?? await SendEachAsync(names, request, (name, own) => PeerAcknowledgement.Find(name) is { } status
+                    ? PeerAcknowledgement.RunAsync(
+                        status, startsAlone,
+                        () => api.AcknowledgeFenceAsync(name, own with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
+                        cancellation)
+                    : api.AcknowledgeFenceAsync(name, own, wait, cancellation));
+        });
         return acknowledge;
     }
 
+    /// <summary>Sends a command for each node. The result is the first that is no success, with the reasons of all.</summary>
+    internal static async Task<CommandReply> SendEachAsync(
+        string[] nodes, CommandRequest request, Func<NodeName, CommandRequest, Task<CommandReply>> send)
+    {
+        if (nodes is [var only])
+        {
+            return await send(new(only), request);
+        }
+
+        List<CommandReply> replies = [];
+        // The peer of a pair comes first, because the database waits for it.
+        foreach (string node in nodes.OrderBy(node => PeerAcknowledgement.Find(new(node)) is null))
+        {
+            replies.Add(await send(new(node), request with { RequestId = $"{request.RequestId}-{node}" }));
+        }
+
+        CommandReply decisive = replies.Find(reply => reply.Result != ResultCode.Success) ?? replies[^1];
+        return decisive with { Reasons = [.. replies.SelectMany(reply => reply.Reasons ?? [])] };
+    }
+
     private static void AddOrder(
-        Command command, string words, Argument<string> node,
-        Func<ParseResult, ClusterApi, NodeName, CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order)
+        Command command, string words, Argument<string[]> node,
+        Func<ParseResult, ClusterApi, string[], CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order)
     {
         Option<string?> incarnation = new("--incarnation")
         {
@@ -60,13 +86,21 @@ internal static class FenceCommand
         WaitOptions waiting = new();
         command.Options.Add(incarnation);
         waiting.AddTo(command);
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(incarnation) is not null && result.GetResult(node) is { Tokens.Count: > 1 })
+            {
+                result.AddError("--incarnation needs a single NODE");
+            }
+        });
         command.SetAction(async (parsed, cancellation) =>
         {
-            NodeName name = new(parsed.GetRequiredValue(node));
+            string[] names = [.. parsed.GetRequiredValue(node).Distinct()];
+            string name = string.Join(' ', names);
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed), Incarnation = parsed.GetValue(incarnation) };
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await ProgressLine.WhileAsync(order(parsed, api, name, request, wait, cancellation), $"fencing {name}");
+            CommandReply reply = await ProgressLine.WhileAsync(order(parsed, api, names, request, wait, cancellation), $"fencing {name}");
             return Outcome.Of($"{words} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
     }

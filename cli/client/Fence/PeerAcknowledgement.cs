@@ -35,6 +35,11 @@ internal static class PeerAcknowledgement
             throw new AccessRefusedException("the database is down, so this command must be run as root");
         }
 
+        if (!status.IsArmed)
+        {
+            await Console.Error.WriteLineAsync(SurvivorStart.Warning([status.Peer]));
+        }
+
         string written = $"{PairStatus.ConfirmationFile}.new";
         await File.WriteAllTextAsync(written, startsAlone ? PairStatus.StartAlone : PairStatus.PoweredOff, cancellation);
         File.Move(written, PairStatus.ConfirmationFile, overwrite: true);

@@ -39,6 +39,9 @@ public sealed record ArbiterState
     /// <summary>The latest command for each of <see cref="Drained"/>; none for a node that an older release drained.</summary>
     public ImmutableArray<Restraints.DrainRequest> DrainRequests { get; init; } = [];
 
+    /// <summary>The nodes without which an operator started the cluster. Quorum does not need their votes until they rejoin.</summary>
+    internal ImmutableArray<NodeName> Excused { get; init; } = [];
+
     /// <summary>True while leases may be given at all.</summary>
     public bool MayGrant => IsQuorate && IsTrusted;
 

@@ -18,7 +18,7 @@ public static class Membership
         ImmutableArray<LeaseRow> rows = [.. situation.Rows.Select(row => ReportedProblems.ApplicableTo(situation.Configuration, row))];
         situation = situation with { Rows = rows };
         bool usesTieBreaker = !situation.HasLegacyReplica || situation.Previous?.TieBreakerVotes is not null;
-        VoteCount votes = Count(situation.Configuration, situation.Rows, usesTieBreaker);
+        VoteCount votes = Count(situation.Configuration, situation.Rows, situation.Arbiter, usesTieBreaker);
         bool isQuorate = IsQuorateNow(situation, votes);
         ArbiterState arbiter = situation.Arbiter with
         {
@@ -52,10 +52,14 @@ public static class Membership
     public static int CountVotes(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows) =>
         rows.Where(row => row.State == LeaseState.Live).Sum(row => configuration.FindNode(row.Node)?.Votes ?? 0);
 
-    /// <summary>The votes of the present nodes and the tie-breaker.</summary>
-    internal static VoteCount Count(ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows, bool usesTieBreaker = true) =>
-        VoteCount.Of(
-            configuration, rows.Where(row => row.State == LeaseState.Live).Select(row => (row.Node, row.Problems)), usesTieBreaker);
+    /// <summary>The votes of the present nodes and the tie-breaker. Those of absent, excused nodes are not needed.</summary>
+    internal static VoteCount Count(
+        ClusterConfiguration configuration, ImmutableArray<LeaseRow> rows, ArbiterState arbiter, bool usesTieBreaker = true)
+    {
+        LeaseRow[] present = [.. rows.Where(row => row.State == LeaseState.Live)];
+        return VoteCount.Of(configuration, present.Select(row => (row.Node, row.Problems)), usesTieBreaker)
+            .Excusing(configuration, arbiter.Excused.Except(present.Select(row => row.Node)));
+    }
 
     private static bool IsQuorateNow(MembershipSituation situation, VoteCount votes)
     {
@@ -110,6 +114,7 @@ public static class Membership
             IsDrained = isHandingOver || arbiter.Drained.Contains(node.Name),
             DrainRequestId = drain?.RequestId,
             AllowsRestart = drain?.AllowsRestart ?? false,
+            IsExcused = arbiter.Excused.Contains(node.Name),
             IsHandingOver = isHandingOver,
             CanSearch = row is { CanSearch: true },
             IsAdopting = row is { IsAdopting: true },

@@ -92,7 +92,7 @@ public sealed record Watch
             yield return Fact.Formed(reading.Arbiter);
         }
 
-        if (Membership.Count(configuration, reading.Rows).IsQuorate)
+        if (Membership.Count(configuration, reading.Rows, reading.Arbiter).IsQuorate)
         {
             yield return Fact.EnoughVotes;
         }

@@ -81,5 +81,6 @@ internal static class QuorumTables
         "ALTER TABLE quorum_lease ADD COLUMN is_adopting INTEGER NOT NULL DEFAULT 0",
         "ALTER TABLE quorum_state ADD COLUMN drain_requests TEXT NOT NULL DEFAULT '[]'",
         "ALTER TABLE quorum_maintenance ADD COLUMN author TEXT",
+        "ALTER TABLE quorum_state ADD COLUMN excused TEXT NOT NULL DEFAULT '[]'",
     ];
 }

@@ -12,7 +12,7 @@ internal sealed class StateRecord
 {
     public const string ColumnsWithoutMembership =
         "era, generation, is_quorate, formed_at, sequence, is_trusted, is_maintenance, maintenance_change, is_locked, drained, "
-        + "drain_requests";
+        + "drain_requests, excused";
 
     public const string Columns = $"{ColumnsWithoutMembership}, membership";
 
@@ -38,6 +38,8 @@ internal sealed class StateRecord
 
     public string DrainRequests { get; set; } = "[]";
 
+    public string Excused { get; set; } = "[]";
+
     public string? Membership { get; set; }
 
     /// <summary>Names as the column holds them.</summary>
@@ -54,10 +56,14 @@ internal sealed class StateRecord
         IsMaintenance = IsMaintenance != 0,
         MaintenanceChange = MaintenanceChange,
         IsLocked = IsLocked != 0,
-        Drained = [.. (JsonSerializer.Deserialize<string[]>(Drained) ?? []).Select(name => new NodeName(name))],
+        Drained = NamesIn(Drained),
+        Excused = NamesIn(Excused),
         DrainRequests = [.. JsonSerializer.Deserialize<DrainRequest[]>(DrainRequests, JsonSerializerOptions.Web) ?? []],
     };
 
     public StateRow ToRow() => new(
         ToState(), Membership is null ? null : () => JsonSerializer.Deserialize<MembershipChanged>(Membership, JsonSerializerOptions.Web));
+
+    private static ImmutableArray<NodeName> NamesIn(string column) =>
+        [.. (JsonSerializer.Deserialize<string[]>(column) ?? []).Select(name => new NodeName(name))];
 }

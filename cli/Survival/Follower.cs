@@ -1,0 +1,59 @@
+using Quorate.Cli.Pair;
+using Quorate.Cli.Repair;
+using Quorate.Cli.Setup;
+
+namespace Quorate.Cli.Survival;
+
+/// <summary>Discards what this machine has from before a <see cref="ForcedStart"/>. The ordinary repairs then let it rejoin.</summary>
+internal static class Follower
+{
+    /// <summary>Returns only if this machine's data belongs to the term of the offered record.</summary>
+    public static async Task FollowAsync(ClusterRecord offered, CancellationToken cancellation)
+    {
+        if (TermStanding.Read() is { IsOutdated: false } own && own.Term == offered.Term)
+        {
+            return;
+        }
+
+        await using FileStream held = await MachineStore.LockAsync("command", cancellation);
+        ClusterRecord cluster = await new ServerPeers(cancellation).StoreAsync(offered);
+        if (cluster.ForcedStart is not { } start || start.Term != offered.Term)
+        {
+            throw new SetupException("another server was started alone later");
+        }
+
+        if (TermStanding.Read().IsOutdated)
+        {
+            await (cluster.Witness == MachineStore.State().Node ? DiscardAsync(cluster, start, cancellation)
+                : RepairService.WhileStoppedAsync(() => DiscardAsync(cluster, start, cancellation)));
+        }
+    }
+
+    private static async Task DiscardAsync(ClusterRecord cluster, ForcedStart start, CancellationToken cancellation)
+    {
+        string node = MachineStore.State().Node;
+        RepairLog.Write(RepairLog.Warning, $"discarding this machine's cluster data, because {start.Founder} has continued without it");
+        await PairEtcd.DeleteMemberAsync(cancellation);
+        await (cluster.HasBrokerCluster ? EngineUnit.Broker.KillAsync(cancellation) : Task.CompletedTask);
+        await (cluster.IsServer(node) ? EngineUnit.Database.KillAsync(cancellation) : Task.CompletedTask);
+        if (cluster.IsServer(node) && start.Absent.Contains(node))
+        {
+            await DivergedCopy.DiscardAsync(cancellation);
+        }
+        else
+        {
+            // Another survivor keeps its node and its services.
+            if (cluster.IsServer(node))
+            {
+                await EngineUnit.Database.ClearAsync(cancellation);
+                await EngineUnit.Database.StartAsync(cancellation);
+            }
+
+            await Daemons.BeginReplicaRestartAsync(cancellation);
+        }
+
+        // The old data must not return after a power loss.
+        await SystemProgram.RunAsync(["sync", "--file-system", .. Preflight.StateDirectories.Where(Directory.Exists)], cancellation);
+        MachineStore.Save(MachineStore.State() with { Term = start.Term, Phase = FounderPhase.None });
+    }
+}

@@ -1521,6 +1521,7 @@ components:
               isFlapping: true
               canSearch: true
               isAdopting: true
+              isExcused: true
     MessageRaisedEvent:
       name: MessageRaised
       summary: A component raised a numbered message. See docs/messages.md.
@@ -3782,6 +3783,9 @@ components:
               isAdopting:
                 type: boolean
                 description: True after a join with --adopt, while the node has unmanaged services or another has never joined.
+              isExcused:
+                type: boolean
+                description: An operator started the cluster without this node. Quorum does not need its votes until it has rejoined.
             required:
             - name
             - id

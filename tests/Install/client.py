@@ -32,6 +32,7 @@ class Client:
         self._hurried_at: Sequence[str] = ()
         self._successes: list[float] = []
         self._has_hurried = threading.Event()
+        self._turn = threading.Lock()
         self._is_stopped = threading.Event()
         self._thread = threading.Thread(target=self._send_all, daemon=True)
         self._thread.start()
@@ -54,6 +55,12 @@ class Client:
             successes.append(time.time())
         finally:
             self._hurried_at = ()
+
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
+        """Sends nothing, for a time whose commits an operator will discard."""
+        with self._turn:
+            yield
 
     def audit(self) -> tuple[list[str], list[str]]:
         """Returns the acknowledged commands that are unknown or have another result, and those with no result yet."""
@@ -89,8 +96,9 @@ class Client:
                 path = f"{TOGGLED_SERVICE}/{next(toggles)}"
             sent_at = time.monotonic()
             try:
-                status, answer = self._api.request(
-                    machine, SCHEDULER_PORT, f"/api/services/{path}?wait={WAIT_SECONDS}", body, WAIT_SECONDS + 2)
+                with self._turn:
+                    status, answer = self._api.request(
+                        machine, SCHEDULER_PORT, f"/api/services/{path}?wait={WAIT_SECONDS}", body, WAIT_SECONDS + 2)
             except Unavailable:
                 status, answer = 503, {}
             if status in (200, 202):

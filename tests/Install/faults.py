@@ -52,8 +52,7 @@ def one_way_loss(scene: Scene) -> None:
         scene.allow_one_loser()
         switched_off = scene.watch_fence_device()
         network.drop_between(victim.name, scene.peer(victim).name, sent=is_mute, received=not is_mute)
-        scene.judge.expect("fencing", lambda: None if switched_off() else "nobody is switched off", scene.judge.bounds.takeover_seconds)
-        scene.judge.expect_service(switched_off())
+        scene.judge.expect_service(scene.await_fencing(switched_off))
     else:
         network.drop(victim.name, sent=is_mute, received=not is_mute)
         scene.judge.expect_service([victim.name])

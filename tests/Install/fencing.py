@@ -2,7 +2,7 @@
 
 from xml.etree import ElementTree
 
-from layout import FENCE_PORT, GATEWAY, PAIR, Layout
+from layout import FENCE_ADDRESS, FENCE_PORT, PAIR, Layout
 from machine import Machine
 from shell import say
 
@@ -12,7 +12,7 @@ DEFAULT_DELAY_SECONDS = 5  # of the first server of a pair
 def add_devices(cluster: ElementTree.Element) -> None:
     ElementTree.SubElement(
         ElementTree.SubElement(cluster, "fencedevices"), "fencedevice",
-        name="power", agent="fence_docker", ip=GATEWAY, ipport=str(FENCE_PORT), ssl_insecure="1",
+        name="power", agent="fence_docker", ip=FENCE_ADDRESS, ipport=str(FENCE_PORT), ssl_insecure="1",
     )
     for node in cluster.iter("clusternode"):
         method = ElementTree.SubElement(ElementTree.SubElement(node, "fence"), "method", name="power")
@@ -28,9 +28,17 @@ def set_fence_devices(machine: Machine, is_wanted: bool) -> None:
             parent.remove(old)
     if is_wanted:
         add_devices(cluster)
-    cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
     say("adding the fence devices" if is_wanted else "removing the fence devices")
-    machine.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=ElementTree.tostring(cluster, "unicode"))
+    _apply(machine, cluster)
+
+
+def set_delays(machine: Machine, seconds: dict[str, float]) -> None:
+    cluster = _configuration(machine)
+    for device in cluster.iter("device"):
+        device.attrib.pop("delay", None)
+        if delay := seconds.get(device.attrib["plug"]):
+            device.set("delay", f"{delay:g}")
+    _apply(machine, cluster)
 
 
 def configured_delays(machine: Machine) -> dict[str, float]:
@@ -46,6 +54,11 @@ def delays(machine: Machine, layout: Layout) -> dict[str, float]:
     if layout == PAIR and len(set(configured.values())) == 1:
         configured[layout.servers[0]] += DEFAULT_DELAY_SECONDS
     return configured
+
+
+def _apply(machine: Machine, cluster: ElementTree.Element) -> None:
+    cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
+    machine.run("cat >/root/cluster.conf; quorate config apply /root/cluster.conf", stdin=ElementTree.tostring(cluster, "unicode"))
 
 
 def _configuration(machine: Machine) -> ElementTree.Element:

@@ -7,12 +7,15 @@ from functools import partial
 
 import brokers
 import faults
+import fence_rules
 import network
 import planned
+import split_pair
 import two_servers
 from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
+from overlaps import OVERLAPS
 from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
@@ -110,21 +113,32 @@ def _crash_service(scene: Scene, service: str) -> None:
 
 _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fence-device": two_servers.lost_fence_device}
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
-    THREE: {"broker-loss": brokers.broker_loss, "brief-standby": brief_standby},
+    THREE: {
+        "broker-loss": brokers.broker_loss,
+        "brief-standby": brief_standby,
+        "fence-needed-server": fence_rules.fence_needed_server,
+    },
     PAIR: {
         **_TWO_SERVERS,
         "stale-boot": two_servers.stale_boot,
+        "stale-boot-peer-off": partial(two_servers.stale_boot, is_peer_on=False),
         "survivor-reboot": two_servers.survivor_reboot,
+        "survivor-reboot-peer-on": partial(two_servers.survivor_reboot, is_peer_on=True),
         "cold-start": two_servers.cold_start,
+        "repaired-boot": split_pair.repaired_boot,
+        "both-forced": split_pair.both_forced,
+        "failed-first-attempt": fence_rules.failed_first_attempt,
+        "lost-carrier": fence_rules.lost_carrier,
     },
     WITNESS: {
         **_TWO_SERVERS,
         "brief-standby": brief_standby,
+        "fence-needed-server": fence_rules.fence_needed_server,
         "witness-loss": two_servers.witness_loss,
         "witness-size": two_servers.witness_size,
     },
 }
-NEED_FENCE_DEVICES = ("lost-fence-device",)
+NEED_FENCE_DEVICES = ("lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing")
 
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
@@ -135,6 +149,8 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,
     "planned-refresh": planned.refresh,
+    "failed-stops": fence_rules.failed_stops,
+    **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }
 INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[THREE] | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS]
@@ -146,4 +162,4 @@ def incidents_of(layout: Layout) -> list[str]:
 
 def families_of(layout: Layout) -> list[list[str]]:
     own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
-    return [list(family) for family in faults.FAMILIES] + [[name] for name in own if name != "witness-size"]
+    return [list(family) for family in faults.FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced")]

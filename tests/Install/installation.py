@@ -17,6 +17,7 @@ from testbed import Testbed
 SETUP_SECONDS_MAX = 900
 SETTLE_SECONDS_MAX = 180
 WITNESS_ADVICE = "quorate join --witness"
+LOCAL_WITNESS = "/run/witness"
 AGENT = "/usr/lib/ocf/resource.d/quorate/Witness"
 
 
@@ -61,15 +62,24 @@ def install(testbed: Testbed, package: Path) -> None:
     if layout.has_two_servers:
         _await_engines(testbed)
     for service in WITNESS_SERVICES:
-        first.run(f"quorate service add {service} recovery=relocate autostart=0")
-        first.run(f"quorate resource add {service} quorate:Witness directory={SHARED_MOUNT}/witness")
-        operate(first, f"quorate enable {service} --node {layout.homes.get(service, first.name)}")
-        first.run(f"quorate service set {service} autostart=1")
+        _add_service(first, service, layout.homes.get(service, first.name), "", f"directory={SHARED_MOUNT}/witness")
     first.run(f"quorate service add {TOGGLED_SERVICE}")
     if layout == PAIR and (delays := fencing.configured_delays(first)) != {"alpha": fencing.DEFAULT_DELAY_SECONDS, "beta": 0}:
         raise Failure(f"quorate init wrote the fence delays {delays}")
     if layout == WITNESS and WITNESS_ADVICE not in " ".join(output.split()):
         raise Failure(f"quorate init without fence devices did not mention {WITNESS_ADVICE}:\n{output}")
+
+
+def add_local_service(console: Machine, service: str, node: str, attributes: str = "", parameters: str = "") -> None:
+    """Starts a service that the judge does not see, and that can run on several machines at once."""
+    _add_service(console, service, node, attributes, f"directory={LOCAL_WITNESS} {parameters}")
+
+
+def _add_service(console: Machine, service: str, node: str, attributes: str, parameters: str) -> None:
+    console.run(f"quorate service add {service} recovery=relocate autostart=0 {attributes}")
+    console.run(f"quorate resource add {service} quorate:Witness {parameters}")
+    operate(console, f"quorate enable {service} --node {node}")
+    console.run(f"quorate service set {service} autostart=1")
 
 
 def update(testbed: Testbed, package: Path) -> None:

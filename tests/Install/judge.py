@@ -155,7 +155,7 @@ class Judge:
             return defect
         if defect := self.redundancy.slots() or self.redundancy.brokers():
             self.hold(COSTLY_POLL_SECONDS)
-        return defect
+        return defect or self.testbed.fence_device.pending()
 
     def _doctor_findings(self) -> str | None:
         result = self.testbed.machines[NAMES[0]].attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX)

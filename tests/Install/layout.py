@@ -15,6 +15,8 @@ DOMAIN = "cluster.test"
 GATEWAY = f"{SUBNET}.1"
 ADDRESSES = {"alpha": f"{SUBNET}.11", "beta": f"{SUBNET}.12", "gamma": f"{SUBNET}.13"}
 NAMES = tuple(ADDRESSES)
+FENCE_ADDRESS = f"{SUBNET}.2"
+FENCE_CLIENT_ADDRESSES = {name: f"{SUBNET}.{number}" for number, name in enumerate(NAMES, 3)}
 FENCE_PORT = 2376
 WEBHOOK_PORT = 8099
 

@@ -11,9 +11,11 @@ from pathlib import Path
 
 from disk import Disk
 from layout import ADDRESSES, DOMAIN, GATEWAY, PROJECT, SHARED, SHARED_MOUNT
+from links import Links
 from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say
 
 BOOT_SECONDS_MAX = 120
+SHUTDOWN_SECONDS_MAX = 300
 # With SYS_BOOT, reboot(2) ends the container's PID namespace.
 CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
 
@@ -43,8 +45,10 @@ class Machine:
         self.address = ADDRESSES[name]
         self.container = f"{PROJECT}-{name}"
         self.disk = Disk(name)
+        self.links = Links(name)
         self.is_switched_on = True
         self.boots = 0
+        self._has_carrier = True
         self._is_down = False
         self._is_shutting_down = False
         self._pid = 0
@@ -118,20 +122,39 @@ class Machine:
 
     def switch_off(self) -> None:
         with self._lock:
-            self.is_switched_on = False
             if self.is_running:
-                # With the link down, the peers get no reset from the dying processes.
-                attempt("nsenter", "--target", str(self._pid), "--net", "ip", "link", "set", "eth0", "down")
+                self.links.silence(self._pid)
                 self.disk.lose_power()
                 with contextlib.suppress(ProcessLookupError):
                     os.kill(self._pid, signal.SIGKILL)
+                self.is_switched_on = False  # not earlier: the fence device reports it
                 self._await_exit()
+            self.is_switched_on = False
 
     def switch_on(self) -> None:
         with self._lock:
             self.is_switched_on = True
             if not self.is_running and not self._is_down:
                 self._boot()
+
+    def set_carrier(self, has_carrier: bool) -> None:
+        """Plugs or unplugs the cable of the cluster link, also for later boots. The fence device stays reachable."""
+        with self._lock:
+            self._has_carrier = has_carrier
+            if self.is_running:
+                self.links.set_carrier(self._pid, has_carrier)
+
+    def shut_down(self) -> None:
+        """Returns after an orderly shutdown. The machine stays down until `restore_power`."""
+        say(f"  {self.name} shuts down")
+        self._is_down = self._is_shutting_down = True
+        self.attempt("systemctl poweroff")
+        deadline = time.monotonic() + SHUTDOWN_SECONDS_MAX
+        while self.is_running:
+            if time.monotonic() > deadline:
+                raise Failure(f"{self.name} did not shut down within {SHUTDOWN_SECONDS_MAX} s")
+            time.sleep(0.25)
+        self.switch_off()
 
     def begin_reboot(self) -> None:
         """Starts an orderly shutdown. `boots` increases when the machine starts again."""
@@ -146,7 +169,8 @@ class Machine:
                 say(f"  {self.name} rebooted itself")
                 self.disk.lose_power()
             self._await_exit()
-            self._boot()
+            if not self._is_down:
+                self._boot()
 
     def free_disk(self) -> None:
         with self._lock:
@@ -163,6 +187,9 @@ class Machine:
         self.disk.mount()
         run("docker", "start", self.container)
         self._pid = self._find_pid()
+        if not self._has_carrier:
+            self.links.set_carrier(self._pid, False)
+        self.links.connect_fence_device(self._pid)
         self.boots += 1
 
     def _find_pid(self) -> int:

@@ -19,6 +19,7 @@ import layout_changes
 import migration
 import testbed
 from api import Unavailable
+from fence_device import QUALITIES
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
 from judge import Bounds, Judge
 from layout import DATABASE_ROLES, NAMES, ONE_SERVER, PAIR, PROJECT, REDUNDANT_LAYOUTS, THREE, WITNESS_ROLE, Layout
@@ -37,6 +38,7 @@ def parse_arguments() -> argparse.Namespace:
     judged.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     judged.add_argument("--seed", type=int, default=random.randrange(100_000), help="repeats the faults, but not their timing")
     judged.add_argument("--fence", action=argparse.BooleanOptionalAction, help="use fence devices (default: in a pair, or half a storm)")
+    judged.add_argument("--device", choices=QUALITIES, help="the fence device (default: unreliable in a storm, otherwise ideal)")
     judged.add_argument("--role", choices=(*DATABASE_ROLES, WITNESS_ROLE), help="the machine that faults touch (default: random)")
     judged.add_argument("--takeover-seconds", type=float, default=120, metavar="S", help="the bound during a fault (default: 120)")
     judged.add_argument("--repair-seconds", type=float, default=300, metavar="S", help="the bound after a fault (default: 300)")
@@ -48,7 +50,7 @@ def parse_arguments() -> argparse.Namespace:
     shaped = argparse.ArgumentParser(add_help=False)
     shaped.add_argument("--layout", choices=REDUNDANT_LAYOUTS, help="default: three, or that of the kept machines")
     parser = argparse.ArgumentParser(prog="./test --installed", description=__doc__)
-    parser.set_defaults(layout=None)
+    parser.set_defaults(layout=None, device=None)
     actions = parser.add_subparsers(dest="action", required=True)
     blowing = actions.add_parser("storm", parents=[judged, shaped], help="inject random faults")
     blowing.add_argument("--minutes", type=float, default=30)
@@ -117,7 +119,8 @@ def plan_machines(options: argparse.Namespace) -> tuple[Layout, tuple[str, ...]]
 def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | None) -> bool:
     began = time.time()
     judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds, options.first_start_seconds, options.pause_seconds))
-    storm = Storm(judge, options.seed, options.role)
+    device = QUALITIES[options.device or ("unreliable" if options.action == "storm" else "ideal")]
+    storm = Storm(judge, options.seed, options.role, device)
     try:
         if options.action == "layouts":
             layout_changes.change_layouts(judge, options.step)

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from layout import ADDRESSES, FENCE_PORT, GATEWAY, PROJECT
+from layout import ADDRESSES, FENCE_ADDRESS, FENCE_CLIENT_ADDRESSES, FENCE_PORT, PROJECT
 from shell import Failure, run
 
 TABLE = f"ip {PROJECT.replace('-', '_')}"
@@ -10,7 +10,8 @@ TABLE = f"ip {PROJECT.replace('-', '_')}"
 
 def drop(name: str, *, sent: bool = True, received: bool = True, dns: bool = True) -> None:
     """Drops what a machine sends or receives, including its traffic with the fence device, the client and, if `dns`, the name server."""
-    rules = "".join(f"ip {field} {ADDRESSES[name]} drop; " for field, wanted in (("saddr", sent), ("daddr", received)) if wanted)
+    addresses = f"{{ {ADDRESSES[name]}, {FENCE_CLIENT_ADDRESSES[name]} }}"
+    rules = "".join(f"ip {field} {addresses} drop; " for field, wanted in (("saddr", sent), ("daddr", received)) if wanted)
     if not dns:
         rules = f"udp dport 53 accept; udp sport 53 accept; {rules}"
     _add(rules)
@@ -23,7 +24,7 @@ def drop_between(name: str, peer: str, *, sent: bool = True, received: bool = Tr
 
 
 def drop_fence_device() -> None:
-    _add(f"ip daddr {GATEWAY} tcp dport {FENCE_PORT} drop; ")
+    _add(f"ip daddr {FENCE_ADDRESS} tcp dport {FENCE_PORT} drop; ")
 
 
 def _add(rules: str) -> None:

@@ -5,7 +5,7 @@ from xml.etree import ElementTree
 
 from clone_setup import BIN, DATA, SITE_ADDRESS, UPLINK_ADDRESS
 from databases import Postgres, Redis
-from layout import FENCE_PORT, GATEWAY
+from layout import FENCE_ADDRESS, FENCE_PORT
 from machine import Machine
 
 CHECKS = (("5s", "Unpromoted"), ("2s", "Promoted"))  # as in clone_setup.RM
@@ -88,7 +88,7 @@ nodelist {{
 def configure(machine: Machine, members: Sequence[Machine], *parts: tuple[str, str]) -> None:
     """The load threshold is raised because the load average is that of all machines together."""
     device = primitive("power", "stonith:fence_docker", {
-        "ip": GATEWAY, "ipport": FENCE_PORT, "ssl_insecure": 1, "pcmk_host_list": ",".join(member.name for member in members),
+        "ip": FENCE_ADDRESS, "ipport": FENCE_PORT, "ssl_insecure": 1, "pcmk_host_list": ",".join(member.name for member in members),
     }, [("60s", "")])
     machine.run("cibadmin --modify --scope configuration --allow-create --xml-pipe", stdin=f"""<configuration>
         <crm_config>{pairs("cluster_property_set", "options", {"load-threshold": "10000%"})}</crm_config>

@@ -10,7 +10,7 @@ import leaders
 from judge import Judge
 from layout import Layout
 from machine import Machine
-from shell import say
+from shell import Failure, say
 from testbed import Testbed
 
 
@@ -62,11 +62,36 @@ class Scene:
         say(f"  for {seconds} s")
         self.judge.hold(seconds)
 
+    def insist(self, machine: Machine, command: str) -> None:
+        """Repeats an operator's command until it succeeds."""
+
+        def defect() -> str | None:
+            result = machine.attempt(command)
+            return f"exit status {result.returncode}: {result.stdout}{result.stderr}" if result.returncode else None
+
+        say(f"root@{machine.name}# {command}")
+        self.judge.expect(command, defect, self.judge.bounds.takeover_seconds)
+
     def watch_fence_device(self) -> Callable[[], set[str]]:
         """The result tells which machines the device has switched off since this call."""
         switched_off = self.testbed.fence_device.switched_off
         count = len(switched_off)
         return lambda: set(switched_off[count:])
+
+    def await_fencing(self, switched_off: Callable[[], set[str]]) -> set[str]:
+        """Returns the loser of a race, once the device has carried out all commands."""
+        self.judge.expect(
+            "fencing", lambda: self.testbed.fence_device.pending() if switched_off() else "nobody is switched off",
+            self.judge.bounds.takeover_seconds, poll=0.25)
+        if len(losers := switched_off()) > 1:
+            raise Failure(f"no survivor: {sorted(losers)} were switched off")
+        return losers
+
+    def expect_switched_off(self, *names: str) -> None:
+        """From now until the recovery, the device must switch off these machines and no others."""
+        switched_off = self.watch_fence_device()
+        self.final_checks.append(
+            lambda: None if switched_off() == set(names) else f"{sorted(switched_off())} were switched off; expected {sorted(names)}")
 
     def forbid_fencing(self) -> None:
         """With two servers, nobody may be fenced from now until the recovery."""

@@ -8,20 +8,23 @@ from random import Random
 
 from api import Unavailable
 from faults import Fault
+from fence_device import Quality
 from fencing import set_fence_devices
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, families_of
 from judge import Judge
 from layout import NAMES, PAIR, Layout
 from machine import Machine
+from overlaps import OVERLAPS
 from scene import Scene, Skipped
 from shell import say
 
 
 class Storm:
-    def __init__(self, judge: Judge, seed: int, forced_role: str | None) -> None:
+    def __init__(self, judge: Judge, seed: int, forced_role: str | None, device: Quality) -> None:
         self._judge = judge
         self._seed = seed
         self._forced_role = forced_role
+        self._device = device
         self._counts: Counter[str] = Counter()
         self._machine = judge.testbed.machines[NAMES[0]]
 
@@ -51,6 +54,7 @@ class Storm:
         judge.touch()
         judge.times.clear()
         scene = Scene(judge.testbed, judge, Random(f"{self._seed}/{number}"), roles, self._forced_role)
+        judge.testbed.fence_device.reset(self._device, Random(f"{self._seed}/{number}/device"))
         try:
             fault(scene)
         except Skipped as reason:
@@ -98,8 +102,14 @@ def spread_services(judge: Judge) -> None:
 
 
 def _shuffled_kinds(random: Random, layout: Layout) -> Iterator[str]:
+    """Overlapping faults alternate with the other incidents."""
+    for kinds in zip(_deal(random, [[name] for name in OVERLAPS]), _deal(random, families_of(layout)), strict=True):
+        yield from kinds
+
+
+def _deal(random: Random, families: list[list[str]]) -> Iterator[str]:
     """Each round has one kind of every family. A kind returns only after the rest of its family."""
-    decks = [random.sample(family, len(family)) for family in families_of(layout)]
+    decks = [random.sample(family, len(family)) for family in families]
     while True:
         for deck in random.sample(decks, len(decks)):
             deck.append(deck.pop(0))

@@ -14,7 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import network
-from endpoints import FenceDevice, Webhook
+from endpoints import Webhook
+from fence_device import FenceDevice
 from layout import GATEWAY, LAYOUTS, NAMES, PROJECT, SHARED, STATE, SUBNET, THREE, Layout
 from machine import Machine
 from name_server import NameServer
@@ -32,10 +33,10 @@ class Testbed:
         self.layout = kept_layout()
         self.machines = {machine.name: machine for machine in map(Machine, NAMES) if machine.disk.directory.exists()}
         self.name_server = NameServer()
-        self.fence_device = FenceDevice(self.machines)
         self.webhook = Webhook()
         self._is_closed = threading.Event()
         self.on_each(Machine.attach)
+        self.fence_device = FenceDevice(self.machines)  # its address exists once a machine runs
         self._supervisor = threading.Thread(target=self._supervise, daemon=True)
         self._supervisor.start()
 
@@ -53,6 +54,7 @@ class Testbed:
 
     def reset_faults(self) -> None:
         network.heal()
+        self.on_each(lambda machine: machine.set_carrier(True))
         self.on_each(Machine.free_disk)
         self.on_each(Machine.await_boot)
         self.on_each(lambda machine: machine.attempt("systemctl kill --signal=CONT quorate-{etcd,postgresql,rabbitmq}"))
@@ -71,6 +73,7 @@ class Testbed:
     def close(self) -> None:
         self._is_closed.set()
         self._supervisor.join()
+        self.fence_device.close()
 
     def _supervise(self) -> None:
         while not self._is_closed.wait(0.25):
@@ -112,6 +115,7 @@ def remove() -> None:
     for machine in map(Machine, NAMES):
         attempt("docker", "rm", "--force", machine.container)
         machine.disk.unmount()
+        machine.links.disconnect_fence_device()
     attempt("docker", "network", "rm", PROJECT)
     if STATE.exists():
         shutil.rmtree(STATE)

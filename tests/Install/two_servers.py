@@ -12,7 +12,7 @@ from installation import operate
 from layout import PAIR, STEADY_SERVICES, WITNESS_ROLE, WITNESS_SERVICES
 from machine import Machine
 from scene import Scene
-from shell import say
+from shell import Failure, say
 
 OFF_SECONDS = 3  # until the records of a machine's services are too old to count
 UNFENCED_SECONDS = 20  # longer than a takeover with a fence delay
@@ -26,17 +26,18 @@ def fence_race(scene: Scene) -> None:
     """The servers lose each other, but both reach the fence device and the witness."""
     judge, switched_off = scene.judge, scene.watch_fence_device()
     losers = []
-    if scene.layout == PAIR:
+    if scene.layout == PAIR and not scene.testbed.fence_device.quality.failure_rate:  # a failed attempt can lose the race
         delays = fencing.delays(scene.roles["primary"], scene.layout)
         losers = [min(delays, key=delays.__getitem__)]
         say(f"  the fence delays are {delays}, so {losers[0]} must lose")
         judge.touch(*losers)
-        scene.final_checks.append(
-            lambda: None if switched_off() == set(losers) else f"fence race: {sorted(switched_off())} were switched off, not {losers}")
+        scene.expect_switched_off(*losers)
     else:
         scene.allow_one_loser()
     network.drop_between(scene.roles["primary"].name, scene.roles["standby"].name)
-    if not losers:
+    if scene.layout == PAIR:
+        losers = sorted(scene.await_fencing(switched_off))
+    else:
         judge.hold(UNFENCED_SECONDS)
     judge.expect_service(losers)
     scene.hold(5, 20)  # the loser boots, and must not fence back
@@ -66,37 +67,44 @@ def lost_fence_device(scene: Scene) -> None:
     victim.restore_power()
 
 
-def stale_boot(scene: Scene) -> None:
-    """The server that missed commits boots alone. It must wait for its peer."""
+def stale_boot(scene: Scene, is_peer_on: bool = True) -> None:
+    """The server that missed commits boots alone. It must wait for its peer, whatever the peer's device reports."""
     judge = scene.judge
     stale, survivor = _lose_one(scene)
     judge.touch(*scene.layout.servers)
     survivor.lose_power()
-    survivor.switch_on()  # it stays down, but an agent switches off only what the device reports as on
-    booted_at, switched_off = witness.now(), scene.watch_fence_device()
+    if is_peer_on:
+        survivor.switch_on()  # it stays down, but an agent switches off only what the device reports as on
+    booted_at = witness.now()
+    scene.expect_switched_off()
     stale.restore_power()
-    stale.await_boot()
-    judge.hold(STALE_SECONDS)
-    judge.expect_text(stale, "quorate status", "--start-alone", must_fail=True)
-    _forbid_starts(scene, booted_at, WITNESS_SERVICES, "stale boot")
-    if judge.redundancy.primary([stale.name]):
-        judge.report(f"stale boot: {stale.name} runs a primary")
-    scene.final_checks.append(lambda: f"stale boot: {sorted(switched_off())} were switched off" if switched_off() else None)
+    expect_waiting(scene, stale, booted_at, STALE_SECONDS)
     survivor.restore_power()
     judge.expect_service(seconds=judge.bounds.repair_seconds)
     judge.touch()
 
 
-def survivor_reboot(scene: Scene) -> None:
-    """A server that is alone loses power. It must continue without an operator."""
+def survivor_reboot(scene: Scene, is_peer_on: bool = False) -> None:
+    """A server that is alone loses power. It continues by itself if its peer's device reports off, and otherwise on a command."""
     judge = scene.judge
     victim, survivor = _lose_one(scene)
     for command in ("quorate status", "quorate doctor"):
         judge.expect_text(survivor, command, "one copy")
+    judge.expect(
+        "end of the fence", lambda: None if victim.is_switched_on else f"{victim.name} is not switched on", judge.bounds.takeover_seconds)
+    judge.hold(OFF_SECONDS)  # until the agent has seen that
     judge.touch(survivor.name)
     survivor.lose_power()
     judge.hold(OFF_SECONDS)
+    if not is_peer_on:
+        victim.switch_off()
+    booted_at, switched_off = witness.now(), scene.watch_fence_device()
     survivor.restore_power()
+    if is_peer_on:
+        expect_waiting(scene, survivor, booted_at, STALE_SECONDS)
+        if switched_off():
+            judge.report(f"{survivor.name} booted alone, and switched off {sorted(switched_off())}")
+        start_alone(scene, survivor)
     judge.expect_service([victim.name], judge.bounds.repair_seconds)
     judge.touch()
     victim.restore_power()
@@ -111,14 +119,33 @@ def cold_start(scene: Scene) -> None:
     lost_at = witness.now()
     judge.hold(OFF_SECONDS)
     first.restore_power()
-    first.await_boot()
-    command = f"quorate fence ack {late.name} --start-alone"
-    judge.expect_text(first, "quorate status", command, must_fail=True)
-    _forbid_starts(scene, lost_at, WITNESS_SERVICES, "start without a confirmation")
-    operate(first, command)
+    expect_waiting(scene, first, lost_at, 0)
+    start_alone(scene, first)
     judge.expect_service([late.name], judge.bounds.repair_seconds)
     judge.touch()
     late.restore_power()
+
+
+def expect_waiting(scene: Scene, server: Machine, since: int, seconds: float) -> None:
+    """A server that has booted without its peer starts nothing, and names the command that would start it."""
+    server.await_boot()
+    scene.judge.hold(seconds)
+    _await_advice(scene, server)
+    scene.judge.hold(0.1)  # reads the newest records
+    if started := [start.service for start in scene.judge.witness.starts_after(since, WITNESS_SERVICES) if start.node == server.name]:
+        raise Failure(f"{server.name} must wait for its peer, but started {', '.join(started)}")
+    if scene.judge.redundancy.primary([server.name]):
+        raise Failure(f"{server.name} must wait for its peer, but runs a primary")
+
+
+def start_alone(scene: Scene, server: Machine) -> None:
+    operate(server, _await_advice(scene, server))
+
+
+def _await_advice(scene: Scene, server: Machine) -> str:
+    command = f"quorate fence ack {scene.peer(server).name} --start-alone"
+    scene.judge.expect_text(server, "quorate status", command, must_fail=True)
+    return command
 
 
 def witness_loss(scene: Scene) -> None:

@@ -71,23 +71,34 @@ count_suite() { # NAME
   ((STATUS == 0 || ${failed:-0} > 0)) || BROKEN=1
 }
 
-# Runs other parts, and the simulation in the time that they leave idle. It has no clock, so a delay cannot change its result.
-run_beside_simulation() { # COMMAND...
-  local simulation
-  (
-    chrt --idle --pid 0 "$BASHPID" || true
-    DOTNET_GCgen0size=$SIMULATION_HEAP execute_suite Simulation "$LEVEL"
-    exit "$STATUS"
-  ) >"$SCRATCH/simulation.log" 2>&1 &
-  simulation=$!
-  "$@"
-  STATUS=0
-  wait "$simulation" || STATUS=$?
-  cat "$SCRATCH/simulation.log"
-  count_suite "Simulation-$LEVEL"
+# Runs the second function in the time that the first leaves idle. Its parts must have no clock, so that a delay cannot change a result.
+run_beside() { # FUNCTION IDLE_FUNCTION
+  local idle passed failed skipped broken
+  run_idly "$2" >"$SCRATCH/idle.log" 2>&1 &
+  idle=$!
+  "$1"
+  wait "$idle" || die_with_log "$SCRATCH/idle.log" "$2 ended early"
+  cat "$SCRATCH/idle.log"
+  read -r passed failed skipped broken <"$SCRATCH/idle.counts"
+  PASSED=$((PASSED + passed)) FAILED=$((FAILED + failed)) SKIPPED=$((SKIPPED + skipped)) BROKEN=$((BROKEN | broken))
+  mapfile -t -O "${#TIMES[@]}" TIMES < <(sed '/^$/d; s/$/, in idle time/' "$SCRATCH/idle.times")
+  mapfile -t -O "${#FAILURES[@]}" FAILURES < <(sed '/^$/d' "$SCRATCH/idle.failures")
+  mapfile -t -O "${#SKIPS[@]}" SKIPS < <(sed '/^$/d' "$SCRATCH/idle.skips")
+}
+
+# For a subshell, which passes its results on in files.
+run_idly() { # FUNCTION
+  chrt --idle --pid 0 "$BASHPID" || true
+  PASSED=0 FAILED=0 SKIPPED=0 TIMES=() FAILURES=() SKIPS=()
+  "$1"
+  echo "$PASSED $FAILED $SKIPPED $BROKEN" >"$SCRATCH/idle.counts"
+  printf '%s\n' "${TIMES[@]}" >"$SCRATCH/idle.times"
+  printf '%s\n' "${FAILURES[@]}" >"$SCRATCH/idle.failures"
+  printf '%s\n' "${SKIPS[@]}" >"$SCRATCH/idle.skips"
 }
 
 run_part() { # PART
+  local layout
   case $1 in
     Lint)
       command -v "$RUFF" >/dev/null || skip "ruff: neither it nor micromamba is installed"
@@ -121,7 +132,10 @@ run_part() { # PART
       if prepare_containers "$SCRATCH"; then run_suite Containers; else skip "Containers: they need root, Docker, compose and images"; fi ;;
     Installed)
       if ((EUID == 0)) && docker image inspect "${BASE_IMAGES[0]}" >/dev/null 2>&1; then
-        run_check Installed python3 "$ROOT/tests/Install/main.py" incident power-loss --role primary --seed 1 --packages "$SCRATCH/packages"
+        for layout in three pair; do
+          run_check "Installed-$layout" python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" --role primary \
+            --seed 1 --packages "$SCRATCH/packages"
+        done
       else
         skip "Installed: it needs root, Docker and the image ${BASE_IMAGES[0]}"
       fi ;;

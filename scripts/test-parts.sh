@@ -10,7 +10,7 @@ readonly SHARED=$ROOT/../shared # has the conformance cases, where there are any
 readonly SIMULATION_HEAP=0x4000000 # its objects live briefly; in a larger first generation, most are never examined
 readonly STORM_SEED=1152 # draws nearly every kind of fault; ./test --storm without a seed looks for more
 
-PASSED=0 FAILED=0 SKIPPED=0 BROKEN=0 TIMES=() FAILURES=() SKIPS=()
+PASSED=0 FAILED=0 SKIPPED=0 BROKEN=0 TIMES=() FAILURES=() SKIPS=() LAUNCHER=()
 
 suite_of() { echo "$ROOT/tests/$1/bin/Release/net10.0/Quorate.Tests.$1.dll"; } # PART
 
@@ -26,7 +26,7 @@ skip() { SKIPPED=$((SKIPPED + 1)) SKIPS+=("$1"); } # NAME_AND_REASON
 run_bounded() { # NAME COMMAND...
   STATUS=0
   echo "=== $1"
-  timeout --kill-after=60 "$PART_SECONDS_MAX" "${@:2}" </dev/null || STATUS=$?
+  "${LAUNCHER[@]}" timeout --kill-after=60 "$PART_SECONDS_MAX" "${@:2}" </dev/null || STATUS=$?
   if ((STATUS == 124 || STATUS == 137)); then say "test: $1 timed out (limit: $PART_SECONDS_MAX s) or was killed"; fi
 }
 
@@ -89,6 +89,9 @@ run_beside() { # FUNCTION IDLE_FUNCTION
 # For a subshell, which passes its results on in files.
 run_idly() { # FUNCTION
   chrt --idle --pid 0 "$BASHPID" || true
+  # With autogroups, that priority counts only within a session, and the servers have their own.
+  [[ ! -w /proc/self/autogroup ]] || LAUNCHER=(setsid --wait sh -c 'echo 19 >/proc/self/autogroup; exec "$@"' sh)
+  PART_SECONDS_MAX=$((2 * PART_SECONDS_MAX)) # it may get no CPU time until the other parts end
   PASSED=0 FAILED=0 SKIPPED=0 TIMES=() FAILURES=() SKIPS=()
   "$1"
   echo "$PASSED $FAILED $SKIPPED $BROKEN" >"$SCRATCH/idle.counts"

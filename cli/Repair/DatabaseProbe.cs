@@ -38,6 +38,14 @@ internal sealed record DatabaseProbe(PostgresState State)
     /// <summary>The bytes of write-ahead log written or replayed.</summary>
     public long? Position { get; init; }
 
+    /// <summary>The timeline of <see cref="Position"/>.</summary>
+    public int? Timeline { get; init; }
+
+    public string? SystemIdentifier { get; init; }
+
+    /// <summary>A standby that is set to follow no server, and has replayed all that is on its disk.</summary>
+    public bool IsAtEndOfLog { get; init; }
+
     /// <summary>The major version of the running server.</summary>
     public int? Version { get; init; }
 
@@ -46,10 +54,11 @@ internal sealed record DatabaseProbe(PostgresState State)
     public static async Task<DatabaseProbe> ReadAsync(ClusterRecord cluster, string server, CancellationToken cancellation)
     {
         Task<JsonNode?> request = EngineApi.ProbeAsync(PatroniCluster.Url(server, "patroni"), null, cancellation);
-        (PostgresState state, long? clock) = await QueryAsync(cluster, server, cancellation);
+        (PostgresState state, long? clock, long? end) = await QueryAsync(cluster, server, cancellation);
         JsonNode? patroni = await request;
         // Both times come from that server's clock.
         long now = clock ?? DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        long? position = (long?)(patroni?["xlog"]?["location"] ?? patroni?["xlog"]?["replayed_location"]);
         return new(state)
         {
             IsManaged = now - (long?)patroni?["dcs_last_seen"] < PatroniSilenceSecondsMax,
@@ -57,18 +66,24 @@ internal sealed record DatabaseProbe(PostgresState State)
                 && await EngineApi.ProbeAsync(PatroniCluster.Url(server, "primary"), null, cancellation) is not null,
             IsPaused = (bool?)patroni?["pause"] == true,
             IsSynchronous = (bool?)patroni?["sync_standby"] == true,
-            Position = (long?)(patroni?["xlog"]?["location"] ?? patroni?["xlog"]?["replayed_location"]),
+            Position = position,
+            Timeline = (int?)patroni?["timeline"],
+            SystemIdentifier = (string?)patroni?["database_system_identifier"],
+            IsAtEndOfLog = end is not null && end == position,
             Version = (int?)patroni?["server_version"] / VersionDigits,
         };
     }
 
-    private static async Task<(PostgresState State, long? Clock)> QueryAsync(
+    private static async Task<(PostgresState State, long? Clock, long? End)> QueryAsync(
         ClusterRecord cluster, string server, CancellationToken cancellation)
     {
         const string Query = """
             SELECT pg_is_in_recovery(),
                 EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming' AND last_msg_receipt_time > now() - interval '30 s'),
-                extract(epoch FROM now())::bigint
+                extract(epoch FROM now())::bigint,
+                CASE WHEN current_setting('primary_conninfo') = '' AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver)
+                    AND EXISTS (SELECT FROM pg_stat_activity WHERE wait_event = 'RecoveryRetrieveRetryInterval')
+                THEN (pg_last_wal_replay_lsn() - '0/0')::bigint END
             """;
         try
         {
@@ -78,11 +93,12 @@ internal sealed record DatabaseProbe(PostgresState State)
             await using NpgsqlDataReader row = await command.ExecuteReaderAsync(cancellation);
             await row.ReadAsync(cancellation);
             return (!row.GetBoolean(0) ? PostgresState.Primary : row.GetBoolean(1) ? PostgresState.Streaming : PostgresState.Detached,
-                row.GetInt64(2));
+                row.GetInt64(2), row.IsDBNull(3) ? null : row.GetInt64(3));
         }
         catch (Exception failure) when (SetupException.IsExpected(failure))
         {
-            return (failure is TimeoutException or { InnerException: TimeoutException } ? PostgresState.Hung : PostgresState.Down, null);
+            bool isHung = failure is TimeoutException or { InnerException: TimeoutException };
+            return (isHung ? PostgresState.Hung : PostgresState.Down, null, null);
         }
     }
 }

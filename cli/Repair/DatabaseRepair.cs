@@ -17,6 +17,8 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
     private static readonly TimeSpan HandOverInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SettingsInterval = TimeSpan.FromMinutes(1);
 
+    private readonly SuccessionWatch _succession = new(node, cancellation);
+    private bool _isSuperseded;
     private (long Position, long Megabytes) _progress;
     private Stopwatch? _sinceHandOver;
     private Stopwatch? _sinceSettings;
@@ -28,7 +30,9 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
     /// <param name="dataVersion">The major version of the local data; null if there is none.</param>
     /// <param name="hasSpace">The disk has room for a copy.</param>
     /// <param name="isAdvancing">Since the last check the server has replayed more records, or received more files.</param>
-    public static Diagnosis Diagnose(DatabaseProbe local, DatabaseProbe? primary, int? dataVersion, bool hasSpace, bool isAdvancing)
+    /// <param name="isSuperseded">See <see cref="Succession.SupersededKey"/>.</param>
+    public static Diagnosis Diagnose(
+        DatabaseProbe local, DatabaseProbe? primary, int? dataVersion, bool hasSpace, bool isAdvancing, bool isSuperseded = false)
     {
         Remedy rebuild = hasSpace && !local.IsSynchronous ? Remedy.Rebuild : Remedy.Restart;
         return (local, primary) switch
@@ -37,6 +41,8 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
             {
                 Advice = $"Unless an upgrade is running, run: patronictl --config-file {PatroniCluster.ConfigurationFile} resume",
             },
+            (_, not null) when isSuperseded =>
+                new("has the data of a primary that was superseded", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.Suspend),
             ({ Works: true }, _) => Diagnosis.Working,
             (_, { Version: { } version }) when dataVersion < version =>
                 new($"has data of version {dataVersion}, but the primary runs {version}", TimeSpan.Zero, rebuild),
@@ -57,7 +63,8 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
         DatabaseProbe local = await ProbeAsync(node);
-        if (local is { Works: true, IsPaused: false })
+        _isSuperseded = await _succession.IsSupersededAsync(local);
+        if (local is { Works: true, IsPaused: false } && !_isSuperseded)
         {
             _progress = default;
             await (mayChange ? MaintainAsync(local) : Task.CompletedTask);
@@ -70,6 +77,12 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
             return new("is not managed, because etcd does not work there");
         }
 
+        if (local is { State: PostgresState.Detached, IsManaged: true, IsPaused: false }
+            && await _succession.CheckAsync(mayChange) is { } waiting)
+        {
+            return waiting;
+        }
+
         DatabaseProbe? primary = await FindPrimaryAsync();
         if (mayChange && primary is null)
         {
@@ -80,7 +93,7 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
         long megabytes = await DatabasePrograms.DataMegabytesAsync(cancellation);
         _progress = (Math.Max(before.Position, local.Position ?? 0), Math.Max(before.Megabytes, megabytes));
         bool hasSpace = MachineChecks.FreeBytes(Unit) > RebuildBytesMin;
-        return Diagnose(local, primary, DatabasePrograms.DataVersion(), hasSpace, before != default && _progress != before);
+        return Diagnose(local, primary, DatabasePrograms.DataVersion(), hasSpace, before != default && _progress != before, _isSuperseded);
     }
 
     public async Task RebuildAsync()
@@ -88,6 +101,7 @@ internal sealed class DatabaseRepair(string node, CancellationToken cancellation
         int version = (await FindPrimaryAsync())?.Version ?? throw new SetupException("no other server is the primary");
         string programs = await DatabasePrograms.RequireAsync(version, cancellation);
         await Unit.ClearAsync(cancellation);
+        await (_isSuperseded ? _succession.ForgetAsync() : Task.CompletedTask);
         _progress = default;
         await DatabasePrograms.SelectAsync(programs, cancellation);
         await Unit.StartAsync(cancellation);

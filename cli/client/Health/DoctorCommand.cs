@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Cli.Local;
+using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Health;
@@ -15,22 +17,45 @@ internal static class DoctorCommand
     {
         Option<bool> json = new("--json") { Description = "Print JSON." };
         Command command = new("doctor", "Check whether a failover would work. Exits with 0 ok, 1 warning, 2 critical, 3 unknown.") { json };
-        command.SetAction(async (parsed, cancellation) =>
+        command.SetAction((parsed, cancellation) =>
         {
-            using ClusterApi api = ClusterApi.FromEnvironment();
-            try
-            {
-                DoctorView view = await ProgressLine.WhileAsync(api.GetDoctorAsync(cancellation), "checking nodes and fence devices");
-                Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(view, DiagnosticsJson.Default.DoctorView)] : Lines(view));
-                return view.Status switch { "ok" => 0, "warning" => 1, "critical" => 2, _ => ExitCode.NoAnswer };
-            }
-            catch (AccessRefusedException refusal)
-            {
-                // The usual status for a refused token is 1, which a monitoring system reads as a warning.
-                throw new NoAnswerException(refusal.Message, refusal);
-            }
+            LocalFallback local = new(cancellation);
+            return local.RunAsync(limit => ExamineAsync(parsed.GetValue(json), local, limit), cancellation);
         });
         return command;
+    }
+
+    private static async Task<int> ExamineAsync(bool asJson, LocalFallback local, CancellationToken cancellation)
+    {
+        using ClusterApi api = ClusterApi.FromEnvironment();
+        try
+        {
+            DoctorView view = await ProgressLine.WhileAsync(api.GetDoctorAsync(cancellation), "checking nodes and fence devices");
+            Terminal.Write(asJson ? [JsonSerializer.Serialize(view, DiagnosticsJson.Default.DoctorView)] : Lines(view));
+            if (view.Status == "critical" && InstalledCluster.IsSelected() && await LacksDatabaseAsync(api, cancellation))
+            {
+                await local.ShowAsync();
+            }
+
+            return view.Status switch { "ok" => 0, "warning" => 1, "critical" => 2, _ => ExitCode.NoAnswer };
+        }
+        catch (AccessRefusedException refusal)
+        {
+            // The usual status for a refused token is 1, which a monitoring system reads as a warning.
+            throw new NoAnswerException(refusal.Message, refusal);
+        }
+    }
+
+    private static async Task<bool> LacksDatabaseAsync(ClusterApi api, CancellationToken cancellation)
+    {
+        try
+        {
+            return (await api.GetStatusAsync(cancellation)).ControlPlane?.Database.State == ComponentState.Unreachable;
+        }
+        catch (NoAnswerException)
+        {
+            return true;
+        }
     }
 
     private static IEnumerable<string> Lines(DoctorView view) =>

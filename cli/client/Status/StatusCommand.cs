@@ -3,6 +3,7 @@ using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Cli.Local;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -18,9 +19,13 @@ internal static class StatusCommand
         Option<bool> json = new("--json") { Description = "Print JSON; with --watch, one line per update." };
         Option<bool> watch = new("--watch", "-w") { Description = "Refresh every 2 seconds until interrupted." };
         Command command = new("status", "Show quorum, nodes and services, or the resources of one service.") { service, watch, json };
-        command.SetAction((parsed, cancellation) => ShowAsync(
-            parsed.GetValue(service) is { } name ? ServiceName.Parse(name) : default(ServiceName?),
-            parsed.GetValue(json), parsed.GetValue(watch), cancellation));
+        command.SetAction((parsed, cancellation) =>
+        {
+            Task<int> AskAsync(CancellationToken limit) => ShowAsync(
+                parsed.GetValue(service) is { } name ? ServiceName.Parse(name) : default(ServiceName?),
+                parsed.GetValue(json), parsed.GetValue(watch), limit);
+            return parsed.GetValue(watch) ? AskAsync(cancellation) : new LocalFallback(cancellation).RunAsync(AskAsync, cancellation);
+        });
         return command;
     }
 

@@ -1,5 +1,6 @@
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
+using Quorate.Cli.Local;
 
 namespace Quorate.Cli.Status;
 
@@ -17,7 +18,7 @@ internal static class StatusWatch
         {
             for (; ; await Task.Delay(Interval, cancellation))
             {
-                if (await ReadAsync(read, isJson) is not { } page)
+                if (await ReadAsync(read, isJson, cancellation) is not { } page)
                 {
                     return false;
                 }
@@ -41,7 +42,7 @@ internal static class StatusWatch
     }
 
     /// <summary>An error replaces the page, so that an old state is never shown as current.</summary>
-    private static async Task<string[]?> ReadAsync(Func<Task<string[]?>> read, bool isJson)
+    private static async Task<string[]?> ReadAsync(Func<Task<string[]?>> read, bool isJson, CancellationToken cancellation)
     {
         try
         {
@@ -51,7 +52,8 @@ internal static class StatusWatch
         {
             if (!isJson)
             {
-                return [.. Terminal.Fit([$"NO CONNECTION, retrying: {failure.Message}"], Terminal.Width)];
+                IEnumerable<string> local = (await LocalSurvey.ReadAsync(cancellation))?.Lines() ?? [];
+                return [.. Terminal.Fit([$"NO CONNECTION, retrying: {failure.Message}", .. local], Terminal.Width)];
             }
 
             await Console.Error.WriteLineAsync($"quorate: {failure.Message}; retrying");

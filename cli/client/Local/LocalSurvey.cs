@@ -1,0 +1,128 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Net.Sockets;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Quorate.Cli.Api;
+using Quorate.Cli.Fence;
+using Quorate.Scheduler.Core.Redundancy;
+
+namespace Quorate.Cli.Local;
+
+/// <summary>Collects a <see cref="LocalView"/> from files, systemd and connection attempts. It needs none of Quorate's daemons.</summary>
+internal static class LocalSurvey
+{
+    public const string SetupDirectory = "/etc/quorate/setup";
+    public const string ReportFile = "/run/quorate-repair/report.json";
+    public const int SchedulerPort = 8080;
+    public const int QuorumPort = 8081;
+
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan ReportAgeMax = TimeSpan.FromSeconds(30);
+    private static readonly string[] Units = ["etcd", "postgresql", "rabbitmq", "pair", "repair", "quorum", "scheduler", "node"];
+
+    /// <summary>Null unless commands go to this machine's cluster, and the user may read its files.</summary>
+    public static async Task<LocalView?> ReadAsync(CancellationToken cancellation)
+    {
+        if (!InstalledCluster.IsSelected() || Read($"{SetupDirectory}/machine.json", LocalJson.Default.StoredMachine) is not { } machine
+            || Read($"{SetupDirectory}/cluster.json", LocalJson.Default.StoredCluster) is not { } cluster)
+        {
+            return null;
+        }
+
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(TimeMax);
+        Task<(string, Reach)[]> servers = Task.WhenAll(cluster.Joined().Select(server => ProbeAsync(server, SchedulerPort, limit.Token)));
+        Task<(string, Reach)>? witness = cluster.Witness is null ? null : ProbeAsync(cluster.Witness, QuorumPort, limit.Token);
+        string units = await ShowUnitsAsync(limit.Token);
+
+        // This machine runs, even if its own address is down.
+        (string, Reach) Correct((string Name, Reach Reach) seen) =>
+            seen == (machine.Node, Reach.Silent) ? (seen.Name, Reach.Refuses) : seen;
+        LocalView view = new(machine.Node, [.. (await servers).Select(Correct)])
+        {
+            Witness = witness is null ? null : Correct(await witness),
+            UsesExistingDatabase = cluster.UsesExistingDatabase,
+            Units = ParseUnits(units),
+            Problems = DateTime.UtcNow - File.GetLastWriteTimeUtc(ReportFile) < ReportAgeMax
+                ? Read(ReportFile, LocalJson.Default.ServerReport)?.Problems : null,
+            PairNotice = PairStatus.Read()?.Notice,
+        };
+        cancellation.ThrowIfCancellationRequested();
+        return view;
+    }
+
+    /// <summary>Reads the output of <c>systemctl show</c>, and omits the units that this machine does not use.</summary>
+    public static (string Name, string State)[] ParseUnits(string text) =>
+    [
+        .. from block in text.Split("\n\n", StringSplitOptions.RemoveEmptyEntries)
+           let unit = block.Split('\n').Select(line => line.Split('=', 2)).ToLookup(pair => pair[0], pair => pair[^1])
+           where unit["UnitFileState"].Contains("enabled") || !unit["ActiveState"].Contains("inactive")
+           select (Path.GetFileNameWithoutExtension(string.Concat(unit["Id"])), string.Concat(unit["ActiveState"])),
+    ];
+
+    private static async Task<(string, Reach)> ProbeAsync(string host, int port, CancellationToken limit)
+    {
+        try
+        {
+            using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
+            // A name lookup does not end when it is cancelled.
+            await socket.ConnectAsync(host, port, limit).AsTask().WaitAsync(limit);
+            return (host, Reach.Listens);
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
+        {
+            return (host, failure is SocketException { SocketErrorCode: SocketError.ConnectionRefused } ? Reach.Refuses : Reach.Silent);
+        }
+    }
+
+    private static async Task<string> ShowUnitsAsync(CancellationToken limit)
+    {
+        string[] arguments = ["show", "--property=Id,ActiveState,UnitFileState", .. Units.Select(unit => $"quorate-{unit}.service")];
+        using Process process = new() { StartInfo = new("systemctl", arguments) { RedirectStandardOutput = true } };
+        try
+        {
+            process.Start();
+            return await process.StandardOutput.ReadToEndAsync(limit);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill();
+            return "";
+        }
+        catch (Win32Exception)
+        {
+            return "";
+        }
+    }
+
+    private static T? Read<T>(string path, JsonTypeInfo<T> shape) where T : class
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllText(path), shape);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JsonException)
+        {
+            return null;
+        }
+    }
+}
+
+internal sealed record StoredMachine(string Node);
+
+internal sealed record StoredMember(string Name);
+
+/// <summary>The part of the cluster record that names the machines.</summary>
+internal sealed record StoredCluster(string[] Servers, StoredMember[] Members, string? Witness = null, bool UsesExistingDatabase = false)
+{
+    /// <summary>All servers on a plain node, whose copy lists no other member.</summary>
+    public string[] Joined() => Servers.Intersect(Members.Select(member => member.Name)).ToArray() is [_, ..] joined ? joined : Servers;
+}
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(StoredMachine))]
+[JsonSerializable(typeof(StoredCluster))]
+[JsonSerializable(typeof(ServerReport))]
+internal sealed partial class LocalJson : JsonSerializerContext;

@@ -1,0 +1,89 @@
+using System.Text.Json;
+using Quorate.Cli.Api;
+using Quorate.Cli.Local;
+using Quorate.Cli.Setup;
+
+namespace Quorate.Tests.Unit.Repair;
+
+public sealed class When_an_installed_machine_finds_no_scheduler
+{
+    private static readonly LocalView Alone = new("a", [("a", Reach.Refuses), ("b", Reach.Silent), ("c", Reach.Silent)]);
+
+    [Fact]
+    public void The_command_names_every_absent_server() => Assert.Contains("  quorate fence ack b c --start-alone", Alone.Lines());
+
+    [Fact]
+    public void A_witness_refers_to_the_surviving_server()
+    {
+        LocalView view = new("w", [("a", Reach.Silent), ("b", Reach.Refuses)]) { Witness = ("w", Reach.Listens) };
+
+        Assert.Contains("on b:  quorate fence ack a --start-alone", string.Concat(view.Lines()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_command_is_not_offered_where_it_would_not_help()
+    {
+        LocalView[] views =
+        [
+            new("a", [("a", Reach.Refuses), ("b", Reach.Refuses)]), new("n", [("a", Reach.Silent), ("b", Reach.Silent)]),
+            Alone with { UsesExistingDatabase = true }, Alone with { PairNotice = "b is being fenced." },
+            Alone with { Problems = [new() { Kind = "broker", Severity = "down", Text = "RabbitMQ on a is starting" }] },
+        ];
+
+        Assert.All(views, view => Assert.DoesNotContain("--start-alone", string.Concat(view.Lines()), StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Units_that_the_machine_does_not_use_are_omitted()
+    {
+        const string Shown = "Id=quorate-etcd.service\nActiveState=inactive\nUnitFileState=enabled\n\n"
+            + "Id=quorate-pair.service\nActiveState=inactive\nUnitFileState=disabled\n\n"
+            + "ActiveState=failed\nId=quorate-node.service\nUnitFileState=disabled\n";
+
+        Assert.Equal([("quorate-etcd", "inactive"), ("quorate-node", "failed")], LocalSurvey.ParseUnits(Shown));
+    }
+
+    [Fact]
+    public void It_reads_the_record_that_setup_writes()
+    {
+        ClusterRecord record = new() { Name = "x", Authority = "", RmtabPassword = "", Servers = ["a", "b"], ServersWanted = 2 };
+
+        StoredCluster? read = JsonSerializer.Deserialize(
+            JsonSerializer.Serialize(record with { Witness = "w" }, MachineStore.Json), LocalJson.Default.StoredCluster);
+
+        Assert.NotNull(read);
+        Assert.Equal("w", read.Witness);
+        Assert.Equal(["a", "b"], read.Joined());
+        Assert.Equal(["a"], (read with { Members = [new("a"), new("w")] }).Joined());
+    }
+
+    [Fact]
+    public async Task It_does_not_wait_for_each_silent_server()
+    {
+        await using StringWriter error = new();
+
+        int status = await Fallback(Alone, error).RunAsync(new TaskCompletionSource<int>().Task.WaitAsync, CancellationToken.None);
+
+        Assert.Equal(3, status);
+        Assert.Contains("--start-alone", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_slow_scheduler_is_awaited()
+    {
+        TaskCompletionSource<int> query = new();
+
+        Task<int> run = Fallback(new("a", [("a", Reach.Listens), ("b", Reach.Silent)]), TextWriter.Null)
+            .RunAsync(query.Task.WaitAsync, CancellationToken.None);
+        query.SetResult(1);
+
+        Assert.Equal(1, await run);
+    }
+
+    [Fact]
+    public Task A_refused_token_is_not_an_outage() => Assert.ThrowsAsync<AccessRefusedException>(() =>
+        Fallback(Alone, TextWriter.Null).RunAsync(_ => Task.FromException<int>(new AccessRefusedException()), CancellationToken.None));
+
+    private static LocalFallback Fallback(LocalView view, TextWriter error) =>
+        new(() => Task.FromResult<LocalView?>(view), error, TimeSpan.Zero);
+}

@@ -25,7 +25,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     private string _inspectedFor = "";
     private BrokerFormation _formation = new(0, "");
     private int _formations;
-    private TimeSpan? _outageSince;
+    private BrokerOutage? _outage;
     private EngineProcess? _firstStart;
 
     public EngineUnit Unit => EngineUnit.Broker;
@@ -68,12 +68,12 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         }
 
         TimeSpan now = _clock.Read();
-        _outageSince = situation.IsOutage ? _outageSince ?? now : null;
+        _outage = situation.IsOutage ? BrokerOutage.Continue(_outage, now, await CountPeersAsync()) : null;
         _formations = situation.IsOutage || situation.IsLoading ? _formations : 0;
 
-        if (situation.Diagnose().Problem is not null || _inspection?.Running < servers.Length)
+        if (situation.Diagnose().Problem is not null || _inspection?.Running < servers.Length || states.Contains(BrokerState.Empty))
         {
-            await FollowFormationAsync(mayChange && situation.NeedsFormation(now - (_outageSince ?? now), _formations), servers);
+            await FollowFormationAsync(mayChange && situation.NeedsFormation(now - (_outage?.Since ?? now), _formations), servers);
         }
 
         return (situation with { IsSuperseded = _formation.Number > OwnFormation }).Diagnose() with { Occasion = _formation.Number };
@@ -90,6 +90,8 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
 
         _formation = await BrokerFormations.Of(MachineStore.Cluster(), cancellation).ReadAsync(OwnFormation);
         bool isNew = _formation.Number > OwnFormation;
+        // The old formation has nothing to hand over, and a broker that waits for the others does not stop when asked.
+        await (isNew ? Unit.KillAsync(cancellation) : Task.CompletedTask);
         await Unit.ClearAsync(cancellation);
         MachineStore.Save(MachineStore.State() with { BrokerFormation = _formation.Number });
         await MachineStore.RegenerateAsync(cancellation);
@@ -101,7 +103,7 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         }
         finally
         {
-            _outageSince = null;
+            _outage = null;
         }
     }
 
@@ -114,6 +116,15 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     }
 
     private BrokerProbe Probe(string server) => _probes.TryGetValue(server, out BrokerProbe? probe) ? probe : _probes[server] = new(server);
+
+    /// <summary>etcd is the first engine to respond after a boot.</summary>
+    private async Task<int> CountPeersAsync() =>
+        (await Task.WhenAll(Peers.Where(MachineStore.Cluster().RunsEtcd)
+            .Select(peer => new EtcdCluster(peer, cancellation).RespondsAsync()))).Count(responds => responds);
+
+    /// <summary>A broker of an earlier formation can still work, but has another cookie.</summary>
+    private async Task<bool> CanSponsorAsync(string peer) => await WorksAsync(peer) && await SystemProgram.TryRunAsync(
+        [RabbitCluster.Control, "eval", "ok.", "--node", RabbitCluster.NameOf(peer)], cancellation, StartTimeMax) is not null;
 
     private async Task<bool> IsLoadingAsync(bool isStarting, BrokerState state)
     {
@@ -206,8 +217,14 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
         string sponsor = "";
         await Retry.UntilAsync("a working broker", async () =>
         {
+            await FollowFormationAsync(requestsNew: false, []);
+            if (_formation.Number > OwnFormation)
+            {
+                throw new SetupException("the brokers were formed again meanwhile");
+            }
+
             string[] peers = [.. Peers.OrderBy(peer => peer != _formation.Founder)];
-            bool[] works = await Task.WhenAll(peers.Select(WorksAsync));
+            bool[] works = await Task.WhenAll(peers.Select(CanSponsorAsync));
             sponsor = peers.Where((_, index) => works[index]).FirstOrDefault("");
             return sponsor.Length > 0;
         }, cancellation, StartTimeMax);

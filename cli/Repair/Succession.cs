@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Core.Peers;
 
@@ -15,6 +16,7 @@ namespace Quorate.Cli.Repair;
 internal sealed record Succession(string Absent, string? Successor, string? Obstacle)
 {
     private const int Servers = 3;
+    private const string HistoryKey = "history";
 
     /// <summary>A primary records its position there.</summary>
     private const string StatusKey = "status";
@@ -40,6 +42,10 @@ internal sealed record Succession(string Absent, string? Successor, string? Obst
             : !keys.IsStrict ? "it could commit without a standby"
             : keys.RevisionOf(PatroniKeys.ConfigKey) > keys.RevisionOf(PatroniKeys.SyncKey) ? "Patroni's settings were changed meanwhile"
             : others.Select(server => ObstacleOf(keys, server, servers[server])).FirstOrDefault(found => found is not null);
+
+        // The history has an entry for each timeline that has ended. A daemon refuses an older timeline than one it has seen.
+        int ended = keys.ValueOf(HistoryKey) is [_, ..] history && JsonNode.Parse(history) is JsonArray entries ? entries.Count : 0;
+        obstacle ??= others.All(server => servers[server].Timeline < ended) ? "it is more than one timeline ahead" : null;
         return new(last, obstacle is null ? others.MaxBy(server => (servers[server].Timeline, servers[server].Position)) : null, obstacle);
     }
 

@@ -18,7 +18,7 @@ public sealed class When_the_last_primary_does_not_return
 
     private static readonly PatroniKeys Keys = new(ImmutableSortedDictionary<string, StoredKey>.Empty
         .Add("initialize", new("7", 1)).Add("config", new(Strict, 2)).Add("status", new("{}", 6))
-        .Add("sync", new("""{"leader": "c", "sync_standby": null}""", 5)));
+        .Add("history", new("[[1, 10], [2, 100]]", 4)).Add("sync", new("""{"leader": "c", "sync_standby": null}""", 5)));
 
     [Theory]
     [InlineData(2, 99, "a")]
@@ -47,6 +47,7 @@ public sealed class When_the_last_primary_does_not_return
     [InlineData("config", """{"synchronous_mode_strict": true}""", 2)]
     [InlineData("config", """{"synchronous_mode": true, "synchronous_mode_strict": true, "pause": true}""", 2)]
     [InlineData("config", Strict, 9)]
+    [InlineData("history", "[[1, 10], [2, 100], [3, 200]]", 4)]
     [InlineData("quorate_superseded/b", "c", 4)]
     public void Nobody_succeeds_it_if_the_keys_prove_nothing(string key, string value, long revision) =>
         Assert.True(Decide(new(Keys.All.SetItem(key, new(value, revision))), Standby) is { Successor: null, Obstacle: not null });

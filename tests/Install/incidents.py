@@ -10,6 +10,7 @@ import faults
 import fence_rules
 import network
 import planned
+import shutdowns
 import split_pair
 import two_servers
 from engines import PSQL
@@ -117,6 +118,8 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "broker-loss": brokers.broker_loss,
         "brief-standby": brief_standby,
         "fence-needed-server": fence_rules.fence_needed_server,
+        "last-stays-off": shutdowns.last_stays_off,
+        "last-boots-late": shutdowns.last_boots_late,
     },
     PAIR: {
         **_TWO_SERVERS,

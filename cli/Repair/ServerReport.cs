@@ -12,7 +12,7 @@ namespace Quorate.Cli.Repair;
 internal sealed record ServerReport(string Server, string[] Servers, string[] Engines, DateTimeOffset At, ServerProblem[] Problems)
 {
     public const string Directory = "/run/quorate-repair";
-    public const string Path = $"{Directory}/report.json";
+    public const string Path = Local.LocalSurvey.ReportFile;
 
     /// <summary>See <see cref="ClusterRecord.IsPair"/>.</summary>
     public bool IsPair { get; init; }

@@ -8,7 +8,7 @@ namespace Quorate.Cli.Setup;
 /// <summary>Reads and writes this machine's setup files. Every write is atomic and durable.</summary>
 internal static class MachineStore
 {
-    public const string SetupDirectory = "/etc/quorate/setup";
+    public const string SetupDirectory = Local.LocalSurvey.SetupDirectory;
     public const string ClusterConf = "/etc/cluster/cluster.conf";
     public const string CertificateFile = $"{SetupDirectory}/server.pem";
 

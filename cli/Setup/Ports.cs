@@ -3,8 +3,8 @@ namespace Quorate.Cli.Setup;
 /// <summary>TCP ports. Those of the engines are not their defaults, so that a machine's own instances can keep running.</summary>
 internal static class Ports
 {
-    public const int Scheduler = 8080;
-    public const int Quorum = 8081;
+    public const int Scheduler = Local.LocalSurvey.SchedulerPort;
+    public const int Quorum = Local.LocalSurvey.QuorumPort;
     public const int Executor = 8082;
     public const int Rmtab = 8083;
     public const int Setup = 8084;

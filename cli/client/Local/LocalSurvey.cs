@@ -62,7 +62,8 @@ internal static class LocalSurvey
            select (Path.GetFileNameWithoutExtension(string.Concat(unit["Id"])), string.Concat(unit["ActiveState"])),
     ];
 
-    private static async Task<(string, Reach)> ProbeAsync(string host, int port, CancellationToken limit)
+    /// <summary>A machine that has not responded when the token is cancelled is silent.</summary>
+    public static async Task<(string, Reach)> ProbeAsync(string host, int port, CancellationToken limit)
     {
         try
         {

@@ -12,6 +12,7 @@ import network
 import planned
 import shutdowns
 import split_pair
+import survivors
 import two_servers
 from engines import PSQL
 from faults import Fault
@@ -156,11 +157,11 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }
-INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[THREE] | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS]
+INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[THREE] | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS] | survivors.INCIDENTS[THREE]
 
 
 def incidents_of(layout: Layout) -> list[str]:
-    return [*_COMMON_INCIDENTS, *_OWN_INCIDENTS.get(layout, {})]
+    return [*_COMMON_INCIDENTS, *_OWN_INCIDENTS.get(layout, {}), *survivors.INCIDENTS.get(layout, {})]
 
 
 def families_of(layout: Layout) -> list[list[str]]:

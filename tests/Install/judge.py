@@ -34,6 +34,8 @@ class Judge:
         self.testbed = testbed
         self.bounds = bounds
         self.violations: list[str] = []
+        self._accepted_at = 0.0
+        self._accepted_losses: list[str] = []
         self.times: list[str] = []
         self.api = Api(testbed)
         self.redundancy = Redundancy(testbed, self.api)
@@ -126,12 +128,21 @@ class Judge:
         say(f"  {len(successes) - 2} commands succeeded; the longest pause began at {time.strftime('%H:%M:%S', time.localtime(began))}")
         self._check_time("longest pause of commands", ended - began, self.bounds.pause_seconds)
 
+    def accept_loss(self) -> None:
+        """An operator gave up commits that the survivors had seen. The cluster must have said so, and may lose nothing more."""
+        losses = [message["text"] for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}")]
+        if losses == self._accepted_losses:
+            self.report("lost commits were not reported")
+        self._accepted_at, self._accepted_losses = time.time(), losses
+        self.client.acknowledged.clear()
+
     def audit_after_failure(self) -> None:
         self._read_witness()
         self._unanswered_commands()
 
     def search_journals(self, since: float) -> None:
         """A database that lost data may also have lost the message about it."""
+        since = max(since, self._accepted_at)
         for machine in self.testbed.machines.values():
             search = f"journalctl --merge --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
             if found := machine.attempt(search).stdout:
@@ -164,7 +175,8 @@ class Judge:
     def _unanswered_commands(self) -> str | None:
         try:
             for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}"):
-                self.report(f"lost commits: {message['text']}")
+                if message["text"] not in self._accepted_losses:
+                    self.report(f"lost commits: {message['text']}")
             lost, unanswered = self.client.audit()
         except Unavailable as error:
             return str(error)

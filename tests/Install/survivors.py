@@ -79,12 +79,11 @@ def stale_survivors(scene: Scene) -> None:
     for machine in survivors:
         machine.run("systemctl start quorate-postgresql")
     judge.hold(OUTAGE_SECONDS)
-    judge.expects_lost_data = True  # the survivors' nodes saw the lost commits
     command = f"quorate fence ack {lost.name} --start-alone"
     if "run the command there" in operate(survivors[0], f"{command} 2>&1 || true"):
         operate(survivors[1], command)
-    judge.client.acknowledged.clear()
     judge.expect_service([lost.name], judge.bounds.repair_seconds)
+    judge.accept_loss()
     judge.touch()
     lost.restore_power()
 

@@ -8,6 +8,11 @@ namespace Quorate.Model.Fencing;
 /// </summary>
 public static class FenceClassifier
 {
+    internal const string SbdProvesNothing = "fence_sbd only reads back its own message, so it does not count as fencing. "
+        + $"Add a power device, or set {TrustSbd}=\"1\" if the sbd daemon and its watchdog run on every node";
+
+    private const string TrustSbd = "trust_sbd";
+
     /// <summary>Option names in old configurations, with the two spellings that current agents accept.</summary>
     private static readonly ImmutableArray<(string Old, string Current, string Alias)> RenamedOptions =
     [
@@ -24,6 +29,10 @@ public static class FenceClassifier
 
     /// <summary>False for the standard agents that leave a node's power on. For use where metadata is unavailable.</summary>
     internal static bool MayCutPower(string agent) => !IsFabricAgent(agent) && agent != "fence_kdump";
+
+    /// <summary>A message on the disk stops a node only if a daemon reads it, which the agent cannot tell.</summary>
+    internal static bool IsUntrustedSbd(FenceDevice device) =>
+        IsAgent(device, "fence_sbd") && device.Options.GetValueOrDefault(TrustSbd) != "1";
 
     /// <summary>Combines a configured device with its agent's metadata.</summary>
     /// <param name="device">The device as configured.</param>
@@ -44,11 +53,11 @@ public static class FenceClassifier
         return described with
         {
             StaysOff = staysOff,
-            CutsPower = isPower && !isFabric && !usesKeys,
+            CutsPower = isPower && !isFabric && !usesKeys && !IsUntrustedSbd(described),
             Delay = delay,
-            Options = WithCurrentNames(delay > TimeSpan.Zero ? device.Options.Remove("delay") : device.Options, metadata),
-            Proof = IsAgent(described, "fence_heuristics") ? FenceProof.None
-                : !metadata.Actions.Contains("status") || metadata.OnlyReboots ? FenceProof.ExitStatus
+            Options = WithCurrentNames(device.Options.RemoveRange(delay > TimeSpan.Zero ? [TrustSbd, "delay"] : [TrustSbd]), metadata),
+            Proof = IsAgent(described, "fence_heuristics") || IsUntrustedSbd(described) ? FenceProof.None
+                : !metadata.Actions.Contains("status") || metadata.OnlyReboots || IsAgent(described, "fence_sbd") ? FenceProof.ExitStatus
                 : usesKeys ? FenceProof.KeyRemoval
                 : FenceProof.Status,
         };

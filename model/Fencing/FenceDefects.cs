@@ -21,6 +21,11 @@ internal static class FenceDefects
                     : $"device \"{device.Name}\" is not in <unfence>, so {effect}; add it there with action=\"on\"";
             }
 
+            if (FenceClassifier.IsUntrustedSbd(device))
+            {
+                yield return $"device \"{device.Name}\": {FenceClassifier.SbdProvesNothing}";
+            }
+
             if (usesKeys && !device.Options.ContainsKey("devices"))
             {
                 yield return $"device \"{device.Name}\" lists no disks, and finding them needs clustered LVM; set devices=\"/dev/...\"";

@@ -28,7 +28,8 @@ public static class FenceCheck
     /// <param name="configured">The device as configured.</param>
     /// <param name="classified">The same device after classification.</param>
     public static string? AssumptionAbout(FenceDevice configured, FenceDevice classified) =>
-        classified.Metadata.IsDeclared || configured.StaysOff || configured.RequestsPowerOn
+        FenceClassifier.IsUntrustedSbd(configured) ? FenceClassifier.SbdProvesNothing
+        : classified.Metadata.IsDeclared || configured.StaysOff || configured.RequestsPowerOn
             ? null
             : $"{classified.Agent} provides no metadata, so the device {(classified.StaysOff ? "stays off" : "is switched on again")} "
                 + "after fencing. Set action=\"reboot\" for a power device or action=\"off\" for a fabric device";

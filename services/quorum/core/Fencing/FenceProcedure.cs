@@ -48,7 +48,8 @@ public static class FenceProcedure
         }
 
         IEnumerable<string> failures = results.Where(HasFailed).Select(result => Describe(methods, result))
-            .Concat(methods.Where(FencesNothing).Select(method => $"method {method.Name} contains only heuristics"));
+            .Concat(methods.Where(FencesNothing).Select(method => method.Devices.Any(FenceClassifier.IsUntrustedSbd)
+                ? $"method {method.Name}: {FenceClassifier.SbdProvesNothing}" : $"method {method.Name} contains only heuristics"));
         return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for the node" : string.Join("; ", failures));
     }
 

@@ -882,6 +882,7 @@ components:
           node: n2
           incarnation: 3f2a9c51-1
           reason: started on n2 (best)
+          isForced: true
     FreezeService:
       name: FreezeService
       summary: Suspend recovery, relocation and stopping of the service until it is unfrozen, like clusvcadm -Z. The response is CommandAnswered.
@@ -1497,6 +1498,7 @@ components:
               device: device in words
               replica: replica in words
               text: <cluster name="alpha" config_version="42">...</cluster>
+              waitingIncarnation: 3f2a9c51-1
             nodes:
             - name: n2
               id: 3
@@ -1920,6 +1922,11 @@ components:
         reason:
           type: string
           description: The reason to record in the history.
+        isForced:
+          type:
+          - boolean
+          - "null"
+          description: True to fence even if the database or the quorum depends on the node, or another server is being fenced.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -3677,6 +3684,12 @@ components:
               text:
                 type: string
                 description: The problem, its effect and the remedy. Contains no secrets.
+              waitingIncarnation:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: Set if the warning says why the fencing of this incarnation waits. Device is then empty.
             required:
             - node
             - device

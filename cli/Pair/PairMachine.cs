@@ -22,33 +22,23 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public const string PermitFile = $"{PairStatus.Directory}/may-fence";
 
     private const string StateFile = $"{StateDirectory}/state.json";
-    private const string ArmedFile = $"{PairStatus.Directory}/armed";
+    private const string Armed = "armed";
 
     /// <summary>etcd allocates two files of 64 MB for its log.</summary>
     private const long BytesMin = 200 * MachineChecks.Megabyte;
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private static readonly TimeSpan DiskInterval = TimeSpan.FromSeconds(1);
 
+    private readonly BootFlag _armed = new(Armed);
+    private readonly BootFlag _sure = new("sure");
     private Stopwatch? _sinceDisk;
     private (bool HasSpace, bool HasDatabase) _disk;
 
-    public bool WasArmed
-    {
-        get;
-        set
-        {
-            if (value && !field)
-            {
-                File.WriteAllBytes(ArmedFile, []);
-            }
-            else if (field && !value)
-            {
-                File.Delete(ArmedFile);
-            }
+    public bool WasArmed { get => _armed.IsSet; set => _armed.IsSet = value; }
 
-            field = value;
-        }
-    } = File.Exists(ArmedFile);
+    public bool IsUnsure { get => !_sure.IsSet; set => _sure.IsSet = !value; }
+
+    public bool IsMaintenance => facts.IsMaintenance;
 
     public bool HasSpace => ReadDisk().HasSpace;
 
@@ -65,7 +55,12 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
         ?? (Directory.Exists(EngineUnit.Etcd.Directory) ? PairState.OfMember : PairState.OfNewcomer);
 
     /// <summary>In another layout the state does not follow etcd, so it must not be used again.</summary>
-    public static void Forget() => Array.ForEach([.. new[] { StateFile, ArmedFile }.Where(File.Exists)], File.Delete);
+    public static void Forget() =>
+        Array.ForEach([.. new[] { StateFile, $"{PairStatus.Directory}/{Armed}" }.Where(File.Exists)], File.Delete);
+
+    /// <summary>No evidence is needed while the pair is being set up, or after an upgrade of the running service.</summary>
+    public static bool NeedsEvidence(ClusterRecord cluster) =>
+        File.Exists(StateFile) && cluster.JoinedServers().Length > 1 && !File.Exists(PeerFacts.VolatileCopy);
 
     public void Save(PairState state) =>
         DurableFile.Replace(StateFile, JsonSerializer.SerializeToUtf8Bytes(state, MachineStore.Json), Private);
@@ -78,6 +73,12 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
 
     public PeerConfirmation TakeConfirmation()
     {
+        if (File.Exists(PeerFence.RequestFile))
+        {
+            File.Delete(PeerFence.RequestFile);
+            return PeerConfirmation.Fence;
+        }
+
         if (MachineStore.ReadOrEmpty(PairStatus.ConfirmationFile) is not { Length: > 0 } word)
         {
             return PeerConfirmation.None;
@@ -101,6 +102,11 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     });
 
     public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
+
+    public Task<string?> FindHandicapAsync(CancellationToken cancellation) =>
+        RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, cancellation);
+
+    public Task DiscardAsync(CancellationToken cancellation) => DivergedCopy.DiscardAsync(cancellation);
 
     public void Log(string text) => RepairLog.Write(RepairLog.Warning, text);
 

@@ -19,6 +19,7 @@ internal static class PairService
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LeaveTimeMax = TimeSpan.FromSeconds(15);
+    private static readonly BootFlag Permit = new(Path.GetFileName(PairMachine.PermitFile));
 
     public static async Task RunAsync(CancellationToken stopping)
     {
@@ -42,7 +43,9 @@ internal static class PairService
         await using BrokerGate gate = new(names);
         route.Use(null);
         PairSituation first = new(names, facts.Timing, PairMachine.ReadState()) { HasWitness = cluster.Witness is not null };
-        PairLoop loop = new(first, new PairMachine(names, facts, channel, route), etcd, agents, TimeProvider.System);
+        PairMachine machine = new(names, facts, channel, route);
+        machine.IsUnsure &= PairMachine.NeedsEvidence(cluster);
+        PairLoop loop = new(first, machine, etcd, agents, TimeProvider.System);
         StatusFile status = new();
 
         // The loops outlast the stop signal, because leaving needs them.
@@ -52,6 +55,7 @@ internal static class PairService
             loop.RunAsync(stop.Token),
             PeerChannel.ServeAsync(() => loop.Report is { } own ? gate.Complete(own, loop.Current.IsLeaving) : null, stop.Token),
             RepairService.RepeatAsync(() => facts.RefreshAsync(stop.Token), CheckInterval, stop.Token),
+            RepairService.RepeatAsync(new EraWatch(loop, stop.Token).ReviewAsync, CheckInterval, stop.Token),
             RepairService.RepeatAsync(() => gate.TestAsync(stop.Token), CheckInterval, stop.Token),
             RepairService.RepeatAsync(() => ReviewAsync(loop, gate, status), ReviewInterval, stop.Token),
         ];
@@ -60,7 +64,7 @@ internal static class PairService
         await stop.CancelAsync();
         await Task.WhenAll(loops).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         File.Delete(PairStatus.Path);
-        Permit(false);
+        Permit.IsSet = false;
         await (stopping.IsCancellationRequested ? Task.CompletedTask : ended);
     }
 
@@ -107,18 +111,6 @@ internal static class PairService
         return Task.CompletedTask;
     }
 
-    private static void Permit(bool mayFence)
-    {
-        if (mayFence)
-        {
-            File.WriteAllBytes(PairMachine.PermitFile, []);
-        }
-        else
-        {
-            File.Delete(PairMachine.PermitFile);
-        }
-    }
-
     /// <summary>Writes the status when a flag changes, and regularly to show that the service runs.</summary>
     private sealed class StatusFile
     {
@@ -132,7 +124,7 @@ internal static class PairService
                 PairStatus.Problem[] problems =
                     [.. loop.Problems.Select(problem => new PairStatus.Problem(problem.Kind, problem.Text, problem.Remedy))];
                 PairMachine.Publish(PairStatus.Path, (flags with { Problems = problems }).ToJson());
-                Permit(flags.OutlivesPeer);
+                Permit.IsSet = flags.OutlivesPeer;
                 _written = flags;
                 _sinceWritten.Restart();
             }

@@ -16,6 +16,9 @@ internal sealed class PeerChannel(string peer) : IAsyncDisposable
 
     private SslStream? _stream;
 
+    /// <summary>This server's address in the last connection to the peer.</summary>
+    public IPAddress? LocalAddress { get; private set; }
+
     /// <summary>Null without a response in time. Not thread-safe.</summary>
     public async Task<PairReport?> AskAsync(TimeSpan timeout, CancellationToken cancellation)
     {
@@ -99,6 +102,7 @@ internal sealed class PeerChannel(string peer) : IAsyncDisposable
         try
         {
             await socket.ConnectAsync(peer, Ports.Pair, cancellation);
+            LocalAddress = (socket.LocalEndPoint as IPEndPoint)?.Address;
         }
         catch
         {

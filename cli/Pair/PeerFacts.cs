@@ -16,12 +16,15 @@ namespace Quorate.Cli.Pair;
 /// <summary>Copies what fencing needs from this server's database, which cannot be relied on when the peer is lost.</summary>
 internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAgents agents) : IAsyncDisposable
 {
-    /// <summary>For a restart of this process. The file that init wrote may name devices that have been replaced.</summary>
-    private const string Copy = $"{PairStatus.Directory}/cluster.conf";
+    /// <summary>Where release 0.3.0 keeps the <see cref="Copy"/>.</summary>
+    public const string VolatileCopy = $"{PairStatus.Directory}/cluster.conf";
+
+    /// <summary>For a boot without the database. The file that init wrote may name devices that have been replaced.</summary>
+    private const string Copy = $"{PairMachine.StateDirectory}/cluster.conf";
 
     private const string Query = """
         SELECT (SELECT incarnation FROM quorum_lease WHERE node = $1 AND state IN ('live', 'lost')),
-            digest, CASE WHEN digest <> $2 THEN text END
+            digest, CASE WHEN digest <> $2 THEN text END, (SELECT is_maintenance <> 0 FROM quorum_state)
         FROM quorum_configuration ORDER BY version DESC LIMIT 1
         """;
 
@@ -33,6 +36,7 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
         .ConfigureTypeLoading(types => types.EnableTypeLoading(false)).Build();
 
     private readonly Stopwatch _sinceClassified = new();
+    private readonly BootFlag _maintenance = new("maintenance");
     private string _digest = "";
     private volatile PeerFencing _fencing = PeerFencing.None;
     private volatile string? _incarnation;
@@ -42,13 +46,17 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
 
     public PeerFencing Fencing => _fencing;
 
+    public bool IsMaintenance => _maintenance.IsSet;
+
+    public TieBreaker? Quorumd { get; private set; }
+
     public Incarnation? Incarnation => _incarnation is { } known ? new(known) : null;
 
     public async Task RefreshAsync(CancellationToken cancellation)
     {
         if (!_sinceClassified.IsRunning || (_fencing.Delay is null && _sinceClassified.Elapsed > ClassifyInterval))
         {
-            await ClassifyAsync(MachineStore.ReadOrEmpty(Copy), cancellation);
+            await ClassifyAsync(MachineStore.ReadOrEmpty(File.Exists(Copy) ? Copy : VolatileCopy), cancellation);
         }
 
         try
@@ -62,10 +70,11 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
             }
 
             _incarnation = row.IsDBNull(0) ? null : row.GetString(0);
+            _maintenance.IsSet = row.GetBoolean(3);
             if (!row.IsDBNull(2))
             {
-                DurableFile.Replace(Copy, Encoding.UTF8.GetBytes(row.GetString(2)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 await ClassifyAsync(row.GetString(2), cancellation);
+                DurableFile.Replace(Copy, Encoding.UTF8.GetBytes(row.GetString(2)), UnixFileMode.UserRead | UnixFileMode.UserWrite);
                 _digest = row.GetString(1);
             }
         }
@@ -82,8 +91,10 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
         _sinceClassified.Restart();
         _timing = QuorumTiming.For(
             MachineFiles.Lease(path => path == MachineStore.ClusterConf && text.Length > 0 ? text : MachineStore.ReadOrEmpty(path)));
-        _fencing = text.Length > 0 && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } active
-            && active.FindNode(new(names.Peer)) is { } peer && active.FindNode(new(names.Self)) is { } self
+        ClusterConfiguration? active =
+            text.Length > 0 ? ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration : null;
+        Quorumd = active?.Quorum.TieBreaker;
+        _fencing = active?.FindNode(new(names.Peer)) is { } peer && active.FindNode(new(names.Self)) is { } self
                 ? PeerFencing.Of(
                     await agents.MethodsOfAsync(peer with { KeepsOnLeaseLoss = true }, cancellation),
                     await agents.MethodsOfAsync(self with { KeepsOnLeaseLoss = true }, cancellation),

@@ -34,13 +34,7 @@ internal sealed class Founder(ClusterRecord cluster, ForcedStart start, Cancella
     public async Task ResumeAsync()
     {
         await Retry.UntilAsync("the quorum replica to upgrade its tables", () => _records.TryExcuseAsync(start.Absent), cancellation);
-        string? before = await _records.ReadGrantAsync(Node);
-        using RunningCluster running = new(cancellation);
-        await Retry.UntilAsync($"{Node} to get a lease", async () =>
-        {
-            await (await _records.ReadUntrustedEraAsync() is { } era ? running.AcceptDatabaseAsync(era) : Task.CompletedTask);
-            return await _records.ReadGrantAsync(Node) is { } grant && grant != before && await _records.TryBeginEraAsync(start.Term);
-        }, cancellation);
+        await _records.BeginEraAsync(Node, start.Term);
     }
 
     /// <summary>True once another machine votes in etcd and, among three servers, commits need a standby again.</summary>

@@ -37,14 +37,26 @@ internal sealed class QuorumRecords(ClusterRecord cluster, CancellationToken can
     public Task RequireVotesAsync(string node) =>
         RunAsync<int>("UPDATE quorum_state SET excused = (excused::jsonb - @node)::text", new { node });
 
+    /// <summary>Waits until the node gets a lease, accepting the database if it lacks commits, and then begins the era.</summary>
+    public async Task BeginEraAsync(string node, int era)
+    {
+        string? before = await ReadGrantAsync(node);
+        using RunningCluster running = new(cancellation);
+        await Retry.UntilAsync($"{node} to get a lease", async () =>
+        {
+            await (await ReadUntrustedEraAsync() is { } untrusted ? running.AcceptDatabaseAsync(untrusted) : Task.CompletedTask);
+            return await ReadGrantAsync(node) is { } grant && grant != before && await TryBeginEraAsync(era);
+        }, cancellation);
+    }
+
     /// <summary>Identifies the node's latest lease; null if it has none.</summary>
     public Task<string?> ReadGrantAsync(string node) => RunAsync<string>(
         "SELECT incarnation || ' ' || granted_sequence FROM quorum_lease WHERE node = @node AND state = 'live' AND granted_sequence > 0",
         new { node });
 
-    public Task<int?> ReadUntrustedEraAsync() => RunAsync<int?>("SELECT era FROM quorum_state WHERE is_trusted = 0");
+    private Task<int?> ReadUntrustedEraAsync() => RunAsync<int?>("SELECT era FROM quorum_state WHERE is_trusted = 0");
 
-    public Task<bool> TryBeginEraAsync(int era) =>
+    private Task<bool> TryBeginEraAsync(int era) =>
         RunAsync<bool>("UPDATE quorum_state SET era = GREATEST(era + 1, @era) WHERE is_trusted = 1 RETURNING true", new { era });
 
     private async Task<T?> RunAsync<T>(string statement, object? values = null)

@@ -37,7 +37,8 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
             IServiceCommand order => Of(order.Service, VerbOf(order), request with { Node = order.Node?.Value }),
             DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart }),
             UndrainNode undrain => Of(undrain.Node, "undrain", request),
-            FenceNode fence => Of(fence.Node, "fence", request with { Incarnation = fence.Incarnation?.Value }),
+            FenceNode fence =>
+                Of(fence.Node, "fence", request with { Incarnation = fence.Incarnation?.Value, IsForced = fence.IsForced }),
             AcknowledgeFence fenced => Of(fenced.Node, "acknowledge-fence", request with { Incarnation = fenced.Incarnation?.Value }),
             SetMaintenance maintenance => OfSwitch("maintenance", maintenance.IsOn, request),
             LockServices => OfSwitch("lock", isOn: true, request),

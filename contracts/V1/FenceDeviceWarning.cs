@@ -14,4 +14,7 @@ public sealed record FenceDeviceWarning
 
     /// <summary>The problem, its effect and the remedy. Contains no secrets.</summary>
     public required string Text { get; init; }
+
+    /// <summary>Set if the warning says why the fencing of this incarnation waits. <see cref="Device"/> is then empty.</summary>
+    public Incarnation? WaitingIncarnation { get; init; }
 }

@@ -21,4 +21,7 @@ public sealed record FenceNode : ICommand
 
     /// <summary>The reason to record in the history.</summary>
     public string Reason { get; init => field = value ?? ""; } = ""; // null comes from programs that write every field
+
+    /// <summary>True to fence even if the database or the quorum depends on the node, or another server is being fenced.</summary>
+    public bool? IsForced { get; init; }
 }

@@ -24,8 +24,15 @@ internal static class FenceCommand
         Command command = new("fence",
             "Fence a node with its fence devices, confirm manual fencing, or show fencing attempts.") { Acknowledge(), Log() };
         command.Arguments.Add(node);
-        AddOrder(command, "fence", node,
-            (_, api, names, request, wait, cancellation) => api.FenceAsync(new(names[0]), request, wait, cancellation));
+        Option<bool> force = new("--force")
+        {
+            Description = "Fence even if the database or the quorum depends on the node. Services on other nodes may stop.",
+        };
+        command.Options.Add(force);
+        AddOrder(command, "fence", node, (parsed, api, names, request, wait, cancellation) =>
+            PeerAcknowledgement.Find(new(names[0])) is { } status
+                ? PeerFence.RunAsync(status, parsed.GetValue(force), cancellation)
+                : api.FenceAsync(new(names[0]), request with { IsForced = parsed.GetValue(force) ? true : null }, wait, cancellation));
         return command;
     }
 

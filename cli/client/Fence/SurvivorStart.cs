@@ -45,6 +45,6 @@ internal static class SurvivorStart
         }
     }
 
-    private static CommandReply Reply(ResultCode result, string reason) =>
+    public static CommandReply Reply(ResultCode result, string reason) =>
         new() { Result = result, Code = (int)result, Reasons = [reason] };
 }

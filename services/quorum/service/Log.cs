@@ -97,8 +97,12 @@ internal static partial class Log
     public static partial void FenceWarningsNotStored(this ILogger logger, string reason);
 
     [LoggerMessage(EventId = 1163, Level = LogLevel.Warning,
-        Message = "Fencing of node {Node} waits until this server could run the database without it; see quorate doctor")]
-    public static partial void FencingNotPermitted(this ILogger logger, string node);
+        Message = "Fencing of node {Node} waits, because {Reason}. See quorate doctor")]
+    public static partial void FencingNotPermitted(this ILogger logger, string node, string reason);
+
+    [LoggerMessage(EventId = 1164, Level = LogLevel.Warning,
+        Message = "Fencing of node {Node} has lost the database or quorum. Verifying it and switching the node on without them")]
+    public static partial void FencingFinishesAlone(this ILogger logger, string node);
 
     [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A database statement for fencing failed: {Reason}. Retrying")]
     public static partial void FencingRetried(this ILogger logger, string reason);

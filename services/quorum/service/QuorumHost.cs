@@ -137,6 +137,9 @@ public static class QuorumHost
     {
         services.AddSingleton(new FenceAgentSettings(options.FenceAgentDirectoryList(), TimeSpan.FromSeconds(options.FenceTimeoutSeconds)));
         services.AddSingleton<IFenceAgents, FenceAgents>();
+        services.AddSingleton<IServerSurvey, ServerSurvey>();
+        services.AddSingleton<FencePermit>();
+        services.AddSingleton<FenceWaits>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();
         if (options.PairFenceFile.Length > 0)

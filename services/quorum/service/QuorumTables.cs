@@ -82,5 +82,6 @@ internal static class QuorumTables
         "ALTER TABLE quorum_state ADD COLUMN drain_requests TEXT NOT NULL DEFAULT '[]'",
         "ALTER TABLE quorum_maintenance ADD COLUMN author TEXT",
         "ALTER TABLE quorum_state ADD COLUMN excused TEXT NOT NULL DEFAULT '[]'",
+        "ALTER TABLE quorum_fence ADD COLUMN is_forced INTEGER NOT NULL DEFAULT 0",
     ];
 }

@@ -14,6 +14,10 @@ public sealed record FenceActivity
 
     private ImmutableDictionary<Fact, TimeSpan> FirstSeen { get; init; } = ImmutableDictionary<Fact, TimeSpan>.Empty;
 
+    /// <summary>True if a replica may be working on the row, which can be newer than the last reading.</summary>
+    internal bool IsUnderWay(FenceRow row) => row.State == FenceState.Running && row.Patience > TimeSpan.Zero
+        && (Nodes.Contains(row.Node) || !FirstSeen.ContainsKey(Fact.Fencing(row)));
+
     /// <summary>The state after reading the claimed rows at a monotonic instant. A claim whose step stands still expires.</summary>
     public FenceActivity Next(ImmutableArray<FenceRow> running, TimeSpan now)
     {

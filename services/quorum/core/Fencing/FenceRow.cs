@@ -38,4 +38,7 @@ public sealed record FenceRow
     /// so that whoever goes on after a crash knows them.
     /// </summary>
     public ImmutableArray<FenceTarget> SwitchedOff { get; init; } = [];
+
+    /// <summary>The next claim overrides the <see cref="FencePolicy"/>. A later one does not, or it could fence a booting server.</summary>
+    internal bool IsForced { get; init; }
 }

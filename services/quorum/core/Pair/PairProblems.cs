@@ -1,3 +1,5 @@
+using Quorate.Quorum.Core.Fencing;
+
 namespace Quorate.Quorum.Core.Pair;
 
 /// <summary>A lack of redundancy in a pair.</summary>
@@ -44,6 +46,9 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
                 $"Start {peer}. {confirm} --start-alone. That discards any changes that only {peer} has"),
             { AwaitsPeer: true, FenceDelay: null } =>
                 ($"{peer} does not respond and has no power fence device, so nothing fails over", confirm),
+            { AwaitsPeer: true, IsFencing: false } when PeerPowerRules.FindObstacle(now) is { } obstacle => (
+                $"{peer} does not respond, and its fencing waits, because {obstacle}",
+                $"Restore the connection. To fence it now, run on {self}: {FencePolicy.Override(new(peer))}. {confirm}"),
             { AwaitsPeer: true } when fenceFailure is not null =>
                 ($"{peer} does not respond and cannot be fenced, so nothing fails over: {fenceFailure}", confirm),
             { AwaitsPeer: true } => ($"{peer} does not respond, and is being fenced", "Wait for the takeover"),

@@ -1,4 +1,3 @@
-using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Quorum.Core.Pair;
@@ -15,6 +14,9 @@ internal enum PairAction
 
     /// <summary>Delete the own member, so that the peer can found without fencing.</summary>
     Resign,
+
+    /// <summary>Stop all services, set the database aside, and resign. Both servers have continued, and the peer wins.</summary>
+    Discard,
 
     /// <summary>Start the learner that the peer has added.</summary>
     Join,
@@ -45,9 +47,6 @@ internal enum EtcdRoute
 /// </remarks>
 internal static class PairRules
 {
-    /// <summary>A forced founding must outrank every one that the peer may have made alone.</summary>
-    private const long ForcedTerms = 1 << 20;
-
     /// <summary>The preferred server resigns this much later, in case its peer cannot.</summary>
     private const int PreferredWaits = 3;
 
@@ -67,21 +66,26 @@ internal static class PairRules
     public static (PairAction Action, string Reason) Decide(PairSituation now) =>
         (now.HasWitness ? WithWitness(now) : Takeover(now) ?? Resignation(now) ?? Hang(now) ?? Rejoin(now)) ?? (PairAction.None, "");
 
-    /// <summary>The state with which a founding begins.</summary>
-    public static PairState Founding(PairSituation now)
+    /// <summary>The state with which a founding begins. A machine that an operator has switched off stays off.</summary>
+    public static PairState Founding(PairSituation now, DateTimeOffset clock = default) => now.State with
     {
-        long term = now.State.Phase == PairPhase.Founding ? now.State.Term
-            : now is { Confirmation: PeerConfirmation.StartAlone, IsArmed: false, AwaitsPeer: true }
-                ? Math.Max(now.State.Term, now.Peer?.Term ?? 0) + ForcedTerms + (now.Names.IsFirst ? 1 : 0)
-            : now.State.Term + 1;
-        return now.State with { Phase = PairPhase.Founding, Term = term, HasAllCommits = false };
-    }
+        Phase = PairPhase.Founding,
+        Term = now.IsConfirmed ? PairTerm.Forced(Math.Max(now.State.Term, now.Peer?.Term ?? 0), now.Names.IsFirst, clock)
+            : now.State.Phase == PairPhase.Founding ? now.State.Term : PairTerm.Next(now.State.Term, now.Names.IsFirst),
+        HasAllCommits = false,
+        OwesPower = now.State.OwesPower && !now.IsConfirmed,
+        OwesEra = now.State.OwesEra || now.IsConfirmed,
+    };
+
+    /// <summary>True if a server that has booted now knows that its peer does not run the cluster without it.</summary>
+    public static bool HasEvidence(PairSituation now) =>
+        now.HasWitness || (now.RecentPeer is not null && !IsOutdated(now)) || now.Etcd is { Voters.Length: > 1 } || now.IsPeerOff;
 
     /// <summary>Patroni must see neither an outdated cluster, nor a new one before it has its keys.</summary>
     public static EtcdRoute RouteOf(PairSituation now) => now.State.Phase switch
     {
         _ when now.HasWitness => EtcdRoute.Local,
-        PairPhase.Member when !now.IsFencing && !IsOutdated(now) => EtcdRoute.Local,
+        PairPhase.Member when !now.IsFencing && !now.IsUnsure && !IsOutdated(now) => EtcdRoute.Local,
         PairPhase.Joining => EtcdRoute.Peer,
         PairPhase.Resigned when now.Peer is { Phase: PairPhase.Member } && IsOutdated(now) => EtcdRoute.Peer,
         _ => EtcdRoute.Closed,
@@ -93,7 +97,8 @@ internal static class PairRules
     /// <param name="isFirst">See <see cref="PairNames.IsFirst"/>.</param>
     public static bool IsBrokerActive(PairReport own, PairReport? peer, bool isFirst) =>
         peer is not { BrokerWorks: true } ? own.BrokerWorks || (own.IsBrokerActive && peer is not { IsBrokerActive: true })
-        : own.BrokerWorks && (own.IsBrokerActive != peer.IsBrokerActive ? own.IsBrokerActive : own.IsPreferredTo(peer, isFirst));
+        : own.BrokerWorks && (own.IsBrokerActive != peer.IsBrokerActive ? own.IsBrokerActive
+            : own.Term != peer.Term ? own.Term > peer.Term : own.IsPreferredTo(peer, isFirst));
 
     private static bool IsOutdated(PairSituation now) => now.Peer?.Term > now.State.Term;
 
@@ -118,7 +123,7 @@ internal static class PairRules
         {
             { IsLeaving: true } => null,
             _ when IsOutdated(now) && now.RecentPeer is not null => null,
-            { State.Phase: PairPhase.Founding } => (PairAction.Found, "an earlier attempt was interrupted"),
+            { State.Phase: PairPhase.Founding, IsUnsure: false } => (PairAction.Found, "an earlier attempt was interrupted"),
 
             // If both have resigned, neither has founded, and one of them must.
             { Peer: { Phase: PairPhase.Resigned } resigned } when resigned.Term == state.Term && state.HasAllCommits
@@ -130,8 +135,7 @@ internal static class PairRules
             { AwaitsPeer: false } => null,
             { Confirmation: PeerConfirmation.StartAlone } or { Confirmation: PeerConfirmation.PoweredOff, IsArmed: true } =>
                 (PairAction.Found, $"an operator confirmed that {peer} is off"),
-            { IsArmed: true, IsFencing: false, FenceDelay: { } delay }
-                when now.Silence >= now.SilenceMax + delay && !(now.SinceFenceFailure < FenceProcedure.RoundPause + delay) =>
+            _ when PeerPowerRules.ShouldFence(now) =>
                 (PairAction.Fence, $"{peer} has been silent for {now.Silence.TotalMilliseconds:0} ms"),
             _ => null,
         };
@@ -141,7 +145,10 @@ internal static class PairRules
     {
         if (now.State.Phase != PairPhase.Resigned && IsOutdated(now))
         {
-            return (PairAction.Resign, $"{now.Names.Peer} has continued alone");
+            // Only an operator's word lets the peer continue without commits that this server made alone.
+            bool hasDiverged = PairTerm.EraOf(now.Peer!.Term) > PairTerm.EraOf(now.State.Term)
+                && now.State is { Phase: not PairPhase.Joining, HasAllCommits: false };
+            return (hasDiverged ? PairAction.Discard : PairAction.Resign, $"{now.Names.Peer} has continued alone");
         }
 
         if (now.State is { Phase: PairPhase.Member, HasAllCommits: false }

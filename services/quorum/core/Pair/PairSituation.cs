@@ -10,6 +10,9 @@ internal enum PeerConfirmation
 
     /// <summary>The peer is powered off, and commits that only the peer has may be lost.</summary>
     StartAlone,
+
+    /// <summary>The peer is to be fenced now, whatever stands in the way.</summary>
+    Fence,
 }
 
 /// <summary>All that a server of a pair decides by. The durations leave out pauses of its own process.</summary>
@@ -32,6 +35,9 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>The time since the peer last reported, or took part in a read.</summary>
     public TimeSpan Silence { get; init; }
 
+    /// <summary>The pauses that <see cref="Silence"/> leaves out.</summary>
+    public TimeSpan Paused { get; init; }
+
     /// <summary>For how long reads have failed although the peer reports.</summary>
     public TimeSpan WithoutQuorum { get; init; }
 
@@ -44,6 +50,20 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>Since this machine booted, a reading has shown that it has all commits.</summary>
     public bool WasArmed { get; init; }
 
+    /// <summary>Since this machine booted, nothing has shown that the peer does not run the cluster without it.</summary>
+    public bool IsUnsure { get; init; }
+
+    /// <inheritdoc cref="PairReport.HadContinued"/>
+    public bool HadContinued { get; init; }
+
+    public bool IsMaintenance { get; init; }
+
+    /// <summary>Why this server should lose a race, such as "has no carrier on eth0".</summary>
+    public string? Handicap { get; init; }
+
+    /// <summary>The peer's device has just reported it as off.</summary>
+    public bool IsPeerOff { get; init; }
+
     public bool HasSpace { get; init; }
 
     public bool IsLeader { get; init; }
@@ -54,6 +74,9 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>The wait before the peer is switched off; null if it has no power device.</summary>
     public TimeSpan? FenceDelay { get; init; }
 
+    /// <inheritdoc cref="PeerFencing.RivalDelay"/>
+    public TimeSpan? RivalDelay { get; init; }
+
     public bool IsFencing { get; init; }
 
     /// <summary>The time since fencing failed; null if it has not during this silence.</summary>
@@ -62,17 +85,28 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PeerConfirmation Confirmation { get; init; }
 
     /// <summary>True if this server may take over without an operator.</summary>
-    public bool IsArmed => !HasWitness && WasArmed && State is { Phase: PairPhase.Member, HasAllCommits: true };
+    public bool IsArmed => !HasWitness && !IsUnsure && WasArmed && State is { Phase: PairPhase.Member, HasAllCommits: true };
 
     /// <summary>The peer's report, unless two heartbeats have been missed.</summary>
     public PairReport? RecentPeer => PeerAge < Timing.HeartbeatInterval * 2 ? Peer : null;
 
     public TimeSpan SilenceMax => Timing.Ttl + Timing.Margin;
 
+    /// <summary>The time since the peer's lease ended. After a cut it is the same on both servers.</summary>
+    public TimeSpan Overdue => Silence + Paused - SilenceMax;
+
+    public FenceTurns? Turns => FenceDelay is { } delay ? new(delay, RivalDelay) : null;
+
+    /// <summary>True if this server has, or is about to have, the only vote.</summary>
+    public bool WasAlone => State.Phase == PairPhase.Founding || Etcd is { Voters.Length: 1 };
+
+    /// <summary>True if an operator has just said that the silent peer is off.</summary>
+    public bool IsConfirmed => AwaitsPeer && Confirmation is PeerConfirmation.PoweredOff or PeerConfirmation.StartAlone;
+
     /// <summary>True while the database cannot commit until the peer returns or is known to be off.</summary>
     public bool AwaitsPeer => Silence >= SilenceMax && (HasWitness
         ? Etcd is { Keys.Leader: null } keys && !keys.IsInSync(Names.Self)
-        : State.Phase != PairPhase.Founding && (Etcd is null || IsArmed));
+        : IsUnsure || (State.Phase != PairPhase.Founding && (Etcd is null || IsArmed)));
 
     /// <summary>True if the database would continue on this server after the peer was switched off.</summary>
     public bool OutlivesPeer => Etcd is { } etcd && etcd.IsInSync(Names.Self) && (HasWitness || IsArmed || etcd.IsOnly(Names.Self));
@@ -84,5 +118,6 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PairReport Report => new(State.Phase, State.Term)
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
+        HadContinued = HadContinued,
     };
 }

@@ -30,6 +30,12 @@ internal sealed record PairState(PairPhase Phase, long Term)
     /// <summary>As of the last reading, no commit was acknowledged without this server, and its database was usable.</summary>
     public bool HasAllCommits { get; init; }
 
+    /// <summary>This server may have switched its peer off, and has not yet switched it on.</summary>
+    public bool OwesPower { get; init; }
+
+    /// <summary>It continued on an operator's word, and its database has not yet begun the era of that term.</summary>
+    public bool OwesEra { get; init; }
+
     /// <summary>Patroni's dynamic configuration, for the next founding.</summary>
     public string Configuration { get; init; } = "";
 
@@ -51,6 +57,9 @@ internal sealed record PairReport(PairPhase Phase, long Term)
 
     /// <summary>Its etcd cluster lists the peer as a learner.</summary>
     public bool HasLearner { get; init; }
+
+    /// <summary>It ran the cluster beside its peer, has discarded that database, and has not yet rejoined.</summary>
+    public bool HadContinued { get; init; }
 
     /// <summary>Its broker stores messages, and has none from an earlier time as the active broker.</summary>
     public bool BrokerWorks { get; init; }

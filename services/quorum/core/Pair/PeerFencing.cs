@@ -15,6 +15,13 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
 
     public static PeerFencing None { get; } = new([], null);
 
+    /// <summary>The peer's wait before it switches this server off; null if it cannot.</summary>
+    public TimeSpan? RivalDelay { get; init; }
+
+    /// <summary>The methods that can tell without a command whether the peer is off.</summary>
+    public ImmutableArray<FenceMethod> Queryable =>
+        Methods.RemoveAll(method => method.Devices.Any(device => device.Proof == FenceProof.ExitStatus));
+
     /// <param name="ofPeer">The peer's classified methods.</param>
     /// <param name="own">This server's.</param>
     /// <param name="isPeerFirst">cluster.conf lists the peer first, so the peer wins if the delays are equal.</param>
@@ -27,9 +34,13 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
             return None;
         }
 
-        bool isTie = own.FirstOrDefault(CutsPower) is { } opposite && DelayOf(opposite) == DelayOf(first);
+        TimeSpan? rival = own.FirstOrDefault(CutsPower) is { } opposite ? DelayOf(opposite) : null;
+        bool isTie = rival == DelayOf(first);
         FenceMethod immediate = first with { Devices = [.. first.Devices.Select(device => device with { Delay = TimeSpan.Zero })] };
-        return new([immediate, .. rest], postFailDelay + DelayOf(first) + (isTie && isPeerFirst ? DelayDefault : TimeSpan.Zero));
+        return new([immediate, .. rest], postFailDelay + DelayOf(first) + (isTie && isPeerFirst ? DelayDefault : TimeSpan.Zero))
+        {
+            RivalDelay = postFailDelay + rival + (isTie && !isPeerFirst ? DelayDefault : TimeSpan.Zero),
+        };
     }
 
     private static bool CutsPower(FenceMethod method) =>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -37,6 +38,10 @@ internal sealed record PatroniKeys(ImmutableSortedDictionary<string, StoredKey> 
 
     /// <summary>False in Patroni's quorum mode, where a former primary can still commit with the other standby.</summary>
     public bool IsSynchronous => IsOn("synchronous_mode");
+
+    /// <summary>How many standbys Patroni makes synchronous, if that many stream.</summary>
+    public int SynchronousCount =>
+        int.TryParse(Text(ConfigKey, "synchronous_node_count"), CultureInfo.InvariantCulture, out int count) ? count : 1;
 
     public bool IsPaused => IsOn("pause");
 

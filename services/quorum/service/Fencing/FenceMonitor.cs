@@ -19,12 +19,13 @@ namespace Quorate.Quorum.Service.Fencing;
 /// </summary>
 internal sealed class FenceMonitor(
     IDatabase database, ActiveConfiguration configuration, IFenceAgents agents, ReplicaView view, QuorateOptions options,
-    FenceCheckRequests requests, TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
+    FenceCheckRequests requests, FenceWaits waits, TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
 {
     private const int ParallelDevicesMax = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<(NodeName Node, string Device), Finding> _findings = new();
+    private FenceDeviceWarning[] _storedWaits = [];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -46,6 +47,10 @@ internal sealed class FenceMonitor(
                     await requests.RespondAsync(requested, await CheckAllAsync(nodes, stoppingToken), stoppingToken);
                     await StoreAsync(stoppingToken);
                     last = (subject, time.GetTimestamp());
+                }
+                else if (!waits.Warnings.SequenceEqual(_storedWaits))
+                {
+                    await StoreAsync(stoppingToken);
                 }
             }
         }
@@ -150,6 +155,7 @@ internal sealed class FenceMonitor(
             FenceDeferral.FailingNodes(configuration.Current, _findings.Where(pair => pair.Value.IsUp == false).Select(pair => pair.Key));
         try
         {
+            FenceDeviceWarning[] waiting = [.. waits.Warnings];
             await using DbConnection connection = await database.OpenAsync(cancellation);
             await new FenceWarningStore(connection, null).WriteAsync(options.Replica, _findings
                 .Select(pair => new FenceDeviceWarning
@@ -160,7 +166,8 @@ internal sealed class FenceMonitor(
                     Text = pair.Value.Warning ?? "",
                 })
                 .Where(warning => warning.Text.Length > 0)
-                .OrderBy(warning => warning.Node).ThenBy(warning => warning.Device, StringComparer.Ordinal));
+                .OrderBy(warning => warning.Node).ThenBy(warning => warning.Device, StringComparer.Ordinal).Concat(waiting));
+            _storedWaits = waiting;
         }
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {

@@ -12,26 +12,54 @@ namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>An order to cut a node off; answered by <see cref="CommandAnswered"/> at once, carried out by <see cref="FencingWorker"/>.</summary>
 internal sealed class FenceNodeConsumer(
-    IQuorumStore store, OrderKeeper orders, ActiveConfiguration configuration, ReplicaView view, ILogger<FenceNodeConsumer> logger)
+    IQuorumStore store, OrderKeeper orders, ActiveConfiguration configuration, ReplicaView view, FencePermit permit, FenceWaits waits,
+    ILogger<FenceNodeConsumer> logger)
     : OrderConsumer<FenceNode>(store, logger)
 {
     /// <summary>Each replica reads the reason at every tick.</summary>
     private const int ReasonLengthMax = 500;
 
-    protected override Task CarryOutAsync(FenceNode message, IQuorumTransaction work) =>
-        orders.CarryOutAsync(work, message, message.Node.Value, async (leases, state) =>
+    /// <summary>Begins the request id of a scheduler, which repeats a refused command while its service waits.</summary>
+    private const string FailedStopPrefix = "stop failure ";
+
+    protected override async Task CarryOutAsync(FenceNode message, IQuorumTransaction work)
+    {
+        FenceCase fence =
+            await permit.SurveyAsync(new(message.Node) { IsOrdered = true, IsForced = message.IsForced == true }, CancellationToken.None);
+        await orders.CarryOutAsync(work, message, message.Node.Value, async (leases, state) =>
         {
             FenceOrderDecision decision = FenceOrder.Decide(
                 message, configuration.Current.FindNode(message.Node), await leases.FindCurrentAsync(message.Node), state);
-            if (decision is { IsAccepted: true, Incarnation: { } incarnation })
+            if (decision is { IsAccepted: true, Incarnation: { } incarnation }
+                && await TryRequestAsync(work, message, fence, incarnation) is { } obstacle)
             {
-                await work.Fences.RequestAsync(
-                    message.Node, incarnation, message.Reason is { Length: > 0 } reason ? FenceText.Plain(reason, ReasonLengthMax) : "an operator asked for it");
-                await leases.TraceAsync(message.Node, incarnation, Traces.Here);
-                work.OnCommitted(view.Kick);
+                decision = new(ResultCode.Again, null,
+                    $"node '{message.Node}' is not fenced, because {obstacle}. To override, run {FencePolicy.Override(message.Node)}");
             }
 
             Logger.FenceOrdered(message.Node.Value, message.RequestId, decision.Result.ToString(), decision.Reason);
             return (decision.Result, decision.Reason);
         });
+    }
+
+    /// <summary>Returns the obstacle, if any. The command is then not kept, or it could hit a healthy node hours later.</summary>
+    private async Task<string?> TryRequestAsync(IQuorumTransaction work, FenceNode message, FenceCase fence, Incarnation incarnation)
+    {
+        string? obstacle = await permit.FindObstacleAsync(work, fence, incarnation, isNew: true);
+        if (message.RequestId.StartsWith(FailedStopPrefix, StringComparison.Ordinal))
+        {
+            waits.Note(message.Node, incarnation, obstacle);
+        }
+
+        if (obstacle is null)
+        {
+            string reason = message.Reason.Length > 0 ? FenceText.Plain(message.Reason, ReasonLengthMax) : "an operator asked for it";
+            await work.Fences.RequestAsync(message.Node, incarnation, reason);
+            await (fence.IsForced ? work.Fences.ForceAsync(message.Node, incarnation) : Task.CompletedTask);
+            await work.Leases.TraceAsync(message.Node, incarnation, Traces.Here);
+            work.OnCommitted(view.Kick);
+        }
+
+        return obstacle;
+    }
 }

@@ -73,7 +73,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
                 """
             : """
                 UPDATE quorum_fence SET state = 'running', claim = @Claim, step = @Step, round = @Round, patience_milliseconds = @Patience,
-                    replica = @Replica
+                    replica = @Replica, is_forced = 0
                 WHERE node = @Node AND incarnation = @Incarnation AND state = @SeenState AND claim = @SeenClaim AND step = @SeenStep
                 """;
         int changed = await connection.ExecuteAsync(statement, new
@@ -144,7 +144,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
     /// <param name="row">As claimed.</param>
     /// <param name="state"><see cref="FenceState.Done"/> or <see cref="FenceState.Failed"/>.</param>
     public async Task<bool> EndAsync(FenceRow row, FenceState state) => await connection.ExecuteAsync(
-        $"UPDATE quorum_fence SET state = @State, step = step + 1 WHERE {IsMine}",
+        $"UPDATE quorum_fence SET state = @State, is_forced = 0, step = step + 1 WHERE {IsMine}",
         new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, State = state.ToText() }, transaction) == 1;
 
     /// <summary>Somebody wants it fenced. One that is under way goes on as it is.</summary>
@@ -156,6 +156,11 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             WHERE quorum_fence.state = 'failed'
         """,
         new { Node = node.Value, Incarnation = incarnation.Value, reason }, transaction);
+
+    /// <summary>Lets the next claim override the policy.</summary>
+    public Task ForceAsync(NodeName node, Incarnation incarnation) => connection.ExecuteAsync(
+        "UPDATE quorum_fence SET is_forced = 1 WHERE node = @Node AND incarnation = @Incarnation",
+        new { Node = node.Value, Incarnation = incarnation.Value }, transaction);
 
     /// <summary>What the same device answered last when it was told the same for the same incarnation; null when it was not.</summary>
     public async Task<(FenceOutcome Outcome, string Detail)?> FindLastAsync(FenceAttempted attempt, int position) =>

@@ -16,6 +16,9 @@ internal sealed class FenceTransactions(IQuorumStore store, TimeSpan claimTimeou
     private static readonly TimeSpan[] RetryPauses =
         [TimeSpan.FromMilliseconds(100), TimeSpan.FromMilliseconds(400), TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(2)];
 
+    /// <summary>If set, a transaction fails after this time, even while its commit hangs.</summary>
+    public TimeSpan? Deadline { get; set; }
+
     /// <summary>Runs one transaction. The body must check the claim, so that running it twice is harmless (rule S6).</summary>
     public async Task<T> RunAsync<T>(Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellation)
     {
@@ -25,11 +28,13 @@ internal sealed class FenceTransactions(IQuorumStore store, TimeSpan claimTimeou
         {
             try
             {
-                T result = await store.RunAsync(body, cancellation);
+                Task<T> running = store.RunAsync(body, cancellation);
+                T result = await (Deadline - time.GetElapsedTime(began) is { } left
+                    ? running.WaitAsync(left > RetryPauses[^1] ? left : RetryPauses[^1], time, cancellation) : running);
                 outage.Succeeded();
                 return result;
             }
-            catch (Exception failure) when (IsOutage(failure) && time.GetElapsedTime(began) < claimTimeout)
+            catch (Exception failure) when (IsOutage(failure) && time.GetElapsedTime(began) < (Deadline ?? claimTimeout))
             {
                 outage.Failed(failure).FencingRetried(failure.Message);
                 await Task.Delay(RetryPauses[Math.Min(tries, RetryPauses.Length - 1)], time, cancellation);
@@ -51,5 +56,5 @@ internal sealed class FenceTransactions(IQuorumStore store, TimeSpan claimTimeou
         }
     }
 
-    private static bool IsOutage(Exception failure) => failure is DbException or TimeoutException or DatabaseForgetsException;
+    public static bool IsOutage(Exception failure) => failure is DbException or TimeoutException or DatabaseForgetsException;
 }

@@ -16,6 +16,7 @@ internal interface IFenceStore
     Task<bool> ReleaseAsync(FenceRow row);
     Task<bool> EndAsync(FenceRow row, FenceState state);
     Task RequestAsync(NodeName node, Incarnation incarnation, string reason);
+    Task ForceAsync(NodeName node, Incarnation incarnation);
     Task<(FenceOutcome Outcome, string Detail)?> FindLastAsync(FenceAttempted attempt, int position);
     Task<bool> WasKeyRemovedAsync(FenceRow row, string method, string device, int position);
     Task RecordAsync(FenceAttempted attempt, int position);

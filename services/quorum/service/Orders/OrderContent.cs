@@ -14,7 +14,7 @@ internal static class OrderContent
         SetMaintenance maintenance => maintenance.IsOn ? MaintenanceOn : MaintenanceOff,
         DrainNode drain => $"DrainNode {drain.Node}{(drain.AllowsRestart == true ? " allowing restarts" : "")}",
         UndrainNode undrain => $"UndrainNode {undrain.Node}",
-        FenceNode fence => $"FenceNode {About(fence.Node, fence.Incarnation)}",
+        FenceNode fence => $"FenceNode {About(fence.Node, fence.Incarnation)}{(fence.IsForced == true ? " by force" : "")}",
         AcknowledgeFence acknowledgement => $"AcknowledgeFence {About(acknowledgement.Node, acknowledgement.Incarnation)}",
         AcceptArbiter acceptance => FormattableString.Invariant($"AcceptArbiter {acceptance.Era}"),
         _ => order.GetType().Name,

@@ -10,6 +10,12 @@ internal interface IPairMachine
     /// <summary>Kept in memory that a boot clears.</summary>
     bool WasArmed { get; set; }
 
+    /// <summary>See <see cref="PairSituation.IsUnsure"/>. A boot sets it, and a restart of the process does not.</summary>
+    bool IsUnsure { get; set; }
+
+    /// <summary>As of the last read of this server's database.</summary>
+    bool IsMaintenance { get; }
+
     /// <inheritdoc cref="PairReport.HasSpace"/>
     bool HasSpace { get; }
 
@@ -38,6 +44,12 @@ internal interface IPairMachine
 
     /// <summary>Null without a response in time.</summary>
     Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation);
+
+    /// <summary>Checks the machine for a <see cref="PairSituation.Handicap"/>. Null if it has none.</summary>
+    Task<string?> FindHandicapAsync(CancellationToken cancellation);
+
+    /// <summary>Restarts the node and the control plane without this server's database, which is then copied from the peer.</summary>
+    Task DiscardAsync(CancellationToken cancellation);
 
     void Log(string text);
 }

@@ -25,7 +25,7 @@ internal sealed class PairFenceRecorder(
         for (DateTime recorded = default; !stoppingToken.IsCancellationRequested;)
         {
             if (new FileInfo(options.PairFenceFile) is { Exists: true, LastWriteTimeUtc: var written } && written != recorded
-                && await TryRecordAsync(stoppingToken))
+                && await TryRecordAsync(ReadFile, stoppingToken))
             {
                 recorded = written;
             }
@@ -34,12 +34,11 @@ internal sealed class PairFenceRecorder(
         }
     }
 
-    private async Task<bool> TryRecordAsync(CancellationToken cancellation)
+    public async Task<bool> TryRecordAsync(Func<PairFence> read, CancellationToken cancellation)
     {
         try
         {
-            PairFence fence = JsonSerializer.Deserialize<PairFence>(await File.ReadAllTextAsync(options.PairFenceFile, cancellation))
-                ?? throw new JsonException("the file is empty");
+            PairFence fence = read();
             if (await store.RunAsync(work => RecordAsync(work, fence), cancellation))
             {
                 logger.NodeFenced(fence.Node.Value, fence.Reason);
@@ -56,6 +55,9 @@ internal sealed class PairFenceRecorder(
             return false;
         }
     }
+
+    private PairFence ReadFile() =>
+        JsonSerializer.Deserialize<PairFence>(File.ReadAllText(options.PairFenceFile)) ?? throw new JsonException("the file is empty");
 
     private async Task<bool> RecordAsync(IQuorumTransaction work, PairFence fence)
     {

@@ -14,21 +14,18 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
 {
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Before the peer is switched on, so that its node is stored as fenced and its services have moved.</summary>
-    private static readonly TimeSpan PowerOnPause = TimeSpan.FromSeconds(5);
-
     /// <summary>A server whose loop hangs for this long stops reporting, so that its peer can take over.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
 
     private readonly PairSensors _sensors = new(machine, etcd, time);
+    private readonly PeerDevice _device = new(new(first.Names, machine, agents, time), machine, time);
     private volatile PairSituation _now = first;
     private volatile string? _fenceFailure;
     private volatile bool _isLeaving;
     private volatile bool _cannotReplace;
     private long _tickedAt = time.GetTimestamp();
+    private long _termWithEra;
     private PairState? _saved;
-    private Attempt? _fence;
-    private Task _switchingOn = Task.CompletedTask;
     private bool? _isEtcdRunning;
     private string _loggedAction = "";
     private string _loggedFailure = "";
@@ -41,11 +38,14 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     public IEnumerable<PairProblem> Problems => PairProblem.Of(_now, _fenceFailure);
 
     /// <summary>After <see cref="Leave"/>, true once the peer no longer depends on this server, or cannot continue without it.</summary>
-    public bool HasLeft => _now is { IsLeaving: true } now && (now.HasWitness || now.RecentPeer is not { } peer
+    public bool HasLeft => _now is { IsLeaving: true, State.OwesPower: false } now && (now.HasWitness || now.RecentPeer is not { } peer
         || peer.Term != now.State.Term || peer is not { Phase: PairPhase.Member, HasAllCommits: true });
 
     /// <summary>Resigns for a planned stop, if the peer can continue alone.</summary>
     public void Leave() => _isLeaving = true;
+
+    /// <summary>Settles <see cref="PairState.OwesEra"/>.</summary>
+    public void NoteEra(long term) => Volatile.Write(ref _termWithEra, term);
 
     public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(_sensors.RunAsync(cancellation), DecideAsync(cancellation));
 
@@ -76,12 +76,16 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         _now = _sensors.Update(_now) with
         {
             WasArmed = machine.WasArmed,
+            IsUnsure = machine.IsUnsure,
+            IsMaintenance = machine.IsMaintenance,
             HasSpace = machine.HasSpace,
             Timing = machine.Timing,
             FenceDelay = machine.Fencing.Delay,
+            RivalDelay = machine.Fencing.RivalDelay,
             Confirmation = machine.TakeConfirmation(),
             IsLeaving = _isLeaving,
         };
+        await ReviewDeviceAsync(cancellation);
         Observe();
         _now = machine.HasDatabase ? _now : _now with { State = _now.State with { HasAllCommits = false } };
         await ReviewFenceAsync(cancellation);
@@ -105,10 +109,35 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
 
         _cannotReplace = false;
         PairState observed = PairRules.Observe(_now.State, reading, _now.Names);
-        _now = _now with { State = observed, WasArmed = machine.WasArmed = observed.HasAllCommits };
+        _now = _now with { WasArmed = machine.WasArmed = observed.HasAllCommits };
+        TrySave(observed with { OwesEra = observed.OwesEra && observed.Term != Volatile.Read(ref _termWithEra) });
+    }
+
+    private async Task ReviewDeviceAsync(CancellationToken cancellation)
+    {
+        bool owedPower = _now.State.OwesPower;
+        _now = await _device.ReviewAsync(_now, cancellation);
+        if (owedPower && !_now.State.OwesPower)
+        {
+            TrySave(_now.State);
+        }
+
+        if (_now.IsUnsure && PairRules.HasEvidence(_now))
+        {
+            _now = _now with { IsUnsure = machine.IsUnsure = false };
+            if (_now.IsPeerOff)
+            {
+                machine.Log($"continuing alone, because the fence device reports {_now.Names.Peer} as off");
+            }
+        }
+    }
+
+    private void TrySave(PairState state)
+    {
+        _now = _now with { State = state };
         try
         {
-            Save(observed);
+            Save(state);
         }
         catch (IOException)
         {
@@ -137,6 +166,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
                 PairAction.Fence => BeginFenceAsync(cancellation),
                 PairAction.Found => FoundAsync(cancellation),
                 PairAction.Resign => ResignAsync(cancellation),
+                PairAction.Discard => DiscardAsync(cancellation),
                 PairAction.Join => JoinAsync(cancellation),
                 PairAction.Restart => StopEtcdAsync(cancellation),
                 PairAction.Claim => etcd.ChangeAsync(KeyChange.Claim(_now.Etcd!.Keys, _now.Names.Self), cancellation),
@@ -169,10 +199,11 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task BeginFenceAsync(CancellationToken cancellation)
     {
         await StopEtcdAsync(cancellation);
-        PeerFencer fencer = new(_now.Names, machine, agents, time);
-        CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        _fence = new(fencer, fencer.SwitchOffAsync(stop.Token), stop);
+        bool isForced = _now.Confirmation == PeerConfirmation.Fence;
+        bool cutsPower = isForced || !_now.IsMaintenance;
+        await _device.BeginFenceAsync(cutsPower ? () => isForced || PeerPowerRules.MayCut(_now) : null, cancellation);
         _now = _now with { IsFencing = true };
+        TrySave(_now.State with { OwesPower = _now.State.OwesPower || cutsPower });
     }
 
     private Task StopEtcdAsync(CancellationToken cancellation)
@@ -185,7 +216,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task ReviewFenceAsync(CancellationToken cancellation)
     {
         _fenceFailure = _now.AwaitsPeer ? _fenceFailure : null;
-        if (_fence is not { } fence || (!fence.Result.IsCompleted && _now.AwaitsPeer))
+        if (!_now.IsFencing || (_device.IsBusy && _now.AwaitsPeer))
         {
             return;
         }
@@ -198,43 +229,21 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         else if (_now.IsArmed)
         {
             // Also if the peer has booted since: without this server's member it could do nothing.
-            _switchingOn = SwitchOnAsync(fence.Fencer, _switchingOn, cancellation);
             await ActAsync(PairAction.Found, $"{_now.Names.Peer} is off", cancellation);
         }
     }
 
     /// <summary>Ends an agent that still runs. Returns null if the peer was verified to be off.</summary>
-    private async Task<string?> EndFenceAsync()
+    private Task<string?> EndFenceAsync()
     {
-        if (_fence is not { } fence)
-        {
-            return null;
-        }
-
-        (_fence, _now) = (null, _now with { IsFencing = false });
-        using CancellationTokenSource stop = fence.Stop;
-        stop.Cancel();
-        try
-        {
-            return await fence.Result;
-        }
-        catch (OperationCanceledException)
-        {
-            return "the attempt was cancelled";
-        }
-    }
-
-    private async Task SwitchOnAsync(PeerFencer fencer, Task earlier, CancellationToken cancellation)
-    {
-        await earlier;
-        await Task.Delay(PowerOnPause, time, cancellation);
-        await fencer.SwitchOnAsync(cancellation);
+        _now = _now with { IsFencing = false, IsPeerOff = false };
+        return _device.EndAsync();
     }
 
     private async Task FoundAsync(CancellationToken cancellation)
     {
-        PairState founding = PairRules.Founding(_now);
-        if (_now is { AwaitsPeer: true, Confirmation: not PeerConfirmation.None } && machine.PeerIncarnation is { } incarnation)
+        PairState founding = PairRules.Founding(_now, time.GetUtcNow());
+        if (_now.IsConfirmed && machine.PeerIncarnation is { } incarnation)
         {
             machine.Record(new(new NodeName(_now.Names.Peer), incarnation, "an operator, who confirmed that the machine is off", []));
         }
@@ -243,6 +252,14 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         await etcd.FoundAsync(founding.Term, KeyChange.Found(founding, _now.Names.Self), cancellation);
         Save(founding with { Phase = PairPhase.Member });
         (_isEtcdRunning, _now) = (true, _now with { IsLeader = true, Silence = TimeSpan.Zero });
+    }
+
+    /// <summary>The resignation comes last, so that an interrupted attempt is repeated.</summary>
+    private async Task DiscardAsync(CancellationToken cancellation)
+    {
+        await machine.DiscardAsync(cancellation);
+        _now = _now with { HadContinued = !_now.IsUnsure };
+        await ResignAsync(cancellation);
     }
 
     private Task ResignAsync(CancellationToken cancellation)
@@ -264,6 +281,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             await etcd.DeleteAsync(cancellation);
             _isEtcdRunning = false;
             Save(next);
+            _now = _now with { IsUnsure = machine.IsUnsure = false };
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -275,8 +293,8 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task JoinAsync(CancellationToken cancellation)
     {
         await RestoreEtcdAsync(cancellation);
-        Save(_now.State with { Phase = PairPhase.Joining, Term = _now.Peer!.Term, HasAllCommits = false });
-        _now = _now with { WithoutQuorum = TimeSpan.Zero };
+        Save(_now.State with { Phase = PairPhase.Joining, Term = _now.Peer!.Term, HasAllCommits = false, OwesEra = false });
+        _now = _now with { WithoutQuorum = TimeSpan.Zero, HadContinued = false };
         await RestoreEtcdAsync(cancellation);
     }
 
@@ -285,6 +303,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         PairAction.Fence => $"fencing {_now.Names.Peer}",
         PairAction.Found or PairAction.Claim => "continuing alone",
         PairAction.Resign => "resigning from etcd",
+        PairAction.Discard => "stopping all services and setting the database aside",
         PairAction.Join => "joining etcd",
         PairAction.Restart => "restarting etcd",
         PairAction.SetStrict => "requiring the standby for each commit",
@@ -300,6 +319,4 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             machine.Log(last = text);
         }
     }
-
-    private sealed record Attempt(PeerFencer Fencer, Task<string?> Result, CancellationTokenSource Stop);
 }

@@ -19,6 +19,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["dryRun"] = "true returns the result without storing anything.",
         ["ifVersion"] = "Refuse the command with code -6 unless this version is active.",
         ["incarnation"] = "The node's incarnation, from GET /api/nodes. The current one by default.",
+        ["isForced"] = "true fences the node even if the database or the quorum depends on it.",
         ["strict"] = "true refuses a file that has warnings.",
         ["after"] = "Only events after this event id. Equivalent to the Last-Event-ID header.",
         ["before"] = "Only rows older than this id. The Link header with rel=\"next\" gives the next page.",

@@ -89,6 +89,7 @@ internal static class ApiInput
             RequestId = query.Text("requestId", body.RequestId),
             Incarnation = query.Text("incarnation", body.Incarnation),
             AllowsRestart = query.Flag("allowsRestart", body.AllowsRestart),
+            IsForced = query.Flag("isForced", body.IsForced),
         };
         return query.Fault is null && IsUsable(request) ? (request, "") : (null, query.Fault ?? RequestIdExpected);
     }

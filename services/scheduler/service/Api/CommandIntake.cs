@@ -66,8 +66,9 @@ internal sealed class CommandIntake(
         PassOnAsync(requestId, OrderName.AcknowledgeFence, node, incarnation, ct);
 
     /// <summary>Passes an order to cut a node off to the quorum service.</summary>
-    public Task<OperationRow?> FenceAsync(string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct) =>
-        PassOnAsync(requestId, OrderName.Fence, node, incarnation, ct);
+    public Task<OperationRow?> FenceAsync(
+        string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct, bool isForced = false) =>
+        PassOnAsync(requestId, OrderName.Fence, node, incarnation, ct, isForced);
 
     /// <summary>Passes an order to switch maintenance to the quorum service.</summary>
     public Task<OperationRow?> SetMaintenanceAsync(string requestId, bool isOn, CancellationToken ct) =>
@@ -239,7 +240,8 @@ internal sealed class CommandIntake(
             (OrderName.Drain, { } node) =>
                 (new DrainNode { RequestId = id, Node = node, AllowsRestart = row.AllowsRestart != 0 }, node.Value),
             (OrderName.Undrain, { } node) => (new UndrainNode { RequestId = id, Node = node }, node.Value),
-            (OrderName.Fence, { } node) => (new FenceNode { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
+            (OrderName.Fence, { } node) =>
+                (new FenceNode { RequestId = id, Node = node, Incarnation = incarnation, IsForced = row.AllowsRestart != 0 }, node.Value),
             (OrderName.AcknowledgeFence, { } node) =>
                 (new AcknowledgeFence { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
             _ => throw new ArgumentOutOfRangeException(nameof(row), row.Command, "not a command about a node or the cluster"),

@@ -11,4 +11,7 @@ public sealed record CommandRequest(
 {
     /// <summary>Only for drain: true to restart a guest on another node if its migration fails.</summary>
     public bool? AllowsRestart { get; init; }
+
+    /// <summary>Only for fence: true to fence even if the database or the quorum depends on the node.</summary>
+    public bool? IsForced { get; init; }
 }

@@ -1,14 +1,27 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
 
-/// <summary>Reports the findings of the quorum replicas' fence device checks, one warning per device and node.</summary>
+/// <summary>Reports why a fence waits, and the findings of the fence device checks, one warning per device and node.</summary>
 internal sealed class FenceWarnings : IWarningSource
 {
     public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct) =>
-        ((await MembershipStore.NewestAsync(work, ct))?.FenceWarnings ?? [])
+        await MembershipStore.NewestAsync(work, ct) is { FenceWarnings: { } warnings } membership
+            ? [.. OfWaits(warnings, membership.Nodes), .. OfDevices(warnings)] : [];
+
+    /// <summary>A replica's report can outlast the incarnation.</summary>
+    private static IEnumerable<WarningView> OfWaits(IEnumerable<FenceDeviceWarning> warnings, IReadOnlyList<MemberNode> nodes) =>
+        warnings.Where(warning => warning.WaitingIncarnation is { } waiting && nodes.Any(
+                node => node.Name == warning.Node && node.Incarnation == waiting && node.State is NodeState.Online or NodeState.Lost))
+            .DistinctBy(warning => warning.Node)
+            .Select(warning => new WarningView { Kind = "fence-waits", Subject = warning.Node.Value, Text = $"{warning.Text}." });
+
+    private static IEnumerable<WarningView> OfDevices(IEnumerable<FenceDeviceWarning> warnings) =>
+        warnings.Where(warning => warning.Device.Length > 0)
             .GroupBy(warning => (warning.Node, warning.Device))
             .Select(found => new WarningView
             {

@@ -20,7 +20,7 @@ internal static class NodesApi
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation"));
         api.MapPost("/nodes/{name}/fence", PostFenceAsync)
             .WithSummary("Fence a node with its fence devices. Success means that fencing was accepted, not that it has completed.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation"));
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation isForced"));
         api.MapPost("/maintenance/{state}", PostMaintenanceAsync)
             .WithSummary("Turn maintenance mode on or off. Completes when every online node has confirmed the change.")
             .AnswersCommand().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
@@ -139,7 +139,7 @@ internal static class NodesApi
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [refusal]));
         }
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        bool allowsRestart = command == OrderName.Drain && body.AllowsRestart == true;
+        bool allowsRestart = command == OrderName.Fence ? body.IsForced == true : command == OrderName.Drain && body.AllowsRestart == true;
         if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, ct) is not { } stored)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
@@ -177,7 +177,7 @@ internal static class NodesApi
         CancellationToken ct) =>
         command switch
         {
-            OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct),
+            OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct, isForced: allowsRestart),
             OrderName.Drain or OrderName.Undrain => intake.SetDrainAsync(requestId, node, command == OrderName.Drain, ct, allowsRestart),
             _ => intake.AcknowledgeFenceAsync(requestId, node, incarnation, ct),
         };

@@ -17,7 +17,8 @@ internal sealed class FenceGauges(IServiceScopeFactory scopes) : IGaugeSource
         await using AsyncServiceScope scope = scopes.CreateAsyncScope();
         MembershipChanged? membership =
             await scope.ServiceProvider.GetRequiredService<UnitOfWork>().RunAsync(MembershipStore.NewestAsync, cancellationToken);
-        int count = (membership?.FenceWarnings ?? []).DistinctBy(warning => (warning.Node, warning.Device)).Count();
+        int count = (membership?.FenceWarnings ?? []).Where(warning => warning.Device.Length > 0)
+            .DistinctBy(warning => (warning.Node, warning.Device)).Count();
         return [new GaugeValue(MetricCatalogue.FenceWarnings, count)];
     }
 }

@@ -34,7 +34,7 @@ internal sealed class OperationRow
     /// <summary>The life of the node that is meant (rule S5); null when none was named or the command is about a service.</summary>
     public string? Incarnation { get; set; }
 
-    /// <summary>1 for a drain that may restart guests.</summary>
+    /// <summary>1 for a drain that may restart guests, and for a forced fence.</summary>
     public long AllowsRestart { get; set; }
 
     /// <summary>True for a command about a node or the cluster, which the quorum service carries out and answers.</summary>

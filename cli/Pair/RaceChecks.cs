@@ -1,0 +1,51 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using Quorate.Cli.Setup;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Cli.Pair;
+
+/// <summary>Finds a reason why this server should not be the one that survives a cut.</summary>
+internal static class RaceChecks
+{
+    private static readonly TimeSpan SystemdTimeMax = TimeSpan.FromMilliseconds(500);
+
+    /// <param name="address">This server's address on the link to its peer, if known.</param>
+    /// <param name="quorumd">Has the heuristics, if any.</param>
+    /// <param name="cancellation">Ends the programs.</param>
+    public static async Task<string?> FindHandicapAsync(IPAddress? address, TieBreaker? quorumd, CancellationToken cancellation)
+    {
+        try
+        {
+            return FindLinkFault(address) ?? (await FailsHeuristicsAsync(quorumd, cancellation) ? "fails its heuristics"
+                : await IsShuttingDownAsync(cancellation) ? "is shutting down" : null);
+        }
+        catch (Exception failure) when (SetupException.IsExpected(failure) || failure is NetworkInformationException)
+        {
+            return $"cannot check itself: {failure.Message}";
+        }
+    }
+
+    /// <summary>Some network managers remove the address when the carrier is lost.</summary>
+    internal static string? FindLinkFault(IPAddress? address) => address is null ? null
+        : NetworkInterface.GetAllNetworkInterfaces()
+            .FirstOrDefault(link => link.GetIPProperties().UnicastAddresses.Any(own => own.Address.Equals(address))) switch
+        {
+            null => $"has lost its address {address}",
+            { OperationalStatus: OperationalStatus.Up or OperationalStatus.Unknown } => null,
+            var link => $"has no carrier on {link.Name}",
+        };
+
+    /// <summary>Each runs once. The node's own result needs several failures, and would come after the race.</summary>
+    internal static async Task<bool> FailsHeuristicsAsync(TieBreaker? quorumd, CancellationToken cancellation)
+    {
+        int[] scores = await Task.WhenAll((quorumd?.Heuristics ?? []).Select(async heuristic =>
+            await SystemProgram.TryRunAsync(["/bin/sh", "-c", $"exec >/dev/null 2>&1\n{heuristic.Program}"], cancellation, heuristic.Timeout)
+                is null ? 0 : heuristic.Score));
+        return scores.Length > 0 && scores.Sum() < quorumd?.MinScore;
+    }
+
+    private static async Task<bool> IsShuttingDownAsync(CancellationToken cancellation) =>
+        await SystemProgram.TryRunAsync(["systemctl", "show", "--value", "--property=SystemState"], cancellation, SystemdTimeMax)
+            is "stopping\n";
+}

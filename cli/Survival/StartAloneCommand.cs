@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.Net.Sockets;
 using Quorate.Cli.Fence;
+using Quorate.Cli.Local;
 using Quorate.Cli.Repair;
 using Quorate.Cli.Setup;
 
@@ -95,16 +95,8 @@ internal static class StartAloneCommand
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ConnectTimeout);
-        try
-        {
-            using TcpClient client = new();
-            await client.ConnectAsync(machine, Ports.Quorum, limit.Token);
-            return true;
-        }
-        catch (Exception failure) when (failure is SocketException or OperationCanceledException)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            return failure is SocketException { SocketErrorCode: SocketError.ConnectionRefused };
-        }
+        (_, Reach reach) = await LocalSurvey.ProbeAsync(machine, Ports.Quorum, limit.Token);
+        cancellation.ThrowIfCancellationRequested();
+        return reach != Reach.Silent;
     }
 }

@@ -18,7 +18,7 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public const string StateDirectory = "/var/lib/quorate-pair";
     public const string FenceFile = $"{PairStatus.Directory}/fenced.json";
 
-    /// <summary>Exists while <see cref="PairSituation.OutlivesPeer"/> holds.</summary>
+    /// <summary>Exists while <see cref="PeerPowerRules.MayReplicaFence"/> holds.</summary>
     public const string PermitFile = $"{PairStatus.Directory}/may-fence";
 
     private const string StateFile = $"{StateDirectory}/state.json";
@@ -39,6 +39,8 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public bool IsUnsure { get => !_sure.IsSet; set => _sure.IsSet = !value; }
 
     public bool IsMaintenance => facts.IsMaintenance;
+
+    public bool HasFenceOrder => facts.HasFenceOrder;
 
     public bool HasSpace => ReadDisk().HasSpace;
 

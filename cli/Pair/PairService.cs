@@ -107,6 +107,7 @@ internal static class PairService
             PeerBrokerWorks = now.RecentPeer is { BrokerWorks: true },
             AwaitsPeer = now.AwaitsPeer,
         }, loop);
+        Permit.IsSet = PeerPowerRules.MayReplicaFence(now);
         gate.Review(now);
         return Task.CompletedTask;
     }
@@ -124,7 +125,6 @@ internal static class PairService
                 PairStatus.Problem[] problems =
                     [.. loop.Problems.Select(problem => new PairStatus.Problem(problem.Kind, problem.Text, problem.Remedy))];
                 PairMachine.Publish(PairStatus.Path, (flags with { Problems = problems }).ToJson());
-                Permit.IsSet = flags.OutlivesPeer;
                 _written = flags;
                 _sinceWritten.Restart();
             }

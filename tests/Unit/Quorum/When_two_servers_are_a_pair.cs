@@ -79,16 +79,14 @@ public sealed class When_two_servers_are_a_pair
         mayFence, (Silent with { Etcd = Reading(voters, leader, standby), WasArmed = wasArmed, HasWitness = hasWitness }).OutlivesPeer);
 
     [Fact]
-    public void With_a_witness_a_stale_server_starts_only_if_the_operator_accepts_the_loss()
+    public void With_a_witness_a_stale_server_waits_for_a_forced_start()
     {
         PairSituation stale = Silent with { HasWitness = true, Etcd = Reading("a b w", "b", "") };
-        PairSituation forced = stale with { Confirmation = PeerConfirmation.StartAlone };
 
         Assert.Contains("quorate fence ack b --start-alone", PairProblem.Of(stale, null).Single().Remedy, StringComparison.Ordinal);
         Assert.Equal(PairAction.None, ActionOf(stale with { Confirmation = PeerConfirmation.PoweredOff }));
-        Assert.Equal(PairAction.Claim, ActionOf(forced));
-        Assert.Equal(PairAction.None, ActionOf(forced with { Etcd = Reading("a b w", "b", "a") }));
-        Assert.Equal(PairAction.None, ActionOf(forced with { Silence = TimeSpan.Zero }));
+        Assert.Empty(PairProblem.Of(stale with { Etcd = Reading("a b w", "b", "a") }, null));
+        Assert.Empty(PairProblem.Of(stale with { Silence = TimeSpan.Zero }, null));
     }
 
     [Fact]

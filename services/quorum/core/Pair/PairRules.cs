@@ -24,8 +24,6 @@ internal enum PairAction
     /// <summary>Stop the own member and keep its data. The loop then starts it.</summary>
     Restart,
 
-    /// <summary>With a witness, let Patroni promote this server although it may lack commits.</summary>
-    Claim,
     SetStrict,
     ClearStrict,
     AddLearner,
@@ -102,14 +100,8 @@ internal static class PairRules
 
     private static bool IsOutdated(PairSituation now) => now.Peer?.Term > now.State.Term;
 
-    private static (PairAction, string)? WithWitness(PairSituation now) => now switch
-    {
-        { AwaitsPeer: true, Confirmation: PeerConfirmation.StartAlone } =>
-            (PairAction.Claim, $"an operator confirmed that {now.Names.Peer} is off"),
-        { Etcd: { Voters.Length: > 2, Keys.IsStrict: true } } =>
-            (PairAction.ClearStrict, "the witness now decides which server may commit alone"),
-        _ => null,
-    };
+    private static (PairAction, string)? WithWitness(PairSituation now) => now.Etcd is { Voters.Length: > 2, Keys.IsStrict: true }
+        ? (PairAction.ClearStrict, "the witness now decides which server may commit alone") : null;
 
     /// <summary>The only voter has no peer to resign to.</summary>
     private static (PairAction, string)? Hang(PairSituation now) =>

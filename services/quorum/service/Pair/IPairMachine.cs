@@ -16,6 +16,9 @@ internal interface IPairMachine
     /// <summary>As of the last read of this server's database.</summary>
     bool IsMaintenance { get; }
 
+    /// <inheritdoc cref="PairState.HasFenceOrder"/>
+    bool HasFenceOrder { get; }
+
     /// <inheritdoc cref="PairReport.HasSpace"/>
     bool HasSpace { get; }
 

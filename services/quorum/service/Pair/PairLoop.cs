@@ -115,9 +115,9 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
 
     private async Task ReviewDeviceAsync(CancellationToken cancellation)
     {
-        bool owedPower = _now.State.OwesPower;
-        _now = await _device.ReviewAsync(_now, cancellation);
-        if (owedPower && !_now.State.OwesPower)
+        PairState before = _now.State;
+        _now = await _device.ReviewAsync(_now with { State = PeerPowerRules.WithFenceOrder(_now, machine.HasFenceOrder) }, cancellation);
+        if (_now.State != before)
         {
             TrySave(_now.State);
         }
@@ -169,7 +169,6 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
                 PairAction.Discard => DiscardAsync(cancellation),
                 PairAction.Join => JoinAsync(cancellation),
                 PairAction.Restart => StopEtcdAsync(cancellation),
-                PairAction.Claim => etcd.ChangeAsync(KeyChange.Claim(_now.Etcd!.Keys, _now.Names.Self), cancellation),
                 PairAction.AddLearner => etcd.AddLearnerAsync(cancellation),
                 PairAction.PromoteLearner => etcd.PromoteLearnerAsync(cancellation),
                 _ => etcd.ChangeAsync(KeyChange.SetStrict(_now.Etcd!, _now.Names, action == PairAction.SetStrict), cancellation),
@@ -301,7 +300,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private string Describe(PairAction action) => action switch
     {
         PairAction.Fence => $"fencing {_now.Names.Peer}",
-        PairAction.Found or PairAction.Claim => "continuing alone",
+        PairAction.Found => "continuing alone",
         PairAction.Resign => "resigning from etcd",
         PairAction.Discard => "stopping all services and setting the database aside",
         PairAction.Join => "joining etcd",

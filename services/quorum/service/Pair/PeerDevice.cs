@@ -26,7 +26,9 @@ internal sealed class PeerDevice(PeerFencer fencer, IPairMachine machine, TimePr
     public async Task BeginFenceAsync(Func<bool>? mayCut, CancellationToken cancellation)
     {
         await EndAsync();
-        Begin(Purpose.Fence, stop => mayCut is null ? fencer.LookAsync(isProof: true, stop) : fencer.SwitchOffAsync(mayCut, stop), cancellation);
+        Begin(
+            Purpose.Fence, stop => mayCut is null ? fencer.LookAsync(isProof: true, stop) : fencer.SwitchOffAsync(mayCut, stop),
+            cancellation);
     }
 
     /// <summary>Between fences, asks whether the peer is off or switches it on. Returns the situation with the results.</summary>

@@ -8,8 +8,6 @@ namespace Quorate.Tests.Simulation;
 /// <param name="awaited">What the transcripts have to contain, all of them together.</param>
 internal sealed class Campaign(Mutation mutation, bool hasSlowEvaluators, params IReadOnlyList<string> awaited)
 {
-    private const int FailuresMax = 5;
-
     private readonly Lock _gate = new();
     private readonly List<Outcome> _failed = [];
     private ImmutableArray<string> _missing = [.. awaited];
@@ -28,6 +26,12 @@ internal sealed class Campaign(Mutation mutation, bool hasSlowEvaluators, params
 
     /// <summary>What was awaited and is in no transcript.</summary>
     public IReadOnlyList<string> Missing => _missing;
+
+    /// <summary>The campaign ends after so many schedules with a violation.</summary>
+    public int FailuresMax { get; init; } = 5;
+
+    /// <summary>Other seeds are skipped.</summary>
+    public Func<ulong, bool> Selects { get; init; } = static _ => true;
 
     public int Played { get; private set; }
 
@@ -63,6 +67,11 @@ internal sealed class Campaign(Mutation mutation, bool hasSlowEvaluators, params
     {
         while (Take() is { } seed)
         {
+            if (!Selects(seed))
+            {
+                continue;
+            }
+
             // Told only as long as something is awaited: it takes time, and changes nothing.
             List<string>? transcript = _missing.IsEmpty ? null : [];
             Outcome outcome = Schedule.Play(seed, mutation, hasSlowEvaluators, transcript);

@@ -242,4 +242,28 @@ internal enum Mutation
 
     /// <summary>A follower stops after its host, although it should stop first.</summary>
     FollowerStopsLast,
+
+    /// <summary>S17: a server that was alone continues after a boot without evidence about its peer.</summary>
+    BootWithoutEvidence,
+
+    /// <summary>S17: a server repeats a failed power-off without regard to its peer's turns.</summary>
+    FencesOutOfTurn,
+
+    /// <summary>S6: a pair does not know of maintenance mode.</summary>
+    PairIgnoresMaintenance,
+
+    /// <summary>S17: a server without a carrier, or with failing heuristics, races like a healthy one.</summary>
+    HandicapIgnored,
+
+    /// <summary>S6: a server is fenced although the others need it for the database and for quorum.</summary>
+    LastDatabaseFenced,
+
+    /// <summary>S6: a replica does not see that another server is being fenced.</summary>
+    ServersFencedTogether,
+
+    /// <summary>S6: a fenced machine is switched on only while the database works.</summary>
+    PowerOnNeedsDatabase,
+
+    /// <summary>S17: after a boot, a server does not know that its quorum replica was switching the peer off.</summary>
+    FenceOrderForgotten,
 }

@@ -1,4 +1,5 @@
 using Quorate.Tests.Simulation.Scenarios;
+using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation;
 
@@ -15,7 +16,7 @@ internal static class MutationTable
         }
 
         ulong first = Math.Max(from, mutation.FirstSeed());
-        Campaign campaign = new(mutation);
+        Campaign campaign = new(mutation) { Selects = seed => SiteCoverage.Exercises(seed, mutation) };
         campaign.Run(first, budget, stopsAtFirst: true);
         return campaign.Failed is not [var failed, ..] ? (null, $"no violation in {budget} schedules")
             : Campaign.Control(failed.Seed, mutation) is not null ? (null, $"seed {failed.Seed} violates a rule without the mutation too")

@@ -47,7 +47,7 @@ internal sealed class Operator(SimulatedCluster cluster)
     private void Drain()
     {
         NodeName node = _world.Chance.OneOf(cluster.Machines).Name;
-        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new DrainNode { RequestId = $"drain{++_requests}", Node = node }));
+        Drain(node);
         _world.After(_world.Chance.Between(500, 8_000), null, () => Undrain(node));
     }
 
@@ -90,8 +90,17 @@ internal sealed class Operator(SimulatedCluster cluster)
     {
         NodeName node = _world.Chance.OneOf(cluster.Machines).Name;
         Incarnation? meant = _world.Chance.PerThousand(500) ? cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(node))?.Current?.Incarnation : null;
-        _world.Tell($"operator: fence {node} {meant}");
-        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new FenceNode { RequestId = $"fence{++_requests}", Node = node, Incarnation = meant, Reason = "an operator asked for it" }));
+        Fence(node, meant);
+    }
+
+    public void Fence(NodeName node, Incarnation? meant, bool isForced = false)
+    {
+        _world.Tell($"operator: fence {node} {meant}{(isForced ? " --force" : "")}");
+        FenceNode order = new()
+        {
+            RequestId = $"fence{++_requests}", Node = node, Incarnation = meant, Reason = "an operator asked for it", IsForced = isForced,
+        };
+        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", order));
     }
 
     /// <summary>
@@ -149,7 +158,10 @@ internal sealed class Operator(SimulatedCluster cluster)
     private bool IsHeldFollower(ServiceRecord record) => record is { State: ServiceState.Disabled, Hold: not null, Journey: null }
         && cluster.Configuration.FindService(record.Name) is { Hosts.IsEmpty: false };
 
-    private void Undrain(NodeName node) =>
+    public void Drain(NodeName node) =>
+        cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new DrainNode { RequestId = $"drain{++_requests}", Node = node }));
+
+    public void Undrain(NodeName node) =>
         cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new UndrainNode { RequestId = $"undrain{++_requests}", Node = node }));
 
     public void Send(ServiceName service, string kind, NodeName? node)

@@ -17,6 +17,7 @@ internal static class Program
         bool isTold = false;
         bool isMutated = false;
         bool isSlow = false;
+        bool isSummary = false;
         Mutation mutation = Mutation.None;
         for (int index = 0; index < arguments.Length; index++)
         {
@@ -28,11 +29,12 @@ internal static class Program
                 case "--mutation" when Enum.TryParse(value, out mutation): index++; break;
                 case "--scenario" when Scenario.Names.Contains(value): scenario = value; index++; break;
                 case "--transcript": isTold = true; break;
+                case "--summary": isSummary = true; break;
                 case "--slow-evaluators": isSlow = true; break;
                 case "--mutations": isMutated = true; break;
                 default:
                     Console.Error.WriteLine($"simulation: cannot use {arguments[index]} {value}; known are --seeds N --from SEED "
-                        + "--transcript --mutations --mutation NAME --scenario NAME --slow-evaluators");
+                        + "--transcript --summary --mutations --mutation NAME --scenario NAME --slow-evaluators");
                     return 2;
             }
         }
@@ -47,24 +49,26 @@ internal static class Program
 
         return isMutated
             ? MutationTable.Print(Console.Out, seeds, from ?? 1, mutation)
-            : Play(seeds, from, mutation, isSlow || mutation.HasSlowEvaluators(), isTold);
+            : Play(seeds, from, mutation, isSlow || mutation.HasSlowEvaluators(), isTold, isSummary);
     }
 
-    private static int Play(int seeds, ulong? from, Mutation mutation, bool isSlow, bool isTold)
+    private static int Play(int seeds, ulong? from, Mutation mutation, bool isSlow, bool isTold, bool isSummary)
     {
         Stopwatch watch = Stopwatch.StartNew();
-        Campaign campaign = new(mutation, isSlow);
+        Campaign campaign = isSummary ? new(mutation, isSlow) { FailuresMax = int.MaxValue } : new(mutation, isSlow);
 
-        // Without --from, half of the schedules have failsafe, and a fifth as many are added for clones and each layout of the database.
+        // Without --from, half of the schedules have failsafe, and a fifth as many are added for each further kind.
         (ulong First, int Count)[] ranges = from is null && mutation == Mutation.None
             ?
             [
                 (1, seeds - (seeds / 2)), (Schedule.FirstFailsafeSeed, seeds / 2), (Schedule.FirstFailoverSeed, seeds / 5),
                 (Schedule.FirstWitnessSeed, seeds / 5), (Schedule.FirstPairSeed, seeds / 5), (Schedule.FirstCloneSeed, seeds / 5),
+                (Schedule.FirstSiteSeed, seeds / 5),
             ]
             : [(from ?? mutation.FirstSeed(), seeds)];
         Array.ForEach(ranges, range => campaign.Run(range.First, range.Count, stopsAtFirst: false));
-        foreach (Outcome failed in campaign.Failed)
+        Replay.PrintSummary(Console.Out, isSummary ? campaign.Failed : []);
+        foreach (Outcome failed in isSummary ? [] : campaign.Failed)
         {
             Replay.Print(Console.Out, failed, mutation, isSlow, isWhole: isTold && seeds == 1);
         }

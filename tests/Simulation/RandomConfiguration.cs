@@ -44,6 +44,32 @@ internal static class RandomConfiguration
         return Of(none, hasDevices) with { Services = [first, ServiceOf("files", none) with { Domain = "d2" }] };
     }
 
+    /// <summary>For whole machines: a service starts on each node, never fails back, and has its node fenced if a stop fails.</summary>
+    /// <param name="nodes">Two or three.</param>
+    /// <param name="hasDevices">Each node has a power device.</param>
+    /// <param name="firstDelay">The delay of the first node's device.</param>
+    public static ClusterConfiguration Installed(int nodes, bool hasDevices, TimeSpan firstDelay)
+    {
+        Chance none = new(seed: null);
+        ClusterConfiguration plain = Of(none, hasDevices: false);
+        FenceMethod PowerOf(ClusterNode node) =>
+            new("power", [DeviceOf($"power-{node.Name}") with { CutsPower = true, Delay = node.Id == 1 ? firstDelay : TimeSpan.Zero }]);
+        return plain with
+        {
+            Nodes = [.. plain.Nodes[..nodes].Select(node => node with { FenceMethods = hasDevices ? [PowerOf(node)] : [] })],
+            Quorum = new QuorumSettings(nodes == 2 ? 1 : nodes, IsTwoNode: nodes == 2, null),
+            Fencing = FencingSettings.Default,
+            FailoverDomains = plain.FailoverDomains.Clear().AddRange(Nodes[..nodes].Select(node => KeyValuePair.Create(
+                node, new FailoverDomain(node, IsOrdered: true, IsRestricted: false, IsNoFailback: true,
+                    Members([.. Nodes[..nodes].Select(member => (member, (int?)(member == node ? 1 : 2)))]))))),
+            Services =
+            [
+                .. Nodes[..nodes].Select((node, index) =>
+                    ServiceOf($"s{index + 1}", none) with { Domain = node, OnStopFailure = StopFailurePolicy.Fence }),
+            ],
+        };
+    }
+
     /// <summary>Another version, in which every service but a guest or a clone has a different resource.</summary>
     public static ClusterConfiguration AsVersion(ClusterConfiguration configuration, int version) => configuration with
     {

@@ -4,6 +4,7 @@ using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Pair;
+using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation;
 
@@ -28,6 +29,9 @@ internal static class Schedule
     /// <summary>From this seed on, a schedule plays two servers that fence each other.</summary>
     public const ulong FirstPairSeed = 4_000_001;
 
+    /// <summary>From this seed on, a schedule plays whole machines in one of the installed layouts.</summary>
+    public const ulong FirstSiteSeed = 5_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -50,7 +54,10 @@ internal static class Schedule
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
         if (seed >= FirstFailoverSeed)
         {
-            (seed >= FirstPairSeed ? new PairSchedule(world).Play : (Action)new FailoverSchedule(world, seed >= FirstWitnessSeed).Play)();
+            Action play = seed >= FirstSiteSeed ? new SiteSchedule(world, SitePlan.Draw(world.Chance)).Play
+                : seed >= FirstPairSeed ? new PairSchedule(world).Play
+                : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;
+            play();
             return new Outcome(seed, world.Events, world.Now, world.Violations);
         }
 

@@ -10,6 +10,7 @@ using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Placing;
+using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation;
 
@@ -31,15 +32,17 @@ internal sealed class SimulatedCluster
     private readonly Dictionary<Host, long> _skews = [];
     private readonly SortedSet<(NodeName, int)> _brokenDevices = [];
     private readonly QuorumReplica?[] _quorum;
-    private readonly SchedulerReplica?[] _schedulers = new SchedulerReplica?[2];
+    private readonly SchedulerReplica?[] _schedulers;
 
-    public SimulatedCluster(World world, ClusterSetup? setup = null)
+    public SimulatedCluster(World world, ClusterSetup? setup = null, Site? site = null)
     {
-        World = world;
+        (World, Site) = (world, site);
         (Configuration, IsSelfFencing, _ttl, int replicas) = setup ?? ClusterSetup.Draw(world);
         Configurations[Configuration.Digest] = Configuration;
         QuorumHosts = replicas == 3 ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
         _quorum = new QuorumReplica?[QuorumHosts.Length];
+        SchedulerHosts = site?.Layout == Layout.Three ? [Host.S1, Host.S2, Host.S3] : [Host.S1, Host.S2];
+        _schedulers = new SchedulerReplica?[SchedulerHosts.Length];
         Installations = QuorumHosts.ToDictionary(host => host, host => new ReplicaInstallation($"{host}"));
         Network = new Network(world);
         Bus = new Bus(world, Network);
@@ -56,6 +59,9 @@ internal sealed class SimulatedCluster
     }
 
     public World World { get; }
+
+    /// <summary>The machines that the processes share; null where each process fails alone.</summary>
+    public Site? Site { get; }
 
     /// <summary>Every version, by digest.</summary>
     public Dictionary<string, ClusterConfiguration> Configurations { get; } = [];
@@ -88,7 +94,9 @@ internal sealed class SimulatedCluster
 
     public ImmutableArray<Host> QuorumHosts { get; }
 
-    public IEnumerable<Host> Hosts => Enum.GetValues<Host>().Where(host => host != Host.Q3 || QuorumHosts.Contains(host));
+    public ImmutableArray<Host> SchedulerHosts { get; }
+
+    public IEnumerable<Host> Hosts => Enum.GetValues<Host>().Where(host => host < Host.Q3 || QuorumHosts.Contains(host));
 
     public Dictionary<Host, ReplicaInstallation> Installations { get; }
 
@@ -157,7 +165,7 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        _schedulers[index] = new SchedulerReplica(this, index == 0 ? Host.S1 : Host.S2);
+        _schedulers[index] = new SchedulerReplica(this, SchedulerHosts[index]);
         _schedulers[index]!.Start(); // Set in the line before.
     }
 
@@ -180,7 +188,8 @@ internal sealed class SimulatedCluster
     {
         MembershipChanged => ["scheduler"],
         QuorumDissolved => [EveryNode],
-        ArbiterSeen => QuorumHosts.Concat([Host.S1, Host.S2]).Select(SeenQueueOf),
+        ArbiterSeen => QuorumHosts.Concat(SchedulerHosts)
+            .Where(host => Site is null || Network.Connects(host, Host.Broker)).Select(SeenQueueOf),
         _ => [],
     };
 

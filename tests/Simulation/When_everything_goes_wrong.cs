@@ -31,6 +31,10 @@ public sealed class When_everything_goes_wrong
     public void No_rule_is_violated_with_clones() => Play(Schedule.FirstCloneSeed, 20);
 
     [Fact]
+    [Trait("Rule", "S6")]
+    public void No_incident_of_whole_machines_is_made_worse() => Play(Schedule.FirstSiteSeed, 20);
+
+    [Fact]
     public void A_status_check_that_loses_its_guard_does_not_crash_the_exiting_executor() => Play(904, 1);
 
     /// <summary>The phrases show that the schedules reach these situations at all.</summary>
@@ -60,12 +64,16 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstPairSeed, 300, "power off (fenced)", "was not fenced", "has resigned", "has continued alone", "an operator confirmed",
         "this server is stopping", "which does not stream", "etcd has no majority", "allowing commits without")]
+    [InlineData(
+        Schedule.FirstSiteSeed, 60, "plan: Pair", "plan: Witness", "plan: Three", "is off: Fenced", "is off: ShutDown", "in vain",
+        "maintenance is on", "requested (stop failure", "operator: confirms")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 
     [Theory]
     [InlineData(42UL)]
     [InlineData(Schedule.FirstCloneSeed)]
+    [InlineData(Schedule.FirstSiteSeed)]
     public void A_seed_gives_the_same_transcript_each_time(ulong seed)
     {
         using StringWriter first = new(CultureInfo.InvariantCulture);

@@ -16,4 +16,8 @@ internal enum Host
 
     /// <summary>Only in schedules with failsafe.</summary>
     Q3,
+
+    /// <summary>Only in schedules of whole machines.</summary>
+    S3,
+    Etcd,
 }

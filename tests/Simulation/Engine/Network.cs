@@ -11,13 +11,17 @@ internal sealed class Network(World world)
     /// <summary>Per thousand messages that are lost, doubled or late while things go wrong.</summary>
     public int Trouble { get; set; }
 
+    /// <summary>Where hosts share machines, whether those let a message pass.</summary>
+    public Func<Host, Host, bool>? Topology { get; set; }
+
     public void Cut(Host from, Host to, bool isCut) => _isCut[(int)from, (int)to] = isCut;
 
     public bool IsCut(Host from, Host to) => _isCut[(int)from, (int)to];
 
     public void TakeDown(Host host, bool isDown) => _isDown[(int)host] = isDown;
 
-    public bool Passes(Host from, Host to) => !_isCut[(int)from, (int)to] && !_isDown[(int)from] && !_isDown[(int)to];
+    public bool Passes(Host from, Host to) =>
+        !_isCut[(int)from, (int)to] && !_isDown[(int)from] && !_isDown[(int)to] && Topology?.Invoke(from, to) != false;
 
     /// <summary>True when both directions work, as a connection needs.</summary>
     public bool Connects(Host one, Host other) => Passes(one, other) && Passes(other, one);

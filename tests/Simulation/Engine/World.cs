@@ -30,7 +30,8 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0);
 
     /// <summary>True when the executors of this schedule respond to searches; otherwise they are of an older release.</summary>
-    public bool HasSearch { get; init; } = seed is >= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed || Schedule.HasClones(seed);
+    public bool HasSearch { get; init; } =
+        seed is (>= Schedule.FirstSearchSeed and < Schedule.FirstFailsafeSeed) or >= Schedule.FirstSiteSeed || Schedule.HasClones(seed);
 
     /// <summary>True when the configuration has clones, and the guards can run them.</summary>
     public bool HasClones { get; init; } = Schedule.HasClones(seed);
@@ -126,6 +127,21 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
         {
             Step();
         }
+    }
+
+    /// <summary>Runs until a condition holds or a rule is violated. False if the time ran out first.</summary>
+    public bool RunUntil(Func<bool> isReached, int milliseconds)
+    {
+        const int Interval = 100;
+        for (long deadline = Now + milliseconds; Violations.Count == 0 && !isReached(); RunUntil(Math.Min(Now + Interval, deadline)))
+        {
+            if (Now >= deadline)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>The next event; false when nothing is left to happen.</summary>

@@ -7,6 +7,16 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
 
     public long LastAcknowledgedAt { get; private set; }
 
+    /// <summary>An operator has accepted that the servers' histories may differ.</summary>
+    public bool IsLossAccepted { get; private set; }
+
+    /// <summary>Gives up the commits that this server lacks.</summary>
+    public void AcceptLoss(PostgresServer survivor)
+    {
+        IsLossAccepted = true;
+        _acknowledged.IntersectWith(survivor.Log);
+    }
+
     public void Acknowledge(long[] commits)
     {
         _acknowledged.UnionWith(commits);

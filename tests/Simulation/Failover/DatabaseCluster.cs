@@ -18,14 +18,16 @@ internal sealed class DatabaseCluster : IDatabaseServers
     private int _timeline;
     private long _commits;
 
-    public DatabaseCluster(World world, bool hasWitness)
+    public DatabaseCluster(World world, Network network, bool hasWitness)
     {
-        (World, Network) = (world, new Network(world));
+        (World, Network) = (world, network);
         Etcd = new Etcd(world, Network);
         Machines = [.. new[] { Host.N1, Host.N2, Host.N3 }.Select(host => new PostgresServer(world, Network, host))];
         Servers = hasWitness ? Machines[..2] : Machines;
         (Judge, Commits) = (new FailoverJudge(this), new CommitJudge(this));
-        Etcd.Put(PatroniKeys.ConfigKey, $$"""{"synchronous_mode":true,"synchronous_mode_strict":"{{!hasWitness}}"}""");
+        Etcd.Put(
+            PatroniKeys.ConfigKey,
+            $$"""{"synchronous_mode":true,"synchronous_node_count":2,"synchronous_mode_strict":"{{!hasWitness}}"}""");
         Etcd.Put(PatroniKeys.SyncKey, PatroniProcess.SyncValue(Servers[0].Name, []));
         Boot(0);
         Boot(1);
@@ -81,7 +83,7 @@ internal sealed class DatabaseCluster : IDatabaseServers
         Etcd.CallAsync(patroni, timeout, () => request(Etcd));
 
     public void WatchLeader(Life patroni, Action changed) =>
-        Etcd.LeaderChanged += () => Network.Post(Host.Database, patroni, WatchLagMax, changed);
+        Etcd.LeaderChanged += () => Network.Post(Host.Etcd, patroni, WatchLagMax, changed);
 
     private void Work()
     {

@@ -9,7 +9,7 @@ internal sealed class Etcd(World world, Network network)
 {
     private const int LagMax = 900;
 
-    private readonly Life _life = new("etcd", Host.Database);
+    private readonly Life _life = new("etcd", Host.Etcd);
     private readonly Dictionary<string, string> _leaseOfKey = [];
     private readonly Dictionary<string, World.Event> _expiries = [];
     private long _revision;
@@ -20,7 +20,7 @@ internal sealed class Etcd(World world, Network network)
     public long ElectsUntil { get; set; }
 
     /// <summary>No lease expires without a quorum.</summary>
-    public Func<bool> HasQuorum { get; init; } = () => true;
+    public Func<bool> HasQuorum { get; set; } = () => true;
 
     /// <summary>Raised when the leader key is created or deleted, as Patroni's watch is.</summary>
     public event Action? LeaderChanged;

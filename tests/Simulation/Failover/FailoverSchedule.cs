@@ -12,7 +12,7 @@ internal sealed class FailoverSchedule(World world, bool hasWitness)
     private const int FaultMax = 9_000;
     private const int SettledWithin = 40_000;
 
-    private readonly DatabaseCluster _cluster = new(world, hasWitness);
+    private readonly DatabaseCluster _cluster = new(world, new Network(world), hasWitness);
 
     private Chance Chance => world.Chance;
 
@@ -72,7 +72,7 @@ internal sealed class FailoverSchedule(World world, bool hasWitness)
             case 3: Cut(primary.Host, DatabaseCluster.ReplicaHosts, duration); break;
             case 4: Cut(primary.Host, [Chance.OneOf(DatabaseCluster.ReplicaHosts)], duration); break;
             case 5: Cut(primary.Host, [standby.Host], duration); break;
-            case 6: Cut(Chance.OneOf(_cluster.Servers).Host, [Host.Database], duration); break;
+            case 6: Cut(Chance.OneOf(_cluster.Servers).Host, [Host.Etcd], duration); break;
             case 7: _cluster.Etcd.ElectsUntil = world.Now + Chance.Between(500, 2_000); break;
             case 8: Cut(Chance.OneOf(DatabaseCluster.ReplicaHosts), [.. _cluster.Servers.Select(server => server.Host)], duration); break;
             case 9:

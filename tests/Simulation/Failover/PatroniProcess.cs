@@ -33,6 +33,22 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
         _world.Begin(Life, RunAsync);
     }
 
+    /// <summary>A clean stop ends replication, and gives up the leader key if etcd responds.</summary>
+    public void Stop()
+    {
+        _world.Kill(Life);
+        Follow(null);
+        _ = cluster.CallEtcdAsync(server.Machine, RequestTimeout, etcd =>
+        {
+            if (etcd.Keys.Leader == server.Name)
+            {
+                etcd.Delete(PatroniKeys.LeaderKey);
+            }
+
+            return true;
+        });
+    }
+
     private async Task RunAsync()
     {
         for (long reachedAt = _world.Now; ;)

@@ -24,6 +24,8 @@ internal sealed class PostgresServer(World world, Network network, Host host)
 
     public ImmutableList<long> Log { get; private set; } = [];
 
+    public bool HasData { get; private set; } = true;
+
     /// <summary>Grows with each promotion; 0 on a standby.</summary>
     public int Timeline { get; private set; }
 
@@ -42,6 +44,13 @@ internal sealed class PostgresServer(World world, Network network, Host host)
 
     public int FlushedBy(PostgresServer standby) => _senders.GetValueOrDefault(standby).Length;
 
+    public bool StreamsFrom(PostgresServer primary) =>
+        Upstream == primary && IsRunning && primary is { IsRunning: true, IsPrimary: true } && network.Connects(host, primary.Host);
+
+    /// <summary>True if a commit would be acknowledged now.</summary>
+    public bool CanCommit(ImmutableArray<PostgresServer> servers) => IsPrimary && IsRunning && (CommitsAlone
+        || (SynchronousNames.IsEmpty ? servers.Any(each => each.StreamsFrom(this)) : SynchronousNames.All(each => each.StreamsFrom(this))));
+
     /// <summary>Patroni starts every server as a standby.</summary>
     public void Boot()
     {
@@ -57,14 +66,21 @@ internal sealed class PostgresServer(World world, Network network, Host host)
         _senders.Clear();
     }
 
+    /// <summary>Sets the data aside, so that it is copied from the next primary.</summary>
+    public void Discard()
+    {
+        Follow(null);
+        (Log, HasData) = ([], false);
+    }
+
     public void Write(long commit) => Log = Log.Add(commit);
 
     /// <summary>Copies the upstream's log, which includes a rewind.</summary>
     public void Replicate()
     {
-        if (IsRunning && Upstream is { IsRunning: true, IsPrimary: true } primary && network.Connects(host, primary.Host))
+        if (Upstream is { } primary && StreamsFrom(primary))
         {
-            Log = primary.Log;
+            (Log, HasData) = (primary.Log, true);
             primary._senders[this] = (world.Now, Log.Count);
         }
     }

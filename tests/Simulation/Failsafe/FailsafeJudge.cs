@@ -60,7 +60,7 @@ internal sealed class FailsafeJudge
         }
 
         if (_cluster is { World.HasFailsafe: true, TimeFences: true }
-            && before is StateRow old && after is StateRow next && next.State.Era > old.State.Era
+            && before is StateRow { State.IsTrusted: false } old && after is StateRow next && next.State.Era > old.State.Era
             && _cluster.AllMachines.FirstOrDefault(machine => machine.LeasedIncarnation is not null) is { } holder)
         {
             _cluster.World.Violate($"a restored database is accepted while {holder.Incarnation} holds a lease");

@@ -17,7 +17,8 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
         .OfType<FenceRow>().Where(row => row.State != FenceState.Done);
 
     public Task<IReadOnlyList<FenceRow>> ReadOpenAsync() => session.ReadAsync<IReadOnlyList<FenceRow>>(work =>
-        [.. Unfinished(work).Where(row => !row.SwitchedOff.IsEmpty || HasNotEnded(work, row))]);
+        session.IsInTransaction && world.Breaks(Mutation.ServersFencedTogether) ? []
+        : [.. Unfinished(work).Where(row => !row.SwitchedOff.IsEmpty || HasNotEnded(work, row))]);
 
     public Task<IEnumerable<FenceRow>> ReadRunningAsync() =>
         session.ReadAsync<IEnumerable<FenceRow>>(work => [.. Unfinished(work).Where(row => row.State == FenceState.Running)]);
@@ -55,7 +56,11 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
 
     public Task<bool> ReleaseAsync(FenceRow row) => UpdateAsync(row, (_, known) => known with { Patience = TimeSpan.Zero });
 
-    public Task<bool> EndAsync(FenceRow row, FenceState state) => UpdateAsync(row, (_, known) => known with { State = state });
+    public Task<bool> EndAsync(FenceRow row, FenceState state) =>
+        UpdateAsync(row, (_, known) => known with { State = state, IsForced = false });
+
+    public Task ForceAsync(NodeName node, Incarnation incarnation) =>
+        session.UpdateAsync<FenceRow>(KeyOf(node, incarnation), (_, known) => known is null ? null : known with { IsForced = true });
 
     public Task RequestAsync(NodeName node, Incarnation incarnation, string reason) =>
         session.UpdateAsync<FenceRow>(KeyOf(node, incarnation), (_, known) => known switch
@@ -74,7 +79,7 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
 
     public Task RecordAsync(FenceAttempted attempt, int position) => session.ReadAsync(static _ => true);
 
-    private static string KeyOf(NodeName node, Incarnation incarnation) => "fence/" + node.Value + "/" + incarnation.Value;
+    public static string KeyOf(NodeName node, Incarnation incarnation) => "fence/" + node.Value + "/" + incarnation.Value;
 
     private static bool IsMine(FenceRow? known, FenceRow row) => known is { State: FenceState.Running } && known.Claim == row.Claim;
 

@@ -121,6 +121,14 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
     public Task RestrainAsync(ArbiterState state) =>
         UpdateStateAsync(stored => stored with { IsLocked = state.IsLocked, Drained = state.Drained, DrainRequests = state.DrainRequests });
 
+    /// <summary>The statement of <c>MaintenanceStore</c>, for a trusted database.</summary>
+    public Task SwitchMaintenanceAsync(bool isOn) => UpdateStateAsync(state =>
+        state.IsMaintenance == isOn ? null : state with { IsMaintenance = isOn, MaintenanceChange = state.MaintenanceChange + 1 });
+
+    /// <summary>The statement with which a server that was started alone begins its era.</summary>
+    public Task<bool> TryBeginEraAsync(int era) =>
+        UpdateStateAsync(state => state.IsTrusted ? state with { Era = Math.Max(state.Era + 1, era) } : null);
+
     public async Task DistrustAsync()
     {
         await UpdateStateAsync(state => state with { IsTrusted = false });

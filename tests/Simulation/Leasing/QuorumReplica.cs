@@ -8,11 +8,13 @@ using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Maintenance;
 using Quorate.Quorum.Service.Orders;
+using Quorate.Quorum.Service.Pair;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Position;
 using Quorate.Quorum.Service.Restraints;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failsafe;
+using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation.Leasing;
 
@@ -30,18 +32,19 @@ internal sealed class QuorumReplica : IBusSender
     private readonly FailsafeResponder _responder;
     private readonly SilenceWitness _witness;
     private readonly Func<object, Task> _consume;
-    private readonly Func<CancellationToken, Task>[] _loops;
+    private readonly Func<CancellationToken, Task>?[] _loops;
     private long _clockJump;
 
     public QuorumReplica(SimulatedCluster cluster, Host host, QuorumTiming timing)
     {
         (_cluster, _world, Timing) = (cluster, cluster.World, timing);
-        Life = _world.NewProcess($"quorum {cluster.QuorumHosts.IndexOf(host) + 1}", host);
+        SiteMachine? machine = cluster.Site?.MachineOf(host);
+        Life = _world.NewProcess($"quorum {cluster.QuorumHosts.IndexOf(host) + 1}", host, machine?.Daemons);
         ReplicaInstallation installation = cluster.Installations[host];
         _isOldVersion = !_world.HasFailsafe || installation.IsOldVersion;
-        QuorateOptions options = new() { Replica = Life.ToString() };
+        QuorateOptions options = machine?.Options ?? new() { Replica = Life.ToString() };
         SimulatedTime time = new(_world, Life, () => cluster.WallOf(host), Monotonic);
-        ActiveConfiguration configuration = new(cluster.Configuration, "");
+        ActiveConfiguration configuration = new(cluster.Configuration, "", isPair: machine?.Pair is not null);
         ReplicaDisk disk = new(cluster, Life, _isOldVersion);
         ReplicaView view = new();
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
@@ -66,22 +69,23 @@ internal sealed class QuorumReplica : IBusSender
         HeartbeatIntake intake = new(
             _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
         _responder = new FailsafeResponder(intake, keeper, view, options, time, Log<FailsafeResponder>());
-        FencingWorker fencing = new(
-            _store, configuration, new PowerSwitches(cluster, Life), PowerSwitches.Settings, options, view, time, Log<FencingWorker>());
+        OrderKeeper orders = new(time);
+        (FencingWorker fencing, FenceNodeConsumer fenceOrders) = NewFencing(options, configuration, view, orders, time);
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
             _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, Log<MembershipTicker>());
+        PairFenceRecorder recorder = new(_store, view, options, time, Log<PairFenceRecorder>());
         _loops =
         [
-            intake.RunAsync, fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
+            intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
             new MembershipRepublisher(timing, view, this, time).RunAsync,
             new PositionKeeper(disk, view, timing, time, Log<PositionKeeper>()).RunAsync,
             new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), timing, time).RunAsync,
-            _ => cluster.SendOutboxAsync(Life),
+            options.IsWitness ? null : _ => cluster.SendOutboxAsync(Life),
+            machine?.Pair is null ? null : _ => machine.Facts.RecordAsync(recorder, Life),
         ];
 
-        OrderKeeper orders = new(time);
         RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
         QuorumTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? timing with { Ttl = StoreMutations.NoWait } : timing;
         FailsafeReporter reports = _world.Breaks(Mutation.AcceptanceWithoutReports)
@@ -94,7 +98,7 @@ internal sealed class QuorumReplica : IBusSender
             RequestMembership request =>
                 new RequestMembershipHandler(view, timing, options, this, time, new(reporter), Log<RequestMembershipHandler>())
                     .HandleAsync(request, Delivery, default),
-            FenceNode order => ConsumeAsync(order, new FenceNodeConsumer(_store, orders, configuration, view, Log<FenceNodeConsumer>())),
+            FenceNode order => ConsumeAsync(order, fenceOrders),
             AcknowledgeFence order =>
                 ConsumeAsync(order, new AcknowledgeFenceConsumer(_store, orders, view, time, Log<AcknowledgeFenceConsumer>())),
             DrainNode order => ConsumeAsync(order, new DrainNodeConsumer(_store, restraints, configuration, Log<DrainNodeConsumer>())),
@@ -115,7 +119,7 @@ internal sealed class QuorumReplica : IBusSender
         _world.Tell($"{Life}: starts, ttl {Timing.Ttl.TotalMilliseconds} ms");
         _cluster.Bus.Consume("quorum", Life, envelope => _consume(envelope.Message));
         _cluster.Bus.Consume(SimulatedCluster.SeenQueueOf(Life.Host), Life, envelope => _consume(envelope.Message));
-        Array.ForEach(_loops, loop => _world.Begin(Life, () => loop(CancellationToken.None)));
+        _loops.OfType<Func<CancellationToken, Task>>().ToList().ForEach(loop => _world.Begin(Life, () => loop(CancellationToken.None)));
     }
 
     /// <summary>Takes a heartbeat over HTTP. <paramref name="respond"/> is not called where the status would be 503.</summary>
@@ -147,6 +151,23 @@ internal sealed class QuorumReplica : IBusSender
 
     Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
+
+    private (FencingWorker, FenceNodeConsumer) NewFencing(
+        QuorateOptions options, ActiveConfiguration configuration, ReplicaView view, OrderKeeper orders, TimeProvider time)
+    {
+        SiteMachine? machine = _cluster.Site?.MachineOf(Life.Host);
+        ActiveConfiguration votes = _world.Breaks(Mutation.LastDatabaseFenced)
+            ? new(configuration.Current with { Quorum = new(1, IsTwoNode: true, null) }, "") : configuration;
+        FencePermit permit = new(options, new EtcdSurvey(_cluster.Site, Life), votes, view)
+        {
+            OutlivesPeer = () => machine is { OutlivesPeer: true },
+        };
+        FenceWaits waits = new(options, time, Log<FenceWaits>());
+        IFenceAgents agents = machine?.AgentsOf(Life) ?? new PowerSwitches(_cluster, Life);
+        FenceAgentSettings settings = machine is null ? PowerSwitches.Settings : DeviceAgents.Settings;
+        return (new(_store, configuration, agents, settings, options, view, permit, waits, time, Log<FencingWorker>()),
+            new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()));
+    }
 
     // The release before failsafe does not know these two fields.
     private NodeHeartbeat Received(NodeHeartbeat heartbeat) => _isOldVersion ? heartbeat with { FailsafeReplicas = null } : heartbeat;

@@ -13,7 +13,7 @@ using Quorate.Tests.Simulation.Failsafe;
 
 namespace Quorate.Tests.Simulation.Leasing;
 
-/// <summary>The remaining statements of the quorum service, and its outbox. No schedule has maintenance or device warnings.</summary>
+/// <summary>The remaining statements of the quorum service, and its outbox. It has no maintenance requests or device warnings.</summary>
 internal sealed class QuorumSession(
     SimulatedCluster cluster, Session session, LeaseTable leases, FenceTable fences, StoreMutations mutations)
     : IQuorumConnection, IQuorumTransaction, IOrderStore

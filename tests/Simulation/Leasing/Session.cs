@@ -12,6 +12,8 @@ internal sealed class Session(Store store, Life life, bool beginsTransaction) : 
 
     public Life Life => life;
 
+    public bool IsInTransaction => _transaction is not null;
+
     public Transaction Transaction => _transaction ?? throw new InvalidOperationException("no transaction is open");
 
     /// <summary>Runs a statement that takes no lock.</summary>

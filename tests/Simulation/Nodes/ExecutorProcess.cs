@@ -39,6 +39,8 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
 
     public GuardPipes Pipes { get; }
 
+    public NodeHealth Health => field ??= new(this);
+
     CancellationToken IHostApplicationLifetime.ApplicationStarted => default;
 
     CancellationToken IHostApplicationLifetime.ApplicationStopping => default;
@@ -87,7 +89,7 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
             Instruments = Instruments,
             Bus = network,
             Quorum = network,
-            Health = new NodeHealth(this),
+            Health = Health,
             Configurations = this,
             Messages = new(_machine.Name, network, Instruments, clock, this),
             Crash = new NoCrashPoint(),

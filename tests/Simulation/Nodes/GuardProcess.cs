@@ -57,6 +57,12 @@ internal sealed class GuardProcess : IGuardSystem
 
     public string? Reboot()
     {
+        if (_machine.Cluster.Site is { } site)
+        {
+            site.MachineOf(_machine.Host).Reset();
+            return null;
+        }
+
         _machine.SwitchOff("its guard reboots it");
         _machine.Cluster.SwitchOnLater(_machine);
         return null;
@@ -69,7 +75,7 @@ internal sealed class GuardProcess : IGuardSystem
         string[] arguments =
         [
             "--state", "/simulated", "--node", _machine.Name.Value, "--stop-deadline", $"{SimulatedCluster.StopDeadline}",
-            "--escalate", _machine.Cluster.IsSelfFencing ? "reboot" : "none", "--", "/executor",
+            "--escalate", _machine.Cluster.IsSelfFencing ? "reboot" : "none", "--agents", "/", "--", "/executor",
         ];
         GuardOptions options = GuardOptions.Parse(arguments, out string problem) ?? throw new InvalidOperationException(problem);
         Log log = new((_, _, text) => _world.Tell($"{Life}: {text}"));

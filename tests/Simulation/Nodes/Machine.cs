@@ -213,6 +213,7 @@ internal sealed class Machine
         if (Running.Remove(service))
         {
             Cluster.World.Note($"{Name}: {service} {how}");
+            Cluster.Site?.Judge.CheckStop(Cluster.Site.MachineOf(Host), service);
         }
     }
 

@@ -13,9 +13,9 @@ internal sealed class PairCluster : IDatabaseServers
     private int _timeline;
     private long _commits;
 
-    public PairCluster(World world)
+    public PairCluster(World world, Network network)
     {
-        (World, Network) = (world, new Network(world));
+        (World, Network) = (world, network);
         Machines = [new(this, Host.N1, Host.Q1, Host.S1), new(this, Host.N2, Host.Q2, Host.S2)];
         Servers = [.. Machines.Select(machine => machine.Database)];
         Judge = new CommitJudge(this);
@@ -71,7 +71,7 @@ internal sealed class PairCluster : IDatabaseServers
         Array.ForEach(primaries, primary => primary.Write(++_commits));
         Servers.ToList().ForEach(server => server.Replicate());
         Judge.Acknowledge([.. primaries.SelectMany(primary => primary.Confirm())]);
-        if (Machines.All(machine => machine.Member.Group?.Voters is [var voter] && voter == machine))
+        if (!Judge.IsLossAccepted && Machines.All(machine => machine.Member.Group?.Voters is [var voter] && voter == machine))
         {
             World.Violate("both servers are sole voters");
         }

@@ -15,7 +15,7 @@ internal sealed class PairSchedule(World world)
     private const int PatroniPauseMax = 9_000;
     private const int SettledWithin = 120_000;
 
-    private readonly PairCluster _cluster = new(world);
+    private readonly PairCluster _cluster = new(world, new Network(world));
 
     private Chance Chance => world.Chance;
 

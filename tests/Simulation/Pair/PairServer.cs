@@ -9,6 +9,7 @@ using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Pair;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
+using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation.Pair;
 
@@ -54,6 +55,9 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public PairLoop? Loop { get; private set; }
 
+    /// <summary>The machine with its node and devices; null where only the pair is simulated.</summary>
+    public SiteMachine? Whole { get; set; }
+
     public PairServer Peer => _cluster.Machines.Single(other => other != this);
 
     public bool IsRunning => _boots > 0 && Database.IsRunning;
@@ -64,16 +68,23 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool WasArmed { get; set; }
 
+    public bool IsUnsure { get; set; }
+
+    public bool IsMaintenance => Whole is { Facts.IsMaintenance: true } && !_world.Breaks(Mutation.PairIgnoresMaintenance);
+
+    public bool HasFenceOrder => Whole is { Facts.HasFenceOrder: true } && !_world.Breaks(Mutation.FenceOrderForgotten);
+
     public bool HasSpace => true;
 
-    public bool HasDatabase => true;
+    public bool HasDatabase => Database.HasData;
 
     public QuorumTiming Timing => DatabaseCluster.Timing;
 
-    public PeerFencing Fencing => PeerFencing.Of(Methods, Methods, isPeerFirst: Peer == _cluster.Machines[0], TimeSpan.Zero);
+    public PeerFencing Fencing =>
+        Whole?.Facts.Fencing ?? PeerFencing.Of(Methods, Methods, isPeerFirst: Peer == _cluster.Machines[0], TimeSpan.Zero);
 
-    /// <summary>Each boot is one incarnation.</summary>
-    public Incarnation? PeerIncarnation => new($"{Peer._boots}");
+    /// <summary>Without a node, each boot is one incarnation.</summary>
+    public Incarnation? PeerIncarnation => Whole is null ? new($"{Peer._boots}") : Whole.Facts.PeerIncarnation;
 
     public void Boot()
     {
@@ -85,10 +96,10 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         _world.Tell($"{Name} boots");
         _boots++;
         WasArmed &= _world.Breaks(Mutation.ArmedAcrossBoot);
+        IsUnsure = _state is not null && !_world.Breaks(Mutation.BootWithoutEvidence);
         Database.Boot();
         Member.Boot();
-        Patroni = new(_cluster, Database);
-        Patroni.Start();
+        StartPatroni();
         StartProcess();
     }
 
@@ -105,8 +116,8 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         _world.Begin(process, () =>
         {
             PairState state = _state ?? (Member.Group is null ? PairState.OfNewcomer : PairState.OfMember);
-            SimulatedTime time = new(_world, process, () => SimulatedCluster.Epoch);
-            Loop = new(new(new(Name, Peer.Name), Timing, state), this, Member, this, time);
+            SimulatedTime time = new(_world, process, () => SimulatedCluster.Epoch.AddMilliseconds(_world.Now));
+            Loop = new(new(new(Name, Peer.Name), Timing, state), this, Member, Whole?.AgentsOf(process) ?? this, time);
             return Loop.RunAsync(default);
         });
     }
@@ -123,7 +134,11 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public void Record(PairFence fence)
     {
-        if (Peer.IsRunning && fence.Incarnation == PeerIncarnation)
+        if (Whole is not null)
+        {
+            Whole.Facts.Fence = fence;
+        }
+        else if (Peer.IsRunning && fence.Incarnation == PeerIncarnation)
         {
             _world.Violate($"two owners: {Name} releases the services of {Peer.Name}, which still runs them");
         }
@@ -154,6 +169,20 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         return response.Task;
     }
 
+    public Task<string?> FindHandicapAsync(CancellationToken cancellation) => Task.FromResult(
+        Whole is { IsFit: false } && !_world.Breaks(Mutation.HandicapIgnored) ? "has no carrier, or fails its heuristics"
+        : Whole is { IsStopping: true } ? "is shutting down" : null);
+
+    public async Task DiscardAsync(CancellationToken cancellation)
+    {
+        _world.Kill(Patroni!.Life); // Each boot starts it.
+        Database.Discard();
+        Whole?.Discard();
+        await _world.Delay(_world.Chance.Between(200, 2_000), Process);
+        StartPatroni();
+        Whole?.StartReplicas();
+    }
+
     public void Log(string text) => _world.Tell($"{Process}: {text}");
 
     public Task<ImmutableArray<FenceMethod>> MethodsOfAsync(ClusterNode node, CancellationToken cancellation) => Task.FromResult(Methods);
@@ -179,6 +208,12 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         effect?.Invoke();
         await _world.Delay(_world.Chance.Between(1, 100), process);
         return (outcome, "");
+    }
+
+    private void StartPatroni()
+    {
+        Patroni = new(_cluster, Database);
+        Patroni.Start();
     }
 
     private EtcdRoute Routed => Process is { IsDead: false, IsPaused: false } ? _route : EtcdRoute.Closed;

@@ -39,7 +39,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     public SchedulerReplica(SimulatedCluster cluster, Host host)
     {
         (_cluster, _world) = (cluster, cluster.World);
-        Life = new Life(host == Host.S1 ? "scheduler 1" : "scheduler 2", host);
+        Life = new Life($"scheduler {cluster.SchedulerHosts.IndexOf(host) + 1}", host, cluster.Site?.MachineOf(host).Daemons);
         SimulatedTime time = new(_world, Life, () => cluster.WallOf(host));
         ConfigurationHolder configuration = new();
         configuration.Replace(cluster.Configuration);

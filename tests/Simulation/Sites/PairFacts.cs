@@ -1,0 +1,90 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Service;
+using Quorate.Quorum.Service.Pair;
+using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
+
+namespace Quorate.Tests.Simulation.Sites;
+
+/// <summary>What quorate-pair exchanges with the database during one boot.</summary>
+internal sealed class PairFacts(Site site, SiteMachine machine)
+{
+    private const int ReadInterval = 1_000;
+    private const int RecordInterval = 100;
+
+    private long? _grantBeforeEra;
+
+    public PeerFencing Fencing => site.World.Breaks(Mutation.FencesOutOfTurn) ? Configured with { RivalDelay = null } : Configured;
+
+    public bool HasFenceOrder { get; private set; }
+
+    public bool IsMaintenance { get; private set; }
+
+    public Incarnation? PeerIncarnation { get; private set; }
+
+    /// <summary>The proof that the quorum replica is to store.</summary>
+    public PairFence? Fence { get; set; }
+
+    private PeerFencing Configured => field ??= PeerFencing.Of(
+        Peer.FenceMethods, site.Cluster.Configuration.Nodes.Single(node => node.Name == machine.Name).FenceMethods,
+        isPeerFirst: Peer.Id == 1, site.Cluster.Configuration.Fencing.PostFailDelay);
+
+    private ClusterNode Peer => site.Cluster.Configuration.Nodes.Single(node => node.Name != machine.Name);
+
+    /// <summary>Keeps reading this server's own copy of the database.</summary>
+    public void Watch()
+    {
+        if (machine.Pair is not null)
+        {
+            NodeLeases? leases = site.Database.Read<NodeLeases>(machine.Postgres, NodeLeases.KeyOf(Peer.Name));
+            PeerIncarnation = leases?.Current is { HasEnded: false } lease ? lease.Incarnation : null;
+            HasFenceOrder = (leases?.Rows ?? []).Any(row =>
+                site.Database.Read<FenceRow>(machine.Postgres, FenceTable.KeyOf(row.Node, row.Incarnation))
+                    is { State: FenceState.Running, SwitchedOff.IsEmpty: false });
+            IsMaintenance = site.Database.Read<StateRow>(machine.Postgres, LeaseTable.StateKey) is { State.IsMaintenance: true };
+            site.World.Begin(machine.Postgres.Machine, BeginEraAsync);
+            site.World.After(ReadInterval, machine.Postgres.Machine, Watch);
+        }
+    }
+
+    public async Task RecordAsync(PairFenceRecorder recorder, Life replica)
+    {
+        for (PairFence? recorded = null; ; await site.World.Delay(RecordInterval, replica))
+        {
+            if (Fence is { } fence && fence != recorded && await recorder.TryRecordAsync(() => fence, CancellationToken.None))
+            {
+                recorded = fence;
+            }
+        }
+    }
+
+    /// <summary>As <c>EraWatch</c> does, once the node has been granted a lease.</summary>
+    private async Task BeginEraAsync()
+    {
+        if (machine.Pair?.Loop is not { Current: { State: { OwesEra: true, Phase: PairPhase.Member } state, IsUnsure: false } } loop
+            || site.Database.Primary != machine.Postgres)
+        {
+            return;
+        }
+
+        site.Commands.AcceptArbiter();
+        long grant = machine.Lease?.GrantedSequence ?? 0;
+        using Session session = new(site.Cluster.Store, machine.Postgres.Machine, beginsTransaction: false);
+        try
+        {
+            if (grant != (_grantBeforeEra ??= grant)
+                && await new LeaseTable(site.World, session, []).TryBeginEraAsync(PairTerm.EraOf(state.Term)))
+            {
+                _grantBeforeEra = null;
+                loop.NoteEra(state.Term);
+            }
+        }
+        catch (StoreGoneException)
+        {
+            // The next read tries again.
+        }
+    }
+}

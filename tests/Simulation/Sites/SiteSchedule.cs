@@ -1,0 +1,108 @@
+using Quorate.Contracts;
+using Quorate.Quorum.Core;
+using Quorate.Scheduler.Service.Api;
+using Quorate.Tests.Simulation.Engine;
+
+namespace Quorate.Tests.Simulation.Sites;
+
+/// <summary>One schedule of whole machines: the cluster forms, suffers the steps of its plan, and must become whole again.</summary>
+internal sealed class SiteSchedule
+{
+    private const int FormedWithin = 40_000;
+    private const int SettledWithin = 180_000;
+    private const int RestoreInterval = 2_000;
+
+    private readonly World _world;
+    private readonly Site _site;
+    private readonly SiteOperator _operator;
+
+    public SiteSchedule(World world, SitePlan plan)
+    {
+        world.Tell($"plan: {plan}");
+        (_world, _site) = (world, new(world, plan));
+        _operator = new(_site);
+    }
+
+    public void Play()
+    {
+        Settle(FormedWithin, "the cluster does not form");
+        foreach (SiteStep step in _site.Plan.Steps.TakeWhile(_ => _world.Violations.Count == 0))
+        {
+            Take(step, _site.Machines[step.Machine]);
+            _world.RunUntil(static () => false, step.PauseMilliseconds);
+            if (_site.Plan.Acknowledges && _world.Violations.Count == 0)
+            {
+                _operator.Acknowledge();
+            }
+        }
+
+        Settle(SettledWithin, "long after everything healed");
+    }
+
+    private void Take(SiteStep step, SiteMachine machine)
+    {
+        _world.Tell($"step: {step.Kind} of {machine.Name} {(step.Begins ? "begins" : "ends")}");
+        _site.Judge.Observe();
+        machine.Set(step.Kind, step.Begins);
+        switch (step.Kind, step.Begins)
+        {
+            case (Disturbance.PowerLoss, true): machine.SwitchOff(Power.Failed); break;
+            case (Disturbance.FailedStop, _): FailStop(machine, step.Begins); break;
+            case (Disturbance.Maintenance, true): _operator.BeginMaintenance(); break;
+            case (Disturbance.Maintenance, false): _operator.EndMaintenance(); break;
+            case (Disturbance.Drain, true): _site.Commands.Drain(machine.Name); break;
+            case (Disturbance.Drain, false): _site.Commands.Undrain(machine.Name); break;
+            case (Disturbance.Shutdown, true): machine.ShutDown(); break;
+            case (Disturbance.ShutdownOfAll, true): _operator.RestartAllBut(machine); break;
+            case (Disturbance.Shutdown or Disturbance.ShutdownOfAll, false) when machine.Power == Power.ShutDown: machine.SwitchOn(); break;
+            case (Disturbance.Fence, _):
+                _site.Judge.AllowFence(machine, _site.Plan.Forces);
+                _site.Commands.Fence(machine.Name, machine.Lease?.Incarnation, _site.Plan.Forces);
+                break;
+        }
+    }
+
+    /// <summary>The operator restarts a service that cannot be stopped until the fault ends or the machine boots.</summary>
+    private void FailStop(SiteMachine machine, bool begins)
+    {
+        if (!begins)
+        {
+            _site.Cluster.Services.ToList().ForEach(service => machine.Node?.Hang(service, 0));
+        }
+        else if (machine.Node is { Running.Count: > 0 } node)
+        {
+            ServiceName service = node.Running.Keys.First();
+            _site.Judge.AllowFence(machine, isForced: false);
+            node.Hang(service, int.MaxValue);
+            _site.Judge.AllowStop(service);
+            _site.Commands.Send(service, ServiceCommands.Restart, null);
+        }
+    }
+
+    private void Settle(int milliseconds, string violation)
+    {
+        for (long deadline = _world.Now + milliseconds; _world.Violations.Count == 0 && Unsettled() is { } problem;)
+        {
+            if (_world.Now > deadline)
+            {
+                _world.Violate($"{_site.Layout}: {violation}: {problem}");
+            }
+
+            _operator.Restore();
+            _world.RunUntil(() => Unsettled() is null, RestoreInterval);
+        }
+    }
+
+    private string? Unsettled() =>
+        _site.Machines.FirstOrDefault(machine => !machine.IsUp || machine.IsStopping) is { } down ? $"{down.Name} is down: {down.Power}"
+        : !_site.IsRedundant ? $"the database is {(_site.Database.Primary is null ? "down" : "not redundant")}"
+        : _site.Cluster.Arbiter is not { IsMaintenance: false, IsTrusted: true, IsQuorate: true } ? "the cluster is not in operation"
+        : _site.Servers.FirstOrDefault(server => !IsOnline(server)) is { } offline ? $"{offline.Name} is not online"
+        : _site.Judge.IsPowerOffPending || _site.Servers.Any(server => server.IsBeingFenced) ? "a fence has not ended"
+        : _site.Cluster.Judge.Unsettled();
+
+    /// <summary>Failsafe protects a node only once its set of replicas is stored.</summary>
+    private bool IsOnline(SiteMachine server) =>
+        server.Lease is { State: LeaseState.Live } lease && server.Node?.LeasedIncarnation == lease.Incarnation
+        && (_site.Layout == Layout.Pair || server.Node.Failsafe.Promise is { IsConfirmed: true, Current.Ids.Length: 3 });
+}

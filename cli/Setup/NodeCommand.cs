@@ -21,7 +21,7 @@ internal static class NodeCommand
         new("node", "Manage the machines of a cluster that quorate init created.")
         {
             Token(), Remove(), Pair(), Refresh(), Serve(), Maintain(), Repair(), WatchPeer(), BeforeStop(), WriteEngineSettings(),
-            StartAloneCommand.Create(), TermCheck.Create(),
+            StartAloneCommand.Create(), TermCheck.Create(), Departure.Create(),
         };
 
     public static JoinToken IssueToken(int seconds)

@@ -37,11 +37,6 @@ internal sealed class Founder(ClusterRecord cluster, ForcedStart start, Cancella
         await _records.BeginEraAsync(Node, start.Term);
     }
 
-    /// <summary>True once another machine votes in etcd and, among three servers, commits need a standby again.</summary>
-    public async Task<bool> TryEndAsync(string[] others) =>
-        (await Task.WhenAll(others.Select(new EtcdCluster(Node, cancellation).IsVoterAsync))).Contains(true)
-        && (cluster.IsPair || await _patroni.TryRequireStandbyAsync());
-
     /// <summary>Patroni keeps a copy of its dynamic configuration beside the data.</summary>
     private static string ReadPatroniSettings()
     {

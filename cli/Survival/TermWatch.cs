@@ -1,3 +1,4 @@
+using Quorate.Cli.Fence;
 using Quorate.Cli.Repair;
 using Quorate.Cli.Setup;
 using Quorate.Quorum.Core.Pair;
@@ -19,12 +20,12 @@ internal sealed class TermWatch(string node, CancellationToken cancellation)
     public async Task CheckAsync()
     {
         TermStanding own = TermStanding.Read();
-        if (own is not { Cluster.ForcedStart: { } start, IsOutdated: false, Machine.IsComplete: true })
+        if (own is not { IsOutdated: false, Machine.IsComplete: true })
         {
             return;
         }
 
-        Founder founder = new(own.Cluster, start, cancellation);
+        ForcedStart? start = own.Cluster.ForcedStart;
         switch (own.Machine.Phase)
         {
             case not FounderPhase.None when !ForcedStart.IsPossibleIn(own.Cluster):
@@ -34,20 +35,25 @@ internal sealed class TermWatch(string node, CancellationToken cancellation)
                 Invite(own);
                 await (own.Others.Any(HasFollowed) ? ReleaseAsync(own) : Task.CompletedTask);
                 break;
-            case FounderPhase.Founding:
-                await founder.FoundAsync();
-                Enter(FounderPhase.Resuming);
-                break;
-            case FounderPhase.Resuming:
-                // The other survivors' replicas may have to report on failsafe.
-                Invite(own, start.Absent);
-                await founder.ResumeAsync();
+            case FounderPhase.None when own.Cluster.Witness is not null && PairStatus.Read() is { IsAlone: true }:
+                // After a departure, this server too could start without hearing anyone.
+                TermStanding.Confirm();
                 Enter(FounderPhase.Alone);
                 break;
-            case FounderPhase.Alone when await founder.TryEndAsync(own.Others):
+            case FounderPhase.Founding when start is not null:
+                await new Founder(own.Cluster, start, cancellation).FoundAsync();
+                Enter(FounderPhase.Resuming);
+                break;
+            case FounderPhase.Resuming when start is not null:
+                // The other survivors' replicas may have to report on failsafe.
+                Invite(own, start.Absent);
+                await new Founder(own.Cluster, start, cancellation).ResumeAsync();
+                Enter(FounderPhase.Alone);
+                break;
+            case FounderPhase.Alone when await TryEndSolitudeAsync(own):
                 Enter(FounderPhase.None);
                 break;
-            default:
+            case var _ when start is not null:
                 Invite(own);
                 await (_needsAllVotes ? Task.CompletedTask : ReviewVotesAsync(own.Cluster));
                 break;
@@ -55,6 +61,11 @@ internal sealed class TermWatch(string node, CancellationToken cancellation)
     }
 
     private static void Enter(FounderPhase phase) => MachineStore.Save(MachineStore.State() with { Phase = phase });
+
+    /// <summary>True once another machine votes in etcd and, among three servers, commits need a standby again.</summary>
+    private async Task<bool> TryEndSolitudeAsync(TermStanding own) =>
+        (await Task.WhenAll(own.Others.Select(new EtcdCluster(node, cancellation).IsVoterAsync))).Contains(true)
+        && (own.Cluster.IsPair || await new PatroniCluster(own.Cluster, node, cancellation).TryRequireStandbyAsync());
 
     private bool HasFollowed(string machine) => _invitations.GetValueOrDefault(machine) is { IsCompletedSuccessfully: true };
 

@@ -157,7 +157,9 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }
-INCIDENTS = _COMMON_INCIDENTS | _OWN_INCIDENTS[THREE] | _OWN_INCIDENTS[PAIR] | _OWN_INCIDENTS[WITNESS] | survivors.INCIDENTS[THREE]
+INCIDENTS = {
+    name: fault for group in (_COMMON_INCIDENTS, *_OWN_INCIDENTS.values(), *survivors.INCIDENTS.values()) for name, fault in group.items()
+}
 
 
 def incidents_of(layout: Layout) -> list[str]:

@@ -1,12 +1,13 @@
-"""Incidents in which an operator starts the surviving servers with `fence ack --start-alone`."""
+"""Incidents in which servers continue without a majority: after `fence ack --start-alone`, or after a hand-over."""
 
 from collections.abc import Sequence
+from functools import partial
 
 import network
 import witness
 from faults import Fault
 from installation import operate
-from layout import THREE, WITNESS, WITNESS_SERVICES, Layout
+from layout import THREE, WITNESS, WITNESS_ROLE, WITNESS_SERVICES, Layout
 from machine import Machine
 from scene import Scene
 
@@ -28,9 +29,14 @@ def lone_survivor(scene: Scene) -> None:
 
 def lone_reboot(scene: Scene) -> None:
     """A server that was started alone reboots. It must wait until one of the others has returned."""
-    judge, survivor = scene.judge, scene.server_victim()
-    first, last = absent = _lose_others(scene, survivor)
+    survivor = scene.server_victim()
+    absent = _lose_others(scene, survivor)
     _start_alone(scene, survivor, absent)
+    _reboot_alone(scene, survivor, absent)
+
+
+def _reboot_alone(scene: Scene, survivor: Machine, absent: Sequence[Machine]) -> None:
+    judge, (first, last) = scene.judge, absent
     judge.touch(survivor.name)
     survivor.lose_power()
     booted_at = witness.now()
@@ -88,6 +94,38 @@ def stale_survivors(scene: Scene) -> None:
     lost.restore_power()
 
 
+def departure(scene: Scene, role: str) -> None:
+    """A server shuts down while the witness is off. Both return in a random order, at first without a link to the survivor."""
+    judge, (survivor, absent) = scene.judge, _depart(scene, role)
+    scene.expect_switched_off()
+    for machine in absent:
+        network.drop_between(survivor.name, machine.name)
+        machine.restore_power()
+        machine.await_boot()
+    judge.hold(2 * WAITING_SECONDS)
+    if judge.redundancy.primary(scene.others(survivor)):
+        judge.report(f"two primaries: the machines that left have continued without {survivor.name}")
+    judge.expect_service(scene.others(survivor))
+    network.heal()
+
+
+def reboot_after_departure(scene: Scene) -> None:
+    """The server that got the only vote reboots. It must wait until one of the others has returned."""
+    _reboot_alone(scene, *_depart(scene, None))
+
+
+def _depart(scene: Scene, role: str | None) -> tuple[Machine, list[Machine]]:
+    """Returns the survivor, and the machines that are off."""
+    leaver, third = scene.server_victim(role), scene.roles[WITNESS_ROLE]
+    third.lose_power()
+    scene.judge.hold(WAITING_SECONDS)
+    leaver.shut_down()
+    scene.judge.touch()
+    scene.judge.expect_service([leaver.name])
+    scene.judge.expect_text(scene.peer(leaver), "quorate status", "one copy")
+    return scene.peer(leaver), scene.random.sample([leaver, third], 2)
+
+
 def _lose_others(scene: Scene, survivor: Machine, seconds: float = OUTAGE_SECONDS) -> list[Machine]:
     names = [name for name in scene.layout.voters if name != survivor.name]
     scene.judge.touch(*scene.layout.members)
@@ -106,4 +144,12 @@ def _start_alone(scene: Scene, survivor: Machine, absent: Sequence[Machine]) -> 
 
 
 _SHARED: dict[str, Fault] = {"lone-survivor": lone_survivor, "lone-reboot": lone_reboot, "two-histories": two_histories}
-INCIDENTS: dict[Layout, dict[str, Fault]] = {THREE: {**_SHARED, "stale-survivors": stale_survivors}, WITNESS: _SHARED}
+INCIDENTS: dict[Layout, dict[str, Fault]] = {
+    THREE: {**_SHARED, "stale-survivors": stale_survivors},
+    WITNESS: {
+        **_SHARED,
+        "primary-departs": partial(departure, role="primary"),
+        "standby-departs": partial(departure, role="standby"),
+        "reboot-after-departure": reboot_after_departure,
+    },
+}

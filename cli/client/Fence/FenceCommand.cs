@@ -51,12 +51,10 @@ internal static class FenceCommand
         {
             bool startsAlone = parsed.GetValue(alone);
             return (startsAlone ? await SurvivorStart.TryAsync(names, cancellation) : null)
-                ?? await SendEachAsync(names, request, (name, own) => PeerAcknowledgement.Find(name) is { } status
-                    ? PeerAcknowledgement.RunAsync(
-                        status, startsAlone,
-                        () => api.AcknowledgeFenceAsync(name, own with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
-                        cancellation)
-                    : api.AcknowledgeFenceAsync(name, own, wait, cancellation));
+                ?? await SendEachAsync(names, request, (name, own) => PeerAcknowledgement.SendAsync(
+                    name, startsAlone, () => api.AcknowledgeFenceAsync(name, own, wait, cancellation),
+                    () => api.AcknowledgeFenceAsync(name, own with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
+                    cancellation));
         });
         return acknowledge;
     }

@@ -17,6 +17,35 @@ internal static class PeerAcknowledgement
     public static PairStatus? Find(NodeName node) =>
         InstalledCluster.IsSelected() && PairStatus.Read() is { AwaitsPeer: true } status && status.Peer == node.Value ? status : null;
 
+    /// <summary>Acknowledges any node. A server that has just booted needs a lease time to find that its peer is silent.</summary>
+    /// <param name="node">The node that is off.</param>
+    /// <param name="startsAlone">See <see cref="RunAsync"/>.</param>
+    /// <param name="acknowledge">Sends the command with the operator's request id.</param>
+    /// <param name="repeat">Sends it with a new one.</param>
+    /// <param name="cancellation">Ends the waits.</param>
+    public static async Task<CommandReply> SendAsync(
+        NodeName node, bool startsAlone, Func<Task<CommandReply>> acknowledge, Func<Task<CommandReply>> repeat,
+        CancellationToken cancellation)
+    {
+        for (Stopwatch waited = Stopwatch.StartNew(); ; await Task.Delay(Pause, cancellation))
+        {
+            if (Find(node) is { } status)
+            {
+                return await RunAsync(status, startsAlone, repeat, cancellation);
+            }
+
+            try
+            {
+                return await acknowledge();
+            }
+            catch (NoAnswerException silence) when (silence is not AccessRefusedException && waited.Elapsed < LossTimeMax
+                && (Find(node) is not null || (startsAlone && InstalledCluster.IsSelected() && Directory.Exists(PairStatus.Directory))))
+            {
+                // The next round reads the status again.
+            }
+        }
+    }
+
     /// <summary>Lets this server continue alone, and then stores the acknowledgement as in any cluster.</summary>
     /// <param name="status">From <see cref="Find"/>.</param>
     /// <param name="startsAlone">The operator accepts the loss of commits that only the peer has.</param>

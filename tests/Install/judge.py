@@ -128,10 +128,10 @@ class Judge:
         say(f"  {len(successes) - 2} commands succeeded; the longest pause began at {time.strftime('%H:%M:%S', time.localtime(began))}")
         self._check_time("longest pause of commands", ended - began, self.bounds.pause_seconds)
 
-    def accept_loss(self) -> None:
-        """An operator gave up commits that the survivors had seen. The cluster must have said so, and may lose nothing more."""
+    def accept_loss(self, were_seen: bool = True) -> None:
+        """An operator gave up commits. If the survivors had seen them, the cluster must have said so. It may lose nothing more."""
         losses = [message["text"] for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}")]
-        if losses == self._accepted_losses:
+        if were_seen and losses == self._accepted_losses:
             self.report("lost commits were not reported")
         self._accepted_at, self._accepted_losses = time.time(), losses
         self.client.acknowledged.clear()

@@ -127,6 +127,8 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
         else:
             say(f"seed {options.seed}")
             judge.expect_redundancy()
+            if options.reuse:
+                judge.accept_loss(were_seen=False)  # an earlier run has judged it
         if options.action == "storm":
             storm.blow(options.minutes, options.fence, options.first)
         elif options.action == "upgrade" and package:

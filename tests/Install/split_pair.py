@@ -57,6 +57,7 @@ def both_forced(scene: Scene) -> None:
     for service in WITNESS_SERVICES:
         scene.insist(console, f"quorate enable {service}")
     judge.expect_redundancy()
+    judge.accept_loss(were_seen=False)  # the loser's commits
     judge.touch()
     expect_owners(1)
     operate(console, f"quorate service remove {SPLIT_SERVICE}")

@@ -40,7 +40,8 @@ internal static class RaceChecks
     internal static async Task<bool> FailsHeuristicsAsync(TieBreaker? quorumd, CancellationToken cancellation)
     {
         int[] scores = await Task.WhenAll((quorumd?.Heuristics ?? []).Select(async heuristic =>
-            await SystemProgram.TryRunAsync(["/bin/sh", "-c", $"exec >/dev/null 2>&1\n{heuristic.Program}"], cancellation, heuristic.Timeout)
+            await SystemProgram.TryRunAsync(
+                ["/bin/sh", "-c", $"exec >/dev/null 2>&1\n{heuristic.Program}"], cancellation, heuristic.Timeout)
                 is null ? 0 : heuristic.Score));
         return scores.Length > 0 && scores.Sum() < quorumd?.MinScore;
     }

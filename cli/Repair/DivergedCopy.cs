@@ -9,7 +9,7 @@ internal static class DivergedCopy
 
     private static readonly string[] Replicas = ["quorate-quorum", "quorate-scheduler"];
 
-    /// <summary>Stops this server's services, and sets its database aside so that Patroni copies the other one. It can be repeated.</summary>
+    /// <summary>Stops this server's services, and sets its database aside so that Patroni copies the other. Safe to repeat.</summary>
     /// <remarks>Patroni cannot rewind it, because both servers may have taken the same timeline number.</remarks>
     public static async Task DiscardAsync(CancellationToken cancellation)
     {

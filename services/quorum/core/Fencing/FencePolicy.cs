@@ -27,7 +27,7 @@ internal sealed record FenceCase(NodeName Target)
     public string? Handicap { get; init; }
 }
 
-/// <summary>Keeps a fence from making an incident worse (rule S6). It applies to the quorum replicas and to the servers of a pair.</summary>
+/// <summary>Keeps a fence from making an incident worse (rule S6). It applies to the quorum replicas and to a pair.</summary>
 internal static class FencePolicy
 {
     /// <summary>Why the fence has to wait, as a clause that follows "because"; null if it may begin.</summary>

@@ -64,7 +64,8 @@ internal sealed class ClaimedFence(
 
     private FenceRound NewRound(ImmutableArray<FenceMethod> methods, int number) => new(agents, _row.Node, methods, time)
     {
-        Replica = _row.Replica, Incarnation = _row.Incarnation, Number = number, Log = text => logger.FenceAgentEnded(_row.Node.Value, text),
+        Replica = _row.Replica, Incarnation = _row.Incarnation, Number = number,
+        Log = text => logger.FenceAgentEnded(_row.Node.Value, text),
     };
 
     /// <summary>Goes through all methods once. Returns why none worked; null if this replica has nothing left to do.</summary>

@@ -17,7 +17,8 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
     private bool HasTwoServers => options.FencePermitFile.Length > 0;
 
     /// <summary>A replica that switched its own machine off could neither verify that nor switch it on.</summary>
-    public bool IsLeftToOthers(NodeName node) => node.Value == options.Node && (HasTwoServers || (IsServer(node) && survey.Servers.Count > 1));
+    public bool IsLeftToOthers(NodeName node) =>
+        node.Value == options.Node && (HasTwoServers || (IsServer(node) && survey.Servers.Count > 1));
 
     /// <summary>Adds what the other machines say. Call it before taking a lock, because they may not respond.</summary>
     public async Task<FenceCase> SurveyAsync(FenceCase fence, CancellationToken cancellation) =>

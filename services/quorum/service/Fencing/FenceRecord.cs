@@ -11,7 +11,8 @@ internal sealed class FenceRecord
 {
     public const string Columns =
         "quorum_fence.node, quorum_fence.incarnation, quorum_fence.state, quorum_fence.claim, quorum_fence.step, quorum_fence.round, "
-        + "quorum_fence.patience_milliseconds, quorum_fence.replica, quorum_fence.reason, quorum_fence.switched_off, quorum_fence.is_forced";
+        + "quorum_fence.patience_milliseconds, quorum_fence.replica, quorum_fence.reason, quorum_fence.switched_off, "
+        + "quorum_fence.is_forced";
 
     public NodeName Node { get; set; }
 

@@ -118,7 +118,8 @@ internal sealed class FencingWorker(
         FenceTransactions own = new(store, Patience, time, logger);
         ClaimedFence fence = new(row, agents, own, new(own, view, time, logger), time, logger)
         {
-            IsPermittedAsync = async () => await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,
+            IsPermittedAsync = async () =>
+                await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,
             DatabaseWait = options.PairFenceFile.Length > 0 ? PairTakeoverWait : ClaimedFence.StepMargin,
         };
         return fence.RunAsync(methods, cancellation);

@@ -14,6 +14,7 @@ from shell import say
 from two_servers import OFF_SECONDS
 
 FLAPS = 3
+USAGE_ERROR = 2
 REJOIN_SECONDS = (2, 25)  # from the power-on to about full redundancy
 
 
@@ -24,7 +25,10 @@ def command_during_takeover(scene: Scene) -> None:
     victim.lose_power()
     scene.hold(0, 8)
     command = f"quorate {verb} {victim.name} --wait 20"
-    say(f"root@{console.name}# {command}: exit status {console.attempt(command).returncode}")
+    result = console.attempt(command)
+    say(f"root@{console.name}# {command}: exit status {result.returncode}")
+    if result.returncode == USAGE_ERROR:
+        scene.judge.report(f"{command} is not understood: {result.stderr}")
     scene.judge.expect_service([victim.name])
     if verb == "drain":
         scene.insist(console, f"quorate undrain {victim.name}")

@@ -19,6 +19,9 @@ internal static class FenceCommand
         Argument<string[]> node = new("NODE")
         {
             Arity = ArgumentArity.ExactlyOne,
+
+            // The library's own conversion to an array needs an arity above one.
+            CustomParser = result => [result.Tokens[0].Value],
             Description = "The node to fence, even if it is online. Its services start elsewhere once fencing is confirmed.",
         };
         Command command = new("fence",

@@ -19,6 +19,14 @@ public sealed class When_a_survivor_is_started_alone
     private static readonly ClusterRecord Forced = ForcedStart.Begin(Three, "a", ["b", "c"], Now);
 
     [Theory]
+    [InlineData("b --force", true)]
+    [InlineData("b c", false)]
+    [InlineData("ack b", true)]
+    [InlineData("ack b c --start-alone", true)]
+    public void Only_an_acknowledgement_takes_several_nodes(string arguments, bool isValid) =>
+        Assert.Equal(isValid, FenceCommand.Create().Parse(arguments).Errors.Count == 0);
+
+    [Theory]
     [InlineData("b c", "a", "")]
     [InlineData("c", "a b", "")]
     [InlineData("b", "a", "c does not respond")]

@@ -75,6 +75,10 @@ public sealed class When_an_order_arrives
         Assert.IsType<Admission.Wait>(OperationAdmission.Decide(null, An.Order(1), An.Node, An.Incarnation, LeaseState.None, Now, mayWait: true));
 
     [Fact]
+    public void A_start_may_wait_for_the_renewal_of_a_held_lease() => Assert.IsType<Admission.Wait>(
+        OperationAdmission.Decide(null, An.Order(1), An.Node, An.Incarnation, An.Lease.WithHeld(true), now: 2000, mayWait: true));
+
+    [Fact]
     public void A_start_after_the_lease_ran_out_does_not_wait_for_another() =>
         Assert.IsType<Admission.Refuse>(OperationAdmission.Decide(null, An.Order(1), An.Node, An.Incarnation, An.Lease, now: 2000, mayWait: true));
 

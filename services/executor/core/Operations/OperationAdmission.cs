@@ -18,7 +18,7 @@ public static class OperationAdmission
     /// <param name="incarnation">This node's present incarnation.</param>
     /// <param name="lease">Its permission to run.</param>
     /// <param name="now">Milliseconds of CLOCK_BOOTTIME.</param>
-    /// <param name="mayWait">True while a start may still wait for this incarnation's first lease.</param>
+    /// <param name="mayWait">True while a start may still wait for the first lease, or for the renewal of a held one.</param>
     public static Admission Decide(
         TakenOperation? newest, OperateService order, NodeName node, Incarnation incarnation, LeaseState lease, long now, bool mayWait = false)
     {
@@ -78,6 +78,12 @@ public static class OperationAdmission
         if (mayWait && !lease.IsAdmitted)
         {
             return new Admission.Wait("no lease was granted yet");
+        }
+
+        if (mayWait && lease.IsHeld && !lease.IsValidAt(now))
+        {
+            // After a database outage, the scheduler's command can arrive before the next grant.
+            return new Admission.Wait("its lease has not been renewed yet");
         }
 
         if (!lease.IsValidAt(now))

@@ -24,12 +24,21 @@ internal sealed class FirstLease(BootClock clock)
     public void Grant() => _granted.Set();
 
     /// <summary>Returns when it is granted, or after the timeout.</summary>
-    public async Task WaitAsync(CancellationToken cancellation)
+    public Task WaitAsync(CancellationToken cancellation) => WaitAsync(_granted.Task, cancellation);
+
+    /// <summary>Also waits for the first grant after a held lease has expired.</summary>
+    public Task WaitAsync(LeaseKeeper lease, CancellationToken cancellation)
+    {
+        Task renewed = lease.BecameValid.Next;
+        return WaitAsync(lease.Current is { IsAdmitted: true } held && !held.IsValidAt(clock.Now) ? renewed : _granted.Task, cancellation);
+    }
+
+    private async Task WaitAsync(Task granted, CancellationToken cancellation)
     {
         Interlocked.Increment(ref _waiting);
         try
         {
-            await clock.WaitAsync(_granted.Task, WaitMax, cancellation);
+            await clock.WaitAsync(granted, WaitMax, cancellation);
         }
         finally
         {

@@ -30,6 +30,9 @@ internal sealed class LeaseKeeper(
     /// <summary>Raised when <see cref="NewestAnswer"/> has another verdict or names another configuration.</summary>
     public ChangeSignal AnswerChanged { get; } = new();
 
+    /// <summary>Raised when the lease becomes valid.</summary>
+    public ChangeSignal BecameValid { get; } = new();
+
     /// <summary>The lease as it is now.</summary>
     public LeaseState Current
     {
@@ -104,6 +107,10 @@ internal sealed class LeaseKeeper(
             {
                 // While this incarnation leaves too: its services have longer to stop then.
                 guard.SetLease(deadline, greeting.Incarnation);
+                if (!before.IsValidAt(clock.Now))
+                {
+                    BecameValid.Raise();
+                }
             }
 
             // After the lease: the guard reads in this order, and holds or ends only one that has not run out.

@@ -116,8 +116,9 @@ internal sealed partial class ExecutorSession
     private async Task StopStraysAsync(IEnumerable<ServiceDefinition> services, CancellationToken cancellation)
     {
         Dictionary<ServiceName, ServiceDefinition> left = services.ToDictionary(service => service.Name);
-        await foreach (IReadOnlyList<ServiceName> names in _strays.Reader.ReadAllAsync(cancellation))
+        while (true)
         {
+            IReadOnlyList<ServiceName> names = await _strays.Reader.ReadAsync(cancellation);
             await Task.WhenAll(
                 names.Select(name => left.Remove(name, out ServiceDefinition? stray) ? LookAsync(stray) : Task.CompletedTask));
         }

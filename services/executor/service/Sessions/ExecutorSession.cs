@@ -204,7 +204,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     {
         try
         {
-            await _firstLease.WaitAsync(_work.Token);
+            await _firstLease.WaitAsync(_lease, _work.Token);
             Take(order, mayWait: false);
         }
         catch (OperationCanceledException) when (_work.IsCancellationRequested)

@@ -40,8 +40,6 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
 
     public bool IsMaintenance => facts.IsMaintenance;
 
-    public bool HasFenceOrder => facts.HasFenceOrder;
-
     public bool HasSpace => ReadDisk().HasSpace;
 
     public bool HasDatabase => ReadDisk().HasDatabase;
@@ -108,7 +106,7 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
     public Task<string?> FindHandicapAsync(CancellationToken cancellation) =>
         RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, cancellation);
 
-    public Task DiscardAsync(CancellationToken cancellation) => DivergedCopy.DiscardAsync(cancellation);
+    public Task DiscardAsync(CancellationToken cancellation) => DivergedCopy.DiscardAsync(mayHaveContinued: !IsUnsure, cancellation);
 
     public void Log(string text) => RepairLog.Write(RepairLog.Warning, text);
 

@@ -24,8 +24,7 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
 
     private const string Query = """
         SELECT (SELECT incarnation FROM quorum_lease WHERE node = $1 AND state IN ('live', 'lost')),
-            digest, CASE WHEN digest <> $2 THEN text END, (SELECT is_maintenance <> 0 FROM quorum_state),
-            EXISTS (SELECT 1 FROM quorum_fence WHERE node = $1 AND state = 'running' AND switched_off <> '')
+            digest, CASE WHEN digest <> $2 THEN text END, (SELECT is_maintenance <> 0 FROM quorum_state)
         FROM quorum_configuration ORDER BY version DESC LIMIT 1
         """;
 
@@ -48,8 +47,6 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
     public PeerFencing Fencing => _fencing;
 
     public bool IsMaintenance => _maintenance.IsSet;
-
-    public bool HasFenceOrder { get; private set; }
 
     public TieBreaker? Quorumd { get; private set; }
 
@@ -74,7 +71,6 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
 
             _incarnation = row.IsDBNull(0) ? null : row.GetString(0);
             _maintenance.IsSet = row.GetBoolean(3);
-            HasFenceOrder = row.GetBoolean(4);
             if (!row.IsDBNull(2))
             {
                 await ClassifyAsync(row.GetString(2), cancellation);

@@ -9,14 +9,16 @@ internal static class DivergedCopy
 
     private static readonly string[] Replicas = ["quorate-quorum", "quorate-scheduler"];
 
-    /// <summary>Stops this server's services, and sets its database aside so that Patroni copies the other. Safe to repeat.</summary>
+    /// <summary>Sets this server's database aside, so that Patroni copies the other. Safe to repeat.</summary>
     /// <remarks>Patroni cannot rewind it, because both servers may have taken the same timeline number.</remarks>
-    public static async Task DiscardAsync(CancellationToken cancellation)
+    /// <param name="mayHaveContinued">That database may have started services since the boot. They are stopped.</param>
+    /// <param name="cancellation">Ends the programs.</param>
+    public static async Task DiscardAsync(bool mayHaveContinued, CancellationToken cancellation)
     {
         // Killed, because they must send nothing more from the old database.
         await SystemProgram.TryRunAsync(["systemctl", "kill", "--signal=KILL", .. Replicas, EngineUnit.Database.Name], cancellation);
         await SystemProgram.RunAsync(["systemctl", "stop", .. Replicas, EngineUnit.Database.Name], cancellation);
-        await SystemProgram.RunAsync(["systemctl", "try-restart", "--no-block", "quorate-node"], cancellation);
+        await (mayHaveContinued ? SystemProgram.RunAsync(["systemctl", "try-restart", "quorate-node"], cancellation) : Task.CompletedTask);
         await EngineUnit.Database.ClearAsync(cancellation);
         await SystemProgram.RunAsync(["rm", "-f", PositionFile], cancellation);
         await EngineUnit.Database.StartAsync(cancellation);

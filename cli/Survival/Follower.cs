@@ -33,24 +33,28 @@ internal static class Follower
     {
         string node = MachineStore.State().Node;
         RepairLog.Write(RepairLog.Warning, $"discarding this machine's cluster data, because {start.Founder} has continued without it");
-        await PairEtcd.DeleteMemberAsync(cancellation);
-        await (cluster.HasBrokerCluster ? EngineUnit.Broker.KillAsync(cancellation) : Task.CompletedTask);
-        await (cluster.IsServer(node) ? EngineUnit.Database.KillAsync(cancellation) : Task.CompletedTask);
+        await EngineUnit.Etcd.KillAsync(cancellation);
         if (cluster.IsServer(node) && start.Absent.Contains(node))
         {
-            await DivergedCopy.DiscardAsync(cancellation);
+            // TermCheck deletes that file if it finds the machine outdated at boot.
+            await DivergedCopy.DiscardAsync(mayHaveContinued: File.Exists(EtcdCluster.BootstrapFile), cancellation);
         }
         else
         {
             // Another survivor keeps its node and its services.
             if (cluster.IsServer(node))
             {
+                await EngineUnit.Database.KillAsync(cancellation);
                 await EngineUnit.Database.ClearAsync(cancellation);
                 await EngineUnit.Database.StartAsync(cancellation);
             }
 
             await Daemons.BeginReplicaRestartAsync(cancellation);
         }
+
+        // Only now, so that no process takes messages from the old database to the founder's broker.
+        await (cluster.HasBrokerCluster ? EngineUnit.Broker.KillAsync(cancellation) : Task.CompletedTask);
+        await PairEtcd.DeleteMemberAsync(cancellation);
 
         // The old data must not return after a power loss.
         await SystemProgram.RunAsync(["sync", "--file-system", .. Preflight.StateDirectories.Where(Directory.Exists)], cancellation);

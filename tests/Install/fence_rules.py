@@ -1,6 +1,7 @@
 """Incidents in which fencing could make an outage worse."""
 
 import contextlib
+import threading
 from collections.abc import Iterator
 from dataclasses import replace
 
@@ -91,6 +92,22 @@ def fence_needed_server(scene: Scene) -> None:
     judge.expect_service([absent.name], judge.bounds.repair_seconds)
     judge.touch()
     absent.restore_power()
+
+
+def fencer_loses_power(scene: Scene) -> None:
+    """A server of a pair loses power just after it has sent an operator's fence. When it boots, it must switch its peer on."""
+    judge, target, is_accepted = scene.judge, scene.server_victim(), threading.Event()
+    fencer, boots = scene.peer(target), target.boots
+    scene.testbed.fence_device.quality = SLOW
+    scene.testbed.fence_device.on_off_command = lambda _: is_accepted.set()
+    judge.touch(*scene.layout.servers)
+    operate(fencer, f"quorate fence {target.name} --no-wait")
+    judge.expect("fencing", lambda: None if is_accepted.is_set() else "the device has no command", judge.bounds.takeover_seconds, poll=0.1)
+    fencer.lose_power()
+    judge.hold(SLOW.seconds + 1)
+    fencer.restore_power()
+    _await_power_on(scene, target, boots)
+    judge.expect_service(seconds=judge.bounds.repair_seconds)
 
 
 def expect_refusal(scene: Scene, console: Machine, target: Machine) -> None:

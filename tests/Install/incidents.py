@@ -132,6 +132,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "repaired-boot": split_pair.repaired_boot,
         "both-forced": split_pair.both_forced,
         "failed-first-attempt": fence_rules.failed_first_attempt,
+        "fencer-loses-power": fence_rules.fencer_loses_power,
         "lost-carrier": fence_rules.lost_carrier,
     },
     WITNESS: {

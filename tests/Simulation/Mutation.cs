@@ -264,6 +264,6 @@ internal enum Mutation
     /// <summary>S6: a fenced machine is switched on only while the database works.</summary>
     PowerOnNeedsDatabase,
 
-    /// <summary>S17: after a boot, a server does not know that its quorum replica was switching the peer off.</summary>
+    /// <summary>S6: after a restart, a quorum replica does not know what it had switched off.</summary>
     FenceOrderForgotten,
 }

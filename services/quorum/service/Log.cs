@@ -104,6 +104,14 @@ internal static partial class Log
         Message = "Fencing of node {Node} has lost the database or quorum. Verifying it and switching the node on without them")]
     public static partial void FencingFinishesAlone(this ILogger logger, string node);
 
+    [LoggerMessage(EventId = 1165, Level = LogLevel.Warning,
+        Message = "Switching node {Node} on: this replica restarted while fencing it, and has no database or no quorum")]
+    public static partial void SwitchingOnAfterRestart(this ILogger logger, string node);
+
+    [LoggerMessage(EventId = 1166, Level = LogLevel.Warning,
+        Message = "Cannot use switched-off.json in the state directory; a fenced node may stay off after a restart: {Reason}")]
+    public static partial void PowerDebtFileFailed(this ILogger logger, string reason);
+
     [LoggerMessage(EventId = 1118, Level = LogLevel.Warning, Message = "A database statement for fencing failed: {Reason}. Retrying")]
     public static partial void FencingRetried(this ILogger logger, string reason);
 

@@ -62,6 +62,9 @@ public static class QuorumHost
 
         IServiceCollection services = builder.Services;
         ApiAccess.Add(services, options);
+
+        // Before the services that wait for the database.
+        services.AddHostedService(provider => provider.GetRequiredService<PowerDebts>());
         int firstOwn = services.Count;
         services.AddQuorateDatabase(options, QuorumTables.Prefix, QuorumTables.Migrations, database);
         services.AddSingleton(new ActiveConfiguration(cluster, text, isPair: options.PairFenceFile.Length > 0));
@@ -140,6 +143,7 @@ public static class QuorumHost
         services.AddSingleton<IServerSurvey, ServerSurvey>();
         services.AddSingleton<FencePermit>();
         services.AddSingleton<FenceWaits>();
+        services.AddSingleton<IPowerDebtFile, PowerDebtFile>().AddSingleton<PowerDebts>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();
         if (options.PairFenceFile.Length > 0)

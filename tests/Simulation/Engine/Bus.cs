@@ -15,7 +15,7 @@ internal sealed class Bus
     private readonly List<(Consumer Consumer, Envelope Envelope)> _taken = [];
     private readonly World _world;
     private readonly Network _network;
-    private readonly Life _broker = new("broker", Host.Broker);
+    private Life _broker = new("broker", Host.Broker);
     private int _turn;
 
     public Bus(World world, Network network)
@@ -50,6 +50,14 @@ internal sealed class Bus
     {
         _consumers.Remove(queue);
         _waiting.Remove(queue);
+    }
+
+    /// <summary>Continues with another server's broker, which has none of the messages.</summary>
+    public void Replace()
+    {
+        _world.Kill(_broker);
+        _broker = new("broker", Host.Broker);
+        _waiting.Clear();
     }
 
     /// <summary>Gives a message to the broker.</summary>

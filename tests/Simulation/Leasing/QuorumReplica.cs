@@ -70,7 +70,7 @@ internal sealed class QuorumReplica : IBusSender
             _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
         _responder = new FailsafeResponder(intake, keeper, view, options, time, Log<FailsafeResponder>());
         OrderKeeper orders = new(time);
-        (FencingWorker fencing, FenceNodeConsumer fenceOrders) = NewFencing(options, configuration, view, orders, time);
+        (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts) = NewFencing(options, configuration, view, orders, time);
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
@@ -79,6 +79,7 @@ internal sealed class QuorumReplica : IBusSender
         _loops =
         [
             intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
+            _cluster.Site is null ? null : debts.RunAsync,
             new MembershipRepublisher(timing, view, this, time).RunAsync,
             new PositionKeeper(disk, view, timing, time, Log<PositionKeeper>()).RunAsync,
             new PeerPoller(peers, _witness, new LeaderReleaser(null, timing, Log<LeaderReleaser>()), timing, time).RunAsync,
@@ -152,7 +153,7 @@ internal sealed class QuorumReplica : IBusSender
     Task<SendOutcome> IBusSender.AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    private (FencingWorker, FenceNodeConsumer) NewFencing(
+    private (FencingWorker, FenceNodeConsumer, PowerDebts) NewFencing(
         QuorateOptions options, ActiveConfiguration configuration, ReplicaView view, OrderKeeper orders, TimeProvider time)
     {
         SiteMachine? machine = _cluster.Site?.MachineOf(Life.Host);
@@ -165,8 +166,10 @@ internal sealed class QuorumReplica : IBusSender
         FenceWaits waits = new(options, time, Log<FenceWaits>());
         IFenceAgents agents = machine?.AgentsOf(Life) ?? new PowerSwitches(_cluster, Life);
         FenceAgentSettings settings = machine is null ? PowerSwitches.Settings : DeviceAgents.Settings;
-        return (new(_store, configuration, agents, settings, options, view, permit, waits, time, Log<FencingWorker>()),
-            new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()));
+        PowerDebtDisk disk = machine is null || _world.Breaks(Mutation.FenceOrderForgotten) ? new() : machine.PowerDebts;
+        PowerDebts debts = new(disk, agents, view, time, Log<PowerDebts>());
+        return (new(_store, configuration, agents, settings, options, view, permit, waits, debts, time, Log<FencingWorker>()),
+            new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()), debts);
     }
 
     // The release before failsafe does not know these two fields.

@@ -68,11 +68,22 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool WasArmed { get; set; }
 
-    public bool IsUnsure { get; set; }
+    public bool IsUnsure
+    {
+        get;
+        set
+        {
+            // A server that was alone and finds its peer off cannot know that an operator had started that peer in between.
+            if (field && !value && Loop is { Current.IsPeerOff: true } && PairTerm.EraOf(Peer.Term) > PairTerm.EraOf(Term))
+            {
+                _cluster.Judge.AcceptLoss(Database);
+            }
+
+            field = value;
+        }
+    }
 
     public bool IsMaintenance => Whole is { Facts.IsMaintenance: true } && !_world.Breaks(Mutation.PairIgnoresMaintenance);
-
-    public bool HasFenceOrder => Whole is { Facts.HasFenceOrder: true } && !_world.Breaks(Mutation.FenceOrderForgotten);
 
     public bool HasSpace => true;
 
@@ -177,7 +188,12 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
     {
         _world.Kill(Patroni!.Life); // Each boot starts it.
         Database.Discard();
-        Whole?.Discard();
+        if (_cluster.Judge.IsLossAccepted)
+        {
+            _cluster.Judge.AcceptLoss(Peer.Database);
+        }
+
+        await (Whole?.DiscardAsync(mayHaveContinued: !IsUnsure) ?? Task.CompletedTask);
         await _world.Delay(_world.Chance.Between(200, 2_000), Process);
         StartPatroni();
         Whole?.StartReplicas();
@@ -215,6 +231,8 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         Patroni = new(_cluster, Database);
         Patroni.Start();
     }
+
+    private long Term => _state?.Term ?? 0;
 
     private EtcdRoute Routed => Process is { IsDead: false, IsPaused: false } ? _route : EtcdRoute.Closed;
 }

@@ -59,7 +59,8 @@ internal sealed class AvailabilityJudge(Site site)
     public void CheckStop(SiteMachine machine, ServiceName service)
     {
         Observe();
-        bool keeps = site.Pair is not null || InMaintenance.Contains(machine.Postgres.Machine);
+        bool keeps = (site.Pair is not null && machine.Lease is not { State: LeaseState.Lost })
+            || InMaintenance.Contains(machine.Postgres.Machine);
         bool mayLoseLease = IsRecent(_of[machine].AbsentAt) || IsRecent(_withoutMajorityAt);
         Require(
             _restarted.Remove(service) || IsRecent(_of[machine].EvacuatedAt) || IsRecent(_distrustedAt) || (mayLoseLease && !keeps),

@@ -29,7 +29,7 @@ internal sealed class DeviceAgents(Site site, SiteMachine own, Life process) : I
         cancellation.ThrowIfCancellationRequested();
         (SiteMachine target, SitePlan plan, Chance chance) = (site.MachineOf(node), site.Plan, _world.Chance);
         bool isReached = !target.Has(Disturbance.DeviceOutage) && (plan.HasDeviceNetwork || own.HasLink);
-        bool fails = !isReached || chance.PerThousand(plan.DeviceFailuresPerThousand);
+        bool fails = !isReached || (chance.PerThousand(plan.DeviceFailuresPerThousand) && _world.Now < site.DevicesHealAt);
         bool acts = !fails || (isReached && chance.PerThousand(LostResponses));
         int duration = chance.Between(acts && action != FenceAction.Status ? plan.DeviceMilliseconds / 2 : 20, plan.DeviceMilliseconds);
         int effectAt = chance.Between(duration / 2, duration);

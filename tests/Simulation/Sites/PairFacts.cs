@@ -1,6 +1,5 @@
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
-using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service;
 using Quorate.Quorum.Service.Pair;
@@ -18,8 +17,6 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
     private long? _grantBeforeEra;
 
     public PeerFencing Fencing => site.World.Breaks(Mutation.FencesOutOfTurn) ? Configured with { RivalDelay = null } : Configured;
-
-    public bool HasFenceOrder { get; private set; }
 
     public bool IsMaintenance { get; private set; }
 
@@ -41,9 +38,6 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
         {
             NodeLeases? leases = site.Database.Read<NodeLeases>(machine.Postgres, NodeLeases.KeyOf(Peer.Name));
             PeerIncarnation = leases?.Current is { HasEnded: false } lease ? lease.Incarnation : null;
-            HasFenceOrder = (leases?.Rows ?? []).Any(row =>
-                site.Database.Read<FenceRow>(machine.Postgres, FenceTable.KeyOf(row.Node, row.Incarnation))
-                    is { State: FenceState.Running, SwitchedOff.IsEmpty: false });
             IsMaintenance = site.Database.Read<StateRow>(machine.Postgres, LeaseTable.StateKey) is { State.IsMaintenance: true };
             site.World.Begin(machine.Postgres.Machine, BeginEraAsync);
             site.World.After(ReadInterval, machine.Postgres.Machine, Watch);

@@ -41,9 +41,10 @@ internal sealed class ReplicatedStore
                 break;
             case [var primary]:
                 Follow(primary);
-                _servers.Where(server => server.StreamsFrom(primary)).ToList().ForEach(server => _stale.Remove(server));
                 break;
         }
+
+        _servers.Where(server => _primary is not null && server.StreamsFrom(_primary)).ToList().ForEach(server => _stale.Remove(server));
     }
 
     private void Follow(PostgresServer primary)
@@ -60,6 +61,7 @@ internal sealed class ReplicatedStore
             _cluster.World.Tell($"the database goes back to the copy of {primary.Name}");
             Replicate();
             _cluster.Store.Restore(copy);
+            _cluster.Bus.Replace();
             if (!_isLossAccepted())
             {
                 _cluster.World.Violate($"{primary.Name} continues without rows that were committed");

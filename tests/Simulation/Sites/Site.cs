@@ -58,6 +58,9 @@ internal sealed class Site
 
     public Operator Commands { get; }
 
+    /// <summary>From this instant, the devices no longer fail at random.</summary>
+    public long DevicesHealAt { get; set; } = long.MaxValue;
+
     public bool IsRedundant =>
         Database.Primary is not null && (Pair?.IsRedundant ?? Trio?.Etcd.Keys.Synchronous.Length == Servers.Length - 1);
 

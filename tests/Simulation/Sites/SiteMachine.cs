@@ -57,6 +57,8 @@ internal sealed class SiteMachine
 
     public PostgresServer Postgres { get; }
 
+    public PowerDebtDisk PowerDebts { get; } = new();
+
     public PairFacts Facts { get; private set; }
 
     /// <summary>The quorum replica and the scheduler end with it.</summary>
@@ -168,12 +170,17 @@ internal sealed class SiteMachine
         }
     }
 
-    /// <summary>Ends the replicas and restarts the node, because the database that they used is given up.</summary>
-    public void Discard()
+    /// <summary>Ends the replicas, and the services that a database which is given up may have started.</summary>
+    public async Task DiscardAsync(bool mayHaveContinued)
     {
         _world.Kill(Daemons);
         _site.Cluster.SavedPositions.Remove(_site.Cluster.QuorumHosts[_index]);
-        Node?.Guard?.Terminate();
+        if (mayHaveContinued && Node is { Guard: { } guard })
+        {
+            Node.Running.Keys.ToList().ForEach(_site.Judge.AllowStop);
+            guard.Terminate();
+            await WaitAsync(() => guard.Life.IsDead, HandOverMax);
+        }
     }
 
     /// <summary>Restarts a guard that has exited, and gives the executor the result of its heuristics.</summary>

@@ -36,6 +36,7 @@ internal sealed class SiteSchedule
             }
         }
 
+        _site.DevicesHealAt = _world.Now + (SettledWithin / 3);
         Settle(SettledWithin, "long after everything healed");
     }
 

@@ -25,6 +25,10 @@ public sealed class When_a_fence_could_do_harm
         Assert.Null(FencePolicy.FindObstacle(Harmless with { IsMaintenance = true, IsOrdered = true }));
     }
 
+    [Fact]
+    public void A_server_that_is_being_fenced_sends_no_command_even_if_forced() =>
+        Assert.NotNull(FencePolicy.FindObstacle(Harmless with { IsForced = true, FencedSender = new("a") }));
+
     [Theory]
     [InlineData("a b c", "", "a", "b,c", null)]
     [InlineData("a b c", "", "b", "a,c", null)]

@@ -70,6 +70,21 @@ public sealed class When_a_pair_loses_contact
         Assert.Equal(PairAction.Found, ActionOf(BootedAlone with { Confirmation = PeerConfirmation.StartAlone }));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_outdated_peer_is_evidence_and_gives_up_its_broker_only_once_it_has_resigned(bool hasResigned)
+    {
+        PairReport outdated = new(hasResigned ? PairPhase.Resigned : PairPhase.Member, BootedAlone.State.Term - 1)
+        {
+            BrokerWorks = true, IsBrokerActive = true,
+        };
+        PairReport newer = BootedAlone.Report with { BrokerWorks = true, IsBrokerActive = true };
+
+        Assert.Equal(hasResigned, PairRules.HasEvidence(BootedAlone with { Peer = outdated, PeerAge = TimeSpan.Zero }));
+        Assert.Equal(!hasResigned, PairRules.IsBrokerActive(outdated, newer, isFirst: false));
+    }
+
     [Fact]
     public void A_server_that_was_alone_discards_its_data_if_the_peer_was_started_without_it()
     {

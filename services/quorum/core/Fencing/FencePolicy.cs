@@ -13,6 +13,9 @@ internal sealed record FenceCase(NodeName Target)
     /// <summary>An operator accepts the consequences.</summary>
     public bool IsForced { get; init; }
 
+    /// <summary>The machine that would run the agent, if it is being fenced itself. Both could end up off.</summary>
+    public NodeName? FencedSender { get; init; }
+
     public bool IsMaintenance { get; init; }
 
     /// <summary>If the target is a server, another server that is being fenced.</summary>
@@ -33,6 +36,7 @@ internal static class FencePolicy
     /// <summary>Why the fence has to wait, as a clause that follows "because"; null if it may begin.</summary>
     public static string? FindObstacle(FenceCase fence) => fence switch
     {
+        { FencedSender: { } sender } => $"{sender}, which would run the agent, is being fenced itself",
         { IsForced: true } => null,
         { IsMaintenance: true, IsOrdered: false } => "the cluster is in maintenance mode",
         { OtherServer: { } other } => $"{other} is being fenced, and servers are fenced one at a time",

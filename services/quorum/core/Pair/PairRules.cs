@@ -76,8 +76,8 @@ internal static class PairRules
     };
 
     /// <summary>True if a server that has booted now knows that its peer does not run the cluster without it.</summary>
-    public static bool HasEvidence(PairSituation now) =>
-        now.HasWitness || (now.RecentPeer is not null && !IsOutdated(now)) || now.Etcd is { Voters.Length: > 1 } || now.IsPeerOff;
+    public static bool HasEvidence(PairSituation now) => now.HasWitness || now.Etcd is { Voters.Length: > 1 } || now.IsPeerOff
+        || (now.RecentPeer is { } peer && !IsOutdated(now) && (peer.Term == now.State.Term || peer.Phase == PairPhase.Resigned));
 
     /// <summary>Patroni must see neither an outdated cluster, nor a new one before it has its keys.</summary>
     public static EtcdRoute RouteOf(PairSituation now) => now.State.Phase switch
@@ -96,7 +96,10 @@ internal static class PairRules
     public static bool IsBrokerActive(PairReport own, PairReport? peer, bool isFirst) =>
         peer is not { BrokerWorks: true } ? own.BrokerWorks || (own.IsBrokerActive && peer is not { IsBrokerActive: true })
         : own.BrokerWorks && (own.IsBrokerActive != peer.IsBrokerActive ? own.IsBrokerActive
-            : own.Term != peer.Term ? own.Term > peer.Term : own.IsPreferredTo(peer, isFirst));
+            : own.Term == peer.Term ? own.IsPreferredTo(peer, isFirst)
+
+            // Until it has resigned, an outdated server can send messages from a history that is about to be discarded.
+            : own.Term > peer.Term || own is { IsBrokerActive: true, Phase: PairPhase.Member });
 
     private static bool IsOutdated(PairSituation now) => now.Peer?.Term > now.State.Term;
 

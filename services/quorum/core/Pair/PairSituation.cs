@@ -118,6 +118,6 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PairReport Report => new(State.Phase, State.Term)
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
-        HadContinued = HadContinued, MissesPeer = IsArmed && RecentPeer is null,
+        HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower),
     };
 }

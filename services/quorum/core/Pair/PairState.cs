@@ -33,9 +33,6 @@ internal sealed record PairState(PairPhase Phase, long Term)
     /// <summary>This server may have switched its peer off, and has not yet switched it on.</summary>
     public bool OwesPower { get; init; }
 
-    /// <summary>As of the last read of the database, this server's quorum replica was switching the peer off.</summary>
-    public bool HasFenceOrder { get; init; }
-
     /// <summary>It continued on an operator's word, and its database has not yet begun the era of that term.</summary>
     public bool OwesEra { get; init; }
 
@@ -61,7 +58,7 @@ internal sealed record PairReport(PairPhase Phase, long Term)
     /// <summary>Its etcd cluster lists the peer as a learner.</summary>
     public bool HasLearner { get; init; }
 
-    /// <summary>It has no recent report from its peer, and may be about to fence it.</summary>
+    /// <summary>It may be about to fence its peer, or has sent a command that may still take effect.</summary>
     public bool MissesPeer { get; init; }
 
     /// <summary>It ran the cluster beside its peer, has discarded that database, and has not yet rejoined.</summary>

@@ -28,13 +28,6 @@ internal static class PeerPowerRules
     /// <summary>The quorum replica takes no turns, so it must not fence a peer that may be about to fence this server.</summary>
     public static bool MayReplicaFence(PairSituation now) => now.OutlivesPeer && (!now.IsArmed || now.RecentPeer is { MissesPeer: false });
 
-    /// <summary>After a boot, the replica cannot finish its fence, because the database waits for the peer that it switched off.</summary>
-    public static PairState WithFenceOrder(PairSituation now, bool hasOrder) => now.HasWitness ? now.State : now.State with
-    {
-        HasFenceOrder = hasOrder && !now.IsUnsure,
-        OwesPower = now.State.OwesPower || (now.IsUnsure && now.State.HasFenceOrder),
-    };
-
     /// <summary>Also after a failed or cancelled attempt, because the device may have carried it out.</summary>
     public static bool ShouldSwitchOn(PairSituation now) => now is { State.OwesPower: true, IsFencing: false, FenceDelay: not null }
         && (now.IsLeaving || (now.IsUnsure ? now.AwaitsPeer : !(now.IsArmed && now.RecentPeer is null)));

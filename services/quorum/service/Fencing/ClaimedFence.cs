@@ -27,6 +27,8 @@ internal sealed class ClaimedFence(
     /// <summary>Asks the <see cref="FencePolicy"/> again.</summary>
     public required Func<Task<bool>> IsPermittedAsync { get; init; }
 
+    public required PowerDebts Debts { get; init; }
+
     /// <summary>How long a node that may be off waits for the database, which may need that node.</summary>
     public required TimeSpan DatabaseWait { get; init; }
 
@@ -110,6 +112,7 @@ internal sealed class ClaimedFence(
         }
 
         _row = next;
+        await (run.Action == FenceAction.Off && !device.StaysOff ? Debts.AddAsync(_row.Node, device) : Task.CompletedTask);
         transactions.Deadline = next.SwitchedOff.IsEmpty ? null : DatabaseWait;
         using Activity? span = Traces.Within($"fence agent {FenceProcedure.Text(run.Action)} {device.Name}");
         FenceAttempted attempt = await round.RunAsync(run, cancellation);

@@ -45,6 +45,8 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
         ];
         return FencePolicy.FindObstacle(fence with
         {
+            FencedSender = !isNew && rows.FirstOrDefault(row => row.Node.Value == options.Node) is { HasEnded: false } own
+                && others.Contains(own.Node) && IsServer(own.Node) ? own.Node : null,
             IsMaintenance = state.IsMaintenance,
             OtherServer = IsServer(fence.Target) && others.Where(IsServer).ToArray() is [var other, ..] ? other : null,
             CostsQuorum = FencePolicy.CostsQuorum(fence.Target, others, rows, configuration.Current, state),

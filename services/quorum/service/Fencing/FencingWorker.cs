@@ -15,7 +15,8 @@ namespace Quorate.Quorum.Service.Fencing;
 /// <summary>Claims the fences that are due and that the policy permits, and runs one task for each node.</summary>
 internal sealed class FencingWorker(
     IQuorumStore store, ActiveConfiguration configuration, IFenceAgents agents, FenceAgentSettings settings, QuorateOptions options,
-    ReplicaView view, FencePermit permit, FenceWaits waits, TimeProvider time, ILogger<FencingWorker> logger) : BackgroundService
+    ReplicaView view, FencePermit permit, FenceWaits waits, PowerDebts debts, TimeProvider time, ILogger<FencingWorker> logger)
+    : BackgroundService
 {
     /// <summary>Claims that may wait; what is dropped is found due again at the next tick.</summary>
     private const int ClaimsMax = 256;
@@ -79,6 +80,7 @@ internal sealed class FencingWorker(
                 using Activity? span = Traces.Begin($"fence {row.Node}", await TraceAsync(row, cancellationToken));
                 span?.SetTag("quorate.node", row.Node.Value).SetTag("quorate.incarnation", row.Incarnation.Value).SetTag("quorate.reason", row.Reason);
                 await FenceAsync(claim, row, methods, cancellationToken);
+                await debts.ForgetAsync(row.Node);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -120,6 +122,7 @@ internal sealed class FencingWorker(
         {
             IsPermittedAsync = async () =>
                 await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,
+            Debts = debts,
             DatabaseWait = options.PairFenceFile.Length > 0 ? PairTakeoverWait : ClaimedFence.StepMargin,
         };
         return fence.RunAsync(methods, cancellation);

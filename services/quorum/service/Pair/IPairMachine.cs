@@ -16,9 +16,6 @@ internal interface IPairMachine
     /// <summary>As of the last read of this server's database.</summary>
     bool IsMaintenance { get; }
 
-    /// <inheritdoc cref="PairState.HasFenceOrder"/>
-    bool HasFenceOrder { get; }
-
     /// <inheritdoc cref="PairReport.HasSpace"/>
     bool HasSpace { get; }
 
@@ -51,7 +48,7 @@ internal interface IPairMachine
     /// <summary>Checks the machine for a <see cref="PairSituation.Handicap"/>. Null if it has none.</summary>
     Task<string?> FindHandicapAsync(CancellationToken cancellation);
 
-    /// <summary>Restarts the node and the control plane without this server's database, which is then copied from the peer.</summary>
+    /// <summary>Restarts the control plane without this server's database. Unless it is unsure, it stops its services first.</summary>
     Task DiscardAsync(CancellationToken cancellation);
 
     void Log(string text);

@@ -116,7 +116,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task ReviewDeviceAsync(CancellationToken cancellation)
     {
         PairState before = _now.State;
-        _now = await _device.ReviewAsync(_now with { State = PeerPowerRules.WithFenceOrder(_now, machine.HasFenceOrder) }, cancellation);
+        _now = await _device.ReviewAsync(_now, cancellation);
         if (_now.State != before)
         {
             TrySave(_now.State);
@@ -302,7 +302,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         PairAction.Fence => $"fencing {_now.Names.Peer}",
         PairAction.Found => "continuing alone",
         PairAction.Resign => "resigning from etcd",
-        PairAction.Discard => "stopping all services and setting the database aside",
+        PairAction.Discard => $"{(_now.IsUnsure ? "" : "stopping all services and ")}setting the database aside",
         PairAction.Join => "joining etcd",
         PairAction.Restart => "restarting etcd",
         PairAction.SetStrict => "requiring the standby for each commit",

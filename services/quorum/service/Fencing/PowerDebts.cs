@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Fencing;
+
+namespace Quorate.Quorum.Service.Fencing;
+
+/// <summary>Switches on what this replica had switched off before it restarted, because the database may wait for that machine.</summary>
+internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, ReplicaView view, TimeProvider time, ILogger<PowerDebts> logger)
+    : BackgroundService
+{
+    /// <summary>If the cluster works by then, the fence resumes from its row in the database.</summary>
+    private static readonly TimeSpan ClusterWait = TimeSpan.FromSeconds(30);
+
+    private ImmutableList<PowerDebt> _debts = file.Read();
+
+    /// <summary>Call before a device is switched off.</summary>
+    public Task AddAsync(NodeName node, FenceDevice device) => ChangeAsync(debts =>
+    {
+        PowerDebt added = new(node.Value, device.Name, device.Agent, device.Options);
+        return debts.RemoveAll(added.IsSameOutlet).Add(added);
+    });
+
+    /// <summary>Call when the database has stored the end of this replica's work on the node.</summary>
+    public Task ForgetAsync(NodeName node) => ChangeAsync(debts => debts.RemoveAll(debt => debt.Node == node.Value));
+
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        ImmutableList<PowerDebt> inherited = _debts;
+        if (inherited.IsEmpty)
+        {
+            return;
+        }
+
+        await Task.Delay(ClusterWait, time, cancellation);
+        if (view.Membership is not { IsQuorate: true })
+        {
+            foreach (PowerDebt debt in inherited.Intersect(_debts))
+            {
+                await SwitchOnAsync(debt, cancellation);
+            }
+        }
+
+        await ChangeAsync(debts => debts.RemoveRange(inherited));
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+
+    private async Task SwitchOnAsync(PowerDebt debt, CancellationToken cancellation)
+    {
+        logger.SwitchingOnAfterRestart(debt.Node);
+        FenceRound round = new(agents, new(debt.Node), [new("-", [new(debt.Device, debt.Agent, StaysOff: false, debt.Options)])], time)
+        {
+            Replica = "", Incarnation = default, Log = text => logger.FenceAgentEnded(debt.Node, text),
+        };
+        if (await round.SwitchOnAsync([new(0, 0, debt.Device)], cancellation) is { } failure)
+        {
+            logger.NodeStaysOff(debt.Node, failure);
+        }
+    }
+
+    private Task ChangeAsync(Func<ImmutableList<PowerDebt>, ImmutableList<PowerDebt>> change) =>
+        ImmutableInterlocked.Update(ref _debts, change) ? file.WriteAsync(() => _debts) : Task.CompletedTask;
+}

@@ -9,6 +9,7 @@ namespace Quorate.Cli.Pair;
 internal sealed class EraWatch(PairLoop loop, CancellationToken cancellation)
 {
     private bool _peerHadContinued;
+    private bool _hasFencedPeer;
 
     public async Task ReviewAsync()
     {
@@ -23,7 +24,16 @@ internal sealed class EraWatch(PairLoop loop, CancellationToken cancellation)
         _peerHadContinued = peerHadContinued;
         if (now is { State: { OwesEra: true, Phase: PairPhase.Member }, IsUnsure: false })
         {
-            await new QuorumRecords(MachineStore.Cluster(), cancellation).BeginEraAsync(now.Names.Self, PairTerm.EraOf(now.State.Term));
+            QuorumRecords records = new(MachineStore.Cluster(), cancellation);
+            if (now.Peer is null && !_hasFencedPeer)
+            {
+                // After a boot the loop knows no incarnation to record. The replica would fence the peer, and so switch it on.
+                await QuorumRecords.ForgetPowerDebtsAsync(cancellation);
+                await records.FenceAsync([now.Names.Peer]);
+                _hasFencedPeer = true;
+            }
+
+            await records.BeginEraAsync(now.Names.Self, PairTerm.EraOf(now.State.Term));
             loop.NoteEra(now.State.Term);
         }
     }

@@ -103,8 +103,8 @@ internal sealed class PairMachine(PairNames names, PeerFacts facts, PeerChannel 
 
     public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
 
-    public Task<string?> FindHandicapAsync(CancellationToken cancellation) =>
-        RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, cancellation);
+    public async Task<string?> FindHandicapAsync(CancellationToken cancellation) =>
+        facts.IsDrained ? "is drained" : await RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, cancellation);
 
     public Task DiscardAsync(CancellationToken cancellation) => DivergedCopy.DiscardAsync(mayHaveContinued: !IsUnsure, cancellation);
 

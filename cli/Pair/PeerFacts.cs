@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using System.Text.Json;
 using Npgsql;
 using Quorate.Cli.Fence;
 using Quorate.Cli.Setup;
@@ -24,7 +25,8 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
 
     private const string Query = """
         SELECT (SELECT incarnation FROM quorum_lease WHERE node = $1 AND state IN ('live', 'lost')),
-            digest, CASE WHEN digest <> $2 THEN text END, (SELECT is_maintenance <> 0 FROM quorum_state)
+            digest, CASE WHEN digest <> $2 THEN text END, (SELECT is_maintenance <> 0 FROM quorum_state),
+            (SELECT drained FROM quorum_state)
         FROM quorum_configuration ORDER BY version DESC LIMIT 1
         """;
 
@@ -47,6 +49,8 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
     public PeerFencing Fencing => _fencing;
 
     public bool IsMaintenance => _maintenance.IsSet;
+
+    public bool IsDrained { get; private set; }
 
     public TieBreaker? Quorumd { get; private set; }
 
@@ -71,6 +75,7 @@ internal sealed class PeerFacts(ClusterRecord cluster, PairNames names, IFenceAg
 
             _incarnation = row.IsDBNull(0) ? null : row.GetString(0);
             _maintenance.IsSet = row.GetBoolean(3);
+            IsDrained = (JsonSerializer.Deserialize<string[]>(row.GetString(4)) ?? []).Contains(names.Self);
             if (!row.IsDBNull(2))
             {
                 await ClassifyAsync(row.GetString(2), cancellation);

@@ -213,7 +213,13 @@ internal sealed class BrokerRepair(string node, CancellationToken cancellation) 
     /// <param name="wasMember">The cluster may still list this broker, and forgets it only while it is stopped.</param>
     private async Task JoinAsync(bool wasMember)
     {
-        await (wasMember ? Task.CompletedTask : Unit.StartAsync(cancellation));
+        if (!wasMember)
+        {
+            // Awaited: RabbitMQ 3.10 has failed to boot with no_epmd_port while rabbitmqctl, which also starts epmd, ran beside it.
+            await Unit.StartAsync(cancellation);
+            await SystemProgram.RunAsync(["systemctl", "start", Unit.Name], cancellation, StartTimeMax);
+        }
+
         string sponsor = "";
         await Retry.UntilAsync("a working broker", async () =>
         {

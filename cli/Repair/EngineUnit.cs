@@ -71,7 +71,12 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
     public async Task StartAsync(CancellationToken cancellation)
     {
         await SystemProgram.RunAsync(["systemctl", "start", "--no-block", Name], cancellation);
-        File.Delete(SuspendedFile);
+
+        // Its directory does not exist until quorate-repair has started.
+        if (IsSuspended)
+        {
+            File.Delete(SuspendedFile);
+        }
     }
 
     public void MarkWorking() => Array.ForEach([SuspendedFile, IncompleteFile], File.Delete);

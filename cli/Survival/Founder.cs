@@ -21,6 +21,7 @@ internal sealed class Founder(ClusterRecord cluster, ForcedStart start, Cancella
     {
         await using FileStream held = await MachineStore.LockAsync(EngineUnit.Lock, cancellation);
         RepairLog.Write(RepairLog.Warning, $"continuing without {string.Join(" and ", start.Absent)} at an operator's request");
+        await QuorumRecords.ForgetPowerDebtsAsync(cancellation);
         await Task.WhenAll(PromoteAsync(), cluster.HasBrokerCluster ? FoundBrokerAsync() : Task.CompletedTask);
         await _records.FenceAsync(start.Absent);
         await _records.TryExcuseAsync(start.Absent);

@@ -2,18 +2,24 @@ using System.Text.Json;
 using Dapper;
 using Npgsql;
 using Quorate.Cli.Setup;
+using Quorate.Quorum.Service.Fencing;
 
 namespace Quorate.Cli.Survival;
 
 /// <summary>What a <see cref="ForcedStart"/> reads and changes in the tables of the quorum service.</summary>
 internal sealed class QuorumRecords(ClusterRecord cluster, CancellationToken cancellation)
 {
+    /// <summary>Keeps this server's replica from switching on a machine that it was fencing before a reboot.</summary>
+    public static Task ForgetPowerDebtsAsync(CancellationToken cancellation) =>
+        SystemProgram.TryRunAsync(["rm", "-f", $"/var/lib/quorate-quorum/{PowerDebtFile.Name}"], cancellation);
+
     /// <summary>Unlike the API, this does not wait until the nodes are lost, which they never are in maintenance mode.</summary>
     public Task FenceAsync(IEnumerable<string> nodes) => RunAsync<int>(
         """
         UPDATE quorum_lease SET state = 'fenced', failsafe_replicas = '', since = @since,
             reason = 'an operator confirmed that the machine is off'
-        WHERE node = ANY(@nodes) AND state IN ('live', 'lost')
+        WHERE node = ANY(@nodes) AND state IN ('live', 'lost');
+        UPDATE quorum_fence SET state = 'done', step = step + 1 WHERE node = ANY(@nodes) AND state <> 'done'
         """,
         new { nodes = nodes.ToArray(), since = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() });
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Xml.Linq;
 using Quorate.Contracts;
+using Quorate.Model.Fencing;
 
 namespace Quorate.Model.Configuration;
 
@@ -35,6 +36,11 @@ internal static class NodesReader
                 node = fencing.WithUnfencing(element, node);
                 nodes.Add(node with { KeepsOnLeaseLoss = KeepsOnLeaseLoss(element, node, problems) });
             }
+        }
+
+        foreach ((ClusterNode node, string device, string defect) in SharedOutlets.Find(nodes))
+        {
+            problems.Warning(ProblemCode.FencingIncomplete, byName[node.Name.Value], $"node \"{node.Name}\": device \"{device}\": {defect}");
         }
 
         return nodes.ToImmutable();

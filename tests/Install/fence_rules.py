@@ -72,6 +72,36 @@ def lost_carrier(scene: Scene) -> None:
     victim.set_carrier(True)
 
 
+def drained_race(scene: Scene) -> None:
+    """The server that the delay favors is drained, and the cable is cut. No service may stop."""
+    judge, delays, switched_off = scene.judge, fencing.delays(scene.roles["primary"], scene.layout), scene.watch_fence_device()
+    drained = scene.testbed.machines[max(delays, key=delays.__getitem__)]
+    judge.touch(drained.name)
+    scene.expect_switched_off(drained.name)
+    scene.insist(drained, f"quorate drain {drained.name}")
+    judge.hold(2)
+    judge.touch()
+    network.drop_between(*scene.layout.servers)
+    judge.expect_service(scene.await_fencing(switched_off))
+    network.heal()
+    scene.insist(scene.peer(drained), f"quorate undrain {drained.name}")
+
+
+def forced_race(scene: Scene) -> None:
+    """In a cut during maintenance, two operators force a fence at the same time. Exactly one server must survive."""
+    judge, switched_off = scene.judge, scene.watch_fence_device()
+    scene.testbed.fence_device.quality = SLOW
+    scene.allow_one_loser()
+    operate(scene.roles["primary"], "quorate maintenance on")
+    network.drop_between(*scene.layout.servers)
+    judge.hold(NOTICE_SECONDS)
+    scene.testbed.on_each(lambda server: server.attempt(f"quorate fence {scene.peer(server).name} --force"))
+    (loser,) = scene.await_fencing(switched_off)
+    scene.insist(scene.peer(scene.testbed.machines[loser]), "quorate maintenance off")
+    judge.expect_service([loser])
+    network.heal()
+
+
 def fence_needed_server(scene: Scene) -> None:
     """The third server or the witness is away. Fencing a server then needs --force, and must switch it on without the database."""
     judge, absent = scene.judge, scene.victim(scene.layout.roles[-1])

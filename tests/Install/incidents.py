@@ -133,6 +133,9 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "both-forced": split_pair.both_forced,
         "failed-first-attempt": fence_rules.failed_first_attempt,
         "fencer-loses-power": fence_rules.fencer_loses_power,
+        "alone-in-maintenance": split_pair.alone_in_maintenance,
+        "drained-race": fence_rules.drained_race,
+        "forced-race": fence_rules.forced_race,
         "lost-carrier": fence_rules.lost_carrier,
     },
     WITNESS: {

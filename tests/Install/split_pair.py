@@ -64,6 +64,23 @@ def both_forced(scene: Scene) -> None:
     expect_owners(0)
 
 
+def alone_in_maintenance(scene: Scene) -> None:
+    """Both servers lose power in maintenance, and one is started alone. The other counts as fenced, and is not switched on."""
+    judge, survivor = scene.judge, scene.server_victim()
+    absent = scene.peer(survivor)
+    judge.touch(*scene.layout.servers)
+    operate(survivor, "quorate maintenance on")
+    scene.testbed.on_each(Machine.lose_power)
+    survivor.restore_power()
+    start_alone(scene, survivor)
+    scene.insist(survivor, "quorate maintenance off")
+    judge.expect_service([absent.name])
+    judge.hold(5)
+    if absent.is_switched_on:
+        judge.report(f"{absent.name} was switched on, although an operator had confirmed it as off")
+    absent.restore_power()
+
+
 def _start_the_older(scene: Scene) -> tuple[Machine, Machine]:
     """Shuts both servers down, and starts the one that left first. Returns the other one, which is off, and that one."""
     last = scene.server_victim()

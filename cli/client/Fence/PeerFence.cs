@@ -10,7 +10,7 @@ internal static class PeerFence
     /// <summary>Not the confirmation file, in which release 0.3.0 would take any word to mean that the peer is off.</summary>
     public const string RequestFile = $"{PairStatus.Directory}/fence-request";
 
-    private static readonly TimeSpan FenceTimeMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FenceTimeMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     public static async Task<CommandReply> RunAsync(PairStatus status, bool isForced, CancellationToken cancellation)

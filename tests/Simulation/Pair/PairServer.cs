@@ -181,7 +181,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
     }
 
     public Task<string?> FindHandicapAsync(CancellationToken cancellation) => Task.FromResult(
-        Whole is { IsFit: false } && !_world.Breaks(Mutation.HandicapIgnored) ? "has no carrier, or fails its heuristics"
+        Whole is { IsFit: false } && !_world.Breaks(Mutation.HandicapIgnored) ? "has no carrier, fails its heuristics, or is drained"
         : Whole is { IsStopping: true } ? "is shutting down" : null);
 
     public async Task DiscardAsync(CancellationToken cancellation)

@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Service;
 using Quorate.Quorum.Service.Pair;
@@ -17,6 +18,8 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
     private long? _grantBeforeEra;
 
     public PeerFencing Fencing => site.World.Breaks(Mutation.FencesOutOfTurn) ? Configured with { RivalDelay = null } : Configured;
+
+    public bool IsDrained { get; private set; }
 
     public bool IsMaintenance { get; private set; }
 
@@ -38,7 +41,8 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
         {
             NodeLeases? leases = site.Database.Read<NodeLeases>(machine.Postgres, NodeLeases.KeyOf(Peer.Name));
             PeerIncarnation = leases?.Current is { HasEnded: false } lease ? lease.Incarnation : null;
-            IsMaintenance = site.Database.Read<StateRow>(machine.Postgres, LeaseTable.StateKey) is { State.IsMaintenance: true };
+            ArbiterState state = site.Database.Read<StateRow>(machine.Postgres, LeaseTable.StateKey)?.State ?? ArbiterState.New;
+            (IsMaintenance, IsDrained) = (state.IsMaintenance, state.Drained.Contains(machine.Name));
             site.World.Begin(machine.Postgres.Machine, BeginEraAsync);
             site.World.After(ReadInterval, machine.Postgres.Machine, Watch);
         }

@@ -40,13 +40,17 @@ public sealed class When_a_pair_loses_contact
     }
 
     [Fact]
+    public void A_forced_fence_does_not_begin_in_the_turn_of_the_peer() =>
+        Assert.Equal(PairAction.None, ActionOf(Cut with { IsFenceForced = true, Silence = Cut.Silence + TimeSpan.FromSeconds(5) }));
+
+    [Fact]
     public void In_maintenance_only_an_operator_fences()
     {
         PairSituation maintained = Cut with { IsMaintenance = true };
 
         Assert.Equal(PairAction.Fence, ActionOf(Cut));
         Assert.Equal(PairAction.None, ActionOf(maintained));
-        Assert.Equal(PairAction.Fence, ActionOf(maintained with { Confirmation = PeerConfirmation.Fence }));
+        Assert.Equal(PairAction.Fence, ActionOf(maintained with { IsFenceForced = true }));
         Assert.Contains("quorate fence b --force", PairProblem.Of(maintained, null).Single().Remedy, StringComparison.Ordinal);
     }
 

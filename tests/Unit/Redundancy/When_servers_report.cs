@@ -23,6 +23,11 @@ public sealed class When_servers_report
     }
 
     [Fact]
+    public void A_server_whose_node_is_lost_is_up_only_while_it_reports() => Assert.Equal(
+        ["up", "up", "unknown"],
+        ReportHistory.Empty.Play(2, [Of("n1"), Of("n2")], Of("n3")).Servers(["n2", "n3"]).Select(server => server.State));
+
+    [Fact]
     public void A_server_that_never_reported_may_run_an_older_release()
     {
         ProblemView problem = Assert.Single(ReportHistory.Empty.Play(Silent, [Of("n1"), Of("n2")]).All());

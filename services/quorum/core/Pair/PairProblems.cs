@@ -48,7 +48,8 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
                 ($"{peer} does not respond and has no power fence device, so nothing fails over", confirm),
             { AwaitsPeer: true, IsFencing: false } when PeerPowerRules.FindObstacle(now) is { } obstacle => (
                 $"{peer} does not respond, and its fencing waits, because {obstacle}",
-                $"Restore the connection. To fence it now, run on {self}: {FencePolicy.Override(new(peer))}. {confirm}"),
+                $"Restore the connection. To fence it now, run on {self}: {FencePolicy.Override(new(peer))}. {confirm}"
+                + (now.IsMaintenance ? ". Its services then start only after: quorate maintenance off" : "")),
             { AwaitsPeer: true } when fenceFailure is not null =>
                 ($"{peer} does not respond and cannot be fenced, so nothing fails over: {fenceFailure}", confirm),
             { AwaitsPeer: true } => ($"{peer} does not respond, and is being fenced", "Wait for the takeover"),

@@ -130,8 +130,9 @@ internal static class PairRules
             { AwaitsPeer: false } => null,
             { Confirmation: PeerConfirmation.StartAlone } or { Confirmation: PeerConfirmation.PoweredOff, IsArmed: true } =>
                 (PairAction.Found, $"an operator confirmed that {peer} is off"),
-            _ when PeerPowerRules.ShouldFence(now) =>
-                (PairAction.Fence, $"{peer} has been silent for {now.Silence.TotalMilliseconds:0} ms"),
+            _ when PeerPowerRules.ShouldFence(now) => (
+                PairAction.Fence,
+                now.IsFenceForced ? "an operator forced it" : $"{peer} has been silent for {now.Silence.TotalMilliseconds:0} ms"),
             _ => null,
         };
     }

@@ -77,6 +77,9 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <inheritdoc cref="PeerFencing.RivalDelay"/>
     public TimeSpan? RivalDelay { get; init; }
 
+    /// <summary>An operator has forced one attempt during this silence. It still waits for its turn.</summary>
+    public bool IsFenceForced { get; init; }
+
     public bool IsFencing { get; init; }
 
     /// <summary>The time since fencing failed; null if it has not during this silence.</summary>

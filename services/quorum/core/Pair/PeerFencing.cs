@@ -29,6 +29,7 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
     public static PeerFencing Of(
         ImmutableArray<FenceMethod> ofPeer, ImmutableArray<FenceMethod> own, bool isPeerFirst, TimeSpan postFailDelay)
     {
+        (ofPeer, own) = (WithoutOutletsOf(own, ofPeer), WithoutOutletsOf(ofPeer, own));
         if (ofPeer.Where(CutsPower).ToArray() is not [var first, .. var rest])
         {
             return None;
@@ -42,6 +43,11 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
             RivalDelay = postFailDelay + rival + (isTie && !isPeerFirst ? DelayDefault : TimeSpan.Zero),
         };
     }
+
+    /// <summary>With an outlet that both servers name, the sender could switch itself off.</summary>
+    private static ImmutableArray<FenceMethod> WithoutOutletsOf(ImmutableArray<FenceMethod> sender, ImmutableArray<FenceMethod> methods) =>
+        methods.RemoveAll(method => sender.SelectMany(each => each.Devices)
+            .Any(outlet => method.Devices.Any(device => SharedOutlets.AreSame(device, outlet))));
 
     private static bool CutsPower(FenceMethod method) =>
         method.Devices.Where(device => device.Proof != FenceProof.None).ToArray() is [_, ..] devices

@@ -8,6 +8,7 @@ internal static class PeerPowerRules
     /// <summary>Why a silent peer is not fenced for now; null if nothing but the turns stands in the way.</summary>
     public static string? FindObstacle(PairSituation now) => FencePolicy.FindObstacle(new(new(now.Names.Peer))
     {
+        IsForced = now.IsFenceForced,
         IsMaintenance = now.IsMaintenance,
 
         // The handicap has a bound: on a direct cable, a dead peer takes the carrier with it.
@@ -19,7 +20,7 @@ internal static class PeerPowerRules
         && (now.IsPeerOff ? now.Overdue >= turns.Own : turns.IsOpenAt(now.Overdue) && FindObstacle(now) is null);
 
     public static bool ShouldFence(PairSituation now) => now is { AwaitsPeer: true, IsArmed: true, IsFencing: false, Turns: { } turns }
-        && (now.Confirmation == PeerConfirmation.Fence || (MayCut(now) && !(now.SinceFenceFailure < turns.RetryPause)));
+        && MayCut(now) && !(now.SinceFenceFailure < turns.RetryPause);
 
     /// <summary>True if this server may not fence, but could continue if the device reported the peer as off.</summary>
     public static bool ShouldLook(PairSituation now) => now is { AwaitsPeer: true, IsFencing: false, FenceDelay: not null }

@@ -150,6 +150,10 @@ internal sealed class ClaimedFence(
         {
             logger.NodeStaysOff(_row.Node.Value, failure);
         }
+        else
+        {
+            await Debts.ForgetAsync(_row.Node);
+        }
 
         await ledger.RecordAsync(round, cancellation);
         bool isDone = proof is not null && await ledger.ConcludeAsync(_row, proof, cancellation) && failure is null;

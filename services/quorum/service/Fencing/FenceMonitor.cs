@@ -113,6 +113,12 @@ internal sealed class FenceMonitor(
         Finding finding = new(null, null);
         foreach ((NodeName node, FenceDevice configured, FenceDevice device) in ports)
         {
+            if (SharedOutlets.Find(configuration.Current.Nodes).FirstOrDefault(use => use.Node.Name == node && use.Device == device.Name)
+                is { Defect: { } shared })
+            {
+                return new Finding(false, shared);
+            }
+
             foreach (FenceAction action in FenceCheck.ActionsOf(device))
             {
                 (FenceOutcome outcome, string detail) = await agents.RunAsync(node, device, action, cancellation);

@@ -41,6 +41,7 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
         NodeName[] others =
         [
             .. (await work.Fences.ReadOpenAsync()).Where(row => view.Fencing.IsUnderWay(row) || (isNew && row.State == FenceState.Wanted))
+                .Where(row => rows.Any(current => (current.Node, current.Incarnation) == (row.Node, row.Incarnation)))
                 .Select(row => row.Node).Where(node => node != fence.Target),
         ];
         return FencePolicy.FindObstacle(fence with

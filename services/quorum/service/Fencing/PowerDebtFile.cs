@@ -23,12 +23,14 @@ internal interface IPowerDebtFile
 
 internal sealed class PowerDebtFile(QuorateOptions options, ILogger<PowerDebtFile> logger) : IPowerDebtFile
 {
+    public const string Name = "switched-off.json";
+
     private static readonly TimeSpan WriteTimeMax = TimeSpan.FromMilliseconds(500);
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
 
     private readonly Lock _writing = new();
-    private readonly string? _path = options.StateDirectory.Length > 0 ? Path.Join(options.StateDirectory, "switched-off.json") : null;
+    private readonly string? _path = options.StateDirectory.Length > 0 ? Path.Join(options.StateDirectory, Name) : null;
 
     public ImmutableList<PowerDebt> Read()
     {

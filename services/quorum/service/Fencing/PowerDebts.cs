@@ -20,7 +20,7 @@ internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, Repli
         return debts.RemoveAll(added.IsSameOutlet).Add(added);
     });
 
-    /// <summary>Call when the database has stored the end of this replica's work on the node.</summary>
+    /// <summary>Call when the node is on again, or the database has stored the end of this replica's work on it.</summary>
     public Task ForgetAsync(NodeName node) => ChangeAsync(debts => debts.RemoveAll(debt => debt.Node == node.Value));
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -34,7 +34,8 @@ internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, Repli
         await Task.Delay(ClusterWait, time, cancellation);
         if (view.Membership is not { IsQuorate: true })
         {
-            foreach (PowerDebt debt in inherited.Intersect(_debts))
+            // A forced start deletes the file, because the operator wants those machines to stay off.
+            foreach (PowerDebt debt in inherited.Intersect(_debts).Where(debt => file.Read().Exists(debt.IsSameOutlet)))
             {
                 await SwitchOnAsync(debt, cancellation);
             }

@@ -85,6 +85,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             Confirmation = machine.TakeConfirmation(),
             IsLeaving = _isLeaving,
         };
+        _now = _now with { IsFenceForced = _now.AwaitsPeer && (_now.IsFenceForced || _now.Confirmation == PeerConfirmation.Fence) };
         await ReviewDeviceAsync(cancellation);
         Observe();
         _now = machine.HasDatabase ? _now : _now with { State = _now.State with { HasAllCommits = false } };
@@ -198,9 +199,8 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task BeginFenceAsync(CancellationToken cancellation)
     {
         await StopEtcdAsync(cancellation);
-        bool isForced = _now.Confirmation == PeerConfirmation.Fence;
-        bool cutsPower = isForced || !_now.IsMaintenance;
-        await _device.BeginFenceAsync(cutsPower ? () => isForced || PeerPowerRules.MayCut(_now) : null, cancellation);
+        bool cutsPower = _now.IsFenceForced || !_now.IsMaintenance;
+        await _device.BeginFenceAsync(cutsPower ? () => PeerPowerRules.MayCut(_now) : null, cancellation);
         _now = _now with { IsFencing = true };
         TrySave(_now.State with { OwesPower = _now.State.OwesPower || cutsPower });
     }
@@ -235,7 +235,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     /// <summary>Ends an agent that still runs. Returns null if the peer was verified to be off.</summary>
     private Task<string?> EndFenceAsync()
     {
-        _now = _now with { IsFencing = false, IsPeerOff = false };
+        _now = _now with { IsFencing = false, IsFenceForced = false, IsPeerOff = false };
         return _device.EndAsync();
     }
 

@@ -61,6 +61,13 @@ public sealed class ReportHistory
         ];
     }
 
+    /// <summary>As <see cref="Servers()"/>, but a server whose node is lost or fenced is up only while it renews its report.</summary>
+    internal IReadOnlyList<ServerView> Servers(IEnumerable<string> lost) =>
+    [
+        .. Servers().Select(server => lost.Contains(server.Name) && EntryOf(server.Name) is not { Rounds: <= 0 }
+            ? server with { State = ComponentState.Unknown } : server),
+    ];
+
     /// <summary>True if the servers are a pair.</summary>
     public bool IsPair() => Authorities().Any(report => report.IsPair);
 

@@ -169,6 +169,7 @@ internal static class NodesApi
             || member is { State: NodeState.Lost or NodeState.Fenced or NodeState.Left, Incarnation: not null };
         return command == OrderName.AcknowledgeFence && !mayBeAcknowledged
             ? $"{node} is {member?.State.ToString().ToLowerInvariant() ?? "absent"}: only a lost node can be acknowledged as fenced"
+                + (member is { OnLeaseLoss: OnLeaseLoss.Maintenance } ? ". No node is lost until you run: quorate maintenance off" : "")
             : null;
     }
 

@@ -16,10 +16,10 @@ internal static class ControlPlaneWarnings
                 Text = plane.Database.State == ComponentState.Degraded
                     ? "No quorum replica can commit to the database, so no service is recovered. "
                         + "Check its disk, its synchronous standby and the replicas' logs."
-                    : "The database is unavailable to this scheduler. Commands and recovery need it; restore the database.",
+                    : "The database is unavailable to this scheduler. Commands and recovery need it; bring its servers back.",
             };
-            NodeName[] uncovered =
-                [.. cluster.Nodes.Where(node => node.State == NodeState.Online).Select(node => node.Name).Except(plane.FailsafeNodes)];
+            NodeName[] uncovered = [.. cluster.Nodes.Where(node => node is { State: NodeState.Online, OnLeaseLoss: OnLeaseLoss.Stop })
+                .Select(node => node.Name).Except(plane.FailsafeNodes)];
             if (uncovered.Length > 0 && CountUp(plane.QuorumReplicas) == 0)
             {
                 yield return new WarningView

@@ -40,7 +40,9 @@ internal sealed class StatusQuery(
             Brokers = await brokerCheck,
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
-            Servers = redundancy.Servers() is [_, ..] servers ? servers : null,
+            Servers = redundancy.Servers(
+                stored.Cluster.Nodes.Where(node => node.State is NodeState.Lost or NodeState.Fenced).Select(node => node.Name.Value))
+                is [_, ..] servers ? servers : null,
             IsPair = redundancy.IsPair() ? true : null,
             Witness = redundancy.Witness(),
             DatabaseHosts = hosts.Count > 1 ? hosts : null,

@@ -55,6 +55,9 @@ internal static class Departure
         EtcdCluster peer = new(names.Peer, cancellation);
         await peer.RemoveAsync(witness);
         await peer.RemoveAsync(node);
+
+        // A removed member of etcd 3.4 hangs while it exits, which would delay the shutdown.
+        await SystemProgram.TryRunAsync(["systemctl", "kill", "--signal=KILL", EngineUnit.Etcd.Name], cancellation);
         await Retry.UntilAsync(
             $"the database on {names.Peer}",
             async () => await peer.WorksAsync() && (await DatabaseProbe.ReadAsync(cluster, names.Peer, cancellation)).IsLeader,

@@ -144,15 +144,15 @@ class Machine:
             if self.is_running:
                 self.links.set_carrier(self._pid, has_carrier)
 
-    def shut_down(self) -> None:
+    def shut_down(self, seconds: float = SHUTDOWN_SECONDS_MAX) -> None:
         """Returns after an orderly shutdown. The machine stays down until `restore_power`."""
         say(f"  {self.name} shuts down")
         self._is_down = self._is_shutting_down = True
         self.attempt("systemctl poweroff")
-        deadline = time.monotonic() + SHUTDOWN_SECONDS_MAX
+        deadline = time.monotonic() + seconds
         while self.is_running:
             if time.monotonic() > deadline:
-                raise Failure(f"{self.name} did not shut down within {SHUTDOWN_SECONDS_MAX} s")
+                raise Failure(f"{self.name} did not shut down within {seconds} s")
             time.sleep(0.25)
         self.switch_off()
 

@@ -13,6 +13,7 @@ from scene import Scene
 
 OUTAGE_SECONDS = 12  # until the survivor has stopped its services
 WAITING_SECONDS = 20  # longer than a lone server needs to start its database
+DEPARTURE_SECONDS_MAX = 80  # less than the time after which systemd kills a unit that hangs
 PATRONICTL = "patronictl --config-file /etc/quorate/postgresql/patroni.yaml"
 
 
@@ -119,7 +120,7 @@ def _depart(scene: Scene, role: str | None) -> tuple[Machine, list[Machine]]:
     leaver, third = scene.server_victim(role), scene.roles[WITNESS_ROLE]
     third.lose_power()
     scene.judge.hold(WAITING_SECONDS)
-    leaver.shut_down()
+    leaver.shut_down(DEPARTURE_SECONDS_MAX)
     scene.judge.touch()
     scene.judge.expect_service([leaver.name])
     scene.judge.expect_text(scene.peer(leaver), "quorate status", "one copy")

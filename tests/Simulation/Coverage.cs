@@ -9,6 +9,7 @@ internal static class Coverage
     {
         [Mutation.EvaluationUnguarded] = [Mutation.EvaluationUnlocked, Mutation.TokenUnchecked],
         [Mutation.WitnessReleaseKeepsSync] = [Mutation.ReleaseKeepsSync],
+        [Mutation.ArmedAcrossBoot] = [Mutation.BootWithoutEvidence],
         [Mutation.CommandsForgotten] = [Mutation.InboxForgotten, Mutation.CommandTakenAgain],
     }.ToFrozenDictionary();
 

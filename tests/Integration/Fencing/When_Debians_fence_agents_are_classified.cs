@@ -24,6 +24,7 @@ public sealed class When_Debians_fence_agents_are_classified
         ["fence_rcd_serial"] = (true, FenceProof.ExitStatus),
         ["fence_ovh"] = (false, FenceProof.ExitStatus),
         ["fence_heuristics_ping"] = (false, FenceProof.None),
+        ["fence_sbd"] = (false, FenceProof.None),
     };
 
     [DebianFenceAgentsFact]

@@ -16,12 +16,18 @@ internal static class SiteCoverage
             && StartsWith(plan, Disturbance.CableCut),
         Mutation.PairIgnoresMaintenance => plan.Layout == Layout.Pair && StartsWith(plan, Disturbance.Maintenance, Disturbance.CableCut),
         Mutation.HandicapIgnored => plan.Layout == Layout.Pair && StartsWith(plan, Disturbance.CarrierLoss),
-        Mutation.LastDatabaseFenced => plan.Layout == Layout.Three && StartsWith(plan, Disturbance.Shutdown, Disturbance.Fence),
+        Mutation.LastDatabaseFenced => plan is { Layout: Layout.Three, Forces: false } && FencesDuringAbsence(plan),
         Mutation.ServersFencedTogether => StartsWith(plan, Disturbance.FailedStop, Disturbance.FailedStop),
-        Mutation.PowerOnNeedsDatabase => plan.Layout != Layout.Pair && StartsWith(plan, Disturbance.Fence, Disturbance.PowerLoss),
+        Mutation.PowerOnNeedsDatabase => plan is { Layout: not Layout.Pair, Forces: true } && FencesDuringAbsence(plan),
         Mutation.FenceOrderForgotten => plan.Layout == Layout.Pair && StartsWith(plan, Disturbance.Fence, Disturbance.PowerLoss),
         _ => true,
     };
+
+    private static bool FencesDuringAbsence(SitePlan plan) =>
+        plan.Steps.FirstOrDefault(step => step.Kind == Disturbance.Fence) is { } fence
+        && plan.Steps.TakeWhile(step => step != fence).LastOrDefault(step => step.Kind is Disturbance.Shutdown or Disturbance.PowerLoss)
+            is { Begins: true } absence
+        && absence.Machine != fence.Machine;
 
     private static bool StartsWith(SitePlan plan, params Disturbance[] kinds) =>
         plan.Steps.TakeWhile(step => step.Begins).Take(kinds.Length).Select(step => step.Kind).SequenceEqual(kinds);

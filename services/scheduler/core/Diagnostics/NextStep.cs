@@ -86,9 +86,9 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         {
             At = at,
         },
-        _ when cluster.Nodes.Where(node => node.State == NodeState.Online).ToArray() is [{ IsHandingOver: false } first, ..] online
-            && online.All(node => node.IsDrained) =>
-            new("Nothing starts while all online nodes are drained.", Remedy($"undrain {ShellWord.Of(first.Name)}", "let it run services")),
+        _ when cluster.Nodes.Where(each => each.State == NodeState.Online).ToArray() is [{ IsHandingOver: false } node, ..] online
+            && online.All(each => each.IsDrained) =>
+            new("Nothing starts while all online nodes are drained.", Remedy($"undrain {ShellWord.Of(node.Name)}", "let it run services")),
         _ => new("The service starts when a node is eligible and its dependencies run.", Remedy("status", "show nodes and services")),
     };
 }

@@ -102,8 +102,8 @@ internal sealed partial class ExecutorSession
 
             // Even a node that runs nothing adopts for one lease, so that the membership records how the cluster was set up.
             hadLease = _lease.Current.IsAdmitted;
-            using CancellationTokenSource pause = CancellationTokenSource.CreateLinkedTokenSource(_work.Token);
-            pause.CancelAfter(_lease.Current.Ttl);
+            using CancellationTokenSource oneLease = new(_lease.Current.Ttl, _parts.Clock);
+            using CancellationTokenSource pause = CancellationTokenSource.CreateLinkedTokenSource(_work.Token, oneLease.Token);
             await StopStraysAsync(services, pause.Token).SettleAsync();
             _work.Token.ThrowIfCancellationRequested();
         }

@@ -13,7 +13,7 @@ from scene import Scene
 
 OUTAGE_SECONDS = 12  # until the survivor has stopped its services
 WAITING_SECONDS = 20  # longer than a lone server needs to start its database
-DEPARTURE_SECONDS_MAX = 80  # less than the time after which systemd kills a unit that hangs
+DEPARTURE_SECONDS_MAX = 60
 PATRONICTL = "patronictl --config-file /etc/quorate/postgresql/patroni.yaml"
 
 

@@ -18,7 +18,8 @@ internal static class SurvivorStart
     /// <summary>What may be lost, in every layout.</summary>
     public static string Warning(IEnumerable<string> absent) =>
         "Continuing with this server's database. Commands and configuration changes that it lacks are lost, and all other copies "
-        + $"will be discarded. Data that your services replicate may also be newer on {string.Join(" and ", absent)}.";
+        + "will be discarded. Services that still run may restart. "
+        + $"Data that your services replicate may also be newer on {string.Join(" and ", absent)}.";
 
     /// <summary>Null if the nodes are to be acknowledged in the usual way.</summary>
     public static async Task<CommandReply?> TryAsync(string[] nodes, CancellationToken cancellation)

@@ -43,7 +43,8 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
         {
             { AwaitsPeer: true, IsArmed: false } => (
                 $"{self} waits for {peer}, which does not respond and may have newer data",
-                $"Start {peer}. {confirm} --start-alone. That discards any changes that only {peer} has"),
+                $"Start {peer}. {confirm} --start-alone. That discards any changes that only {peer} has"
+                + (now.HasWitness ? ", and may restart the services that still run" : "")),
             { AwaitsPeer: true, FenceDelay: null } =>
                 ($"{peer} does not respond and has no power fence device, so nothing fails over", confirm),
             { AwaitsPeer: true, IsFencing: false } when PeerPowerRules.FindObstacle(now) is { } obstacle => (

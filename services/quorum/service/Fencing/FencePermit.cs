@@ -38,16 +38,16 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
             return null;
         }
 
+        // Also those that have rejoined meanwhile, because a device may yet carry out its command.
         NodeName[] others =
         [
             .. (await work.Fences.ReadOpenAsync()).Where(row => view.Fencing.IsUnderWay(row) || (isNew && row.State == FenceState.Wanted))
-                .Where(row => rows.Any(current => (current.Node, current.Incarnation) == (row.Node, row.Incarnation)))
                 .Select(row => row.Node).Where(node => node != fence.Target),
         ];
         return FencePolicy.FindObstacle(fence with
         {
-            FencedSender = !isNew && rows.FirstOrDefault(row => row.Node.Value == options.Node) is { HasEnded: false } own
-                && others.Contains(own.Node) && IsServer(own.Node) ? own.Node : null,
+            FencedSender = !isNew && others.Where(node => node.Value == options.Node && IsServer(node)).ToArray() is [var own, ..]
+                ? own : null,
             IsMaintenance = state.IsMaintenance,
             OtherServer = IsServer(fence.Target) && others.Where(IsServer).ToArray() is [var other, ..] ? other : null,
             CostsQuorum = FencePolicy.CostsQuorum(fence.Target, others, rows, configuration.Current, state),

@@ -6,7 +6,7 @@ using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Cli.Survival;
 
-/// <summary>Leaves the other server as the only voter of etcd when this one shuts down while the witness is away.</summary>
+/// <summary>Leaves the other server as the only voter of etcd when this one shuts down while the witness is down.</summary>
 /// <remarks>
 /// It runs before this server's quorum replica stops, because failsafe needs both replicas while the primary moves. etcd itself commits
 /// each removal, so the two removed members are never a majority. The ordinary repair adds them again.

@@ -103,7 +103,7 @@ def forced_race(scene: Scene) -> None:
 
 
 def fence_needed_server(scene: Scene) -> None:
-    """The third server or the witness is away. Fencing a server then needs --force, and must switch it on without the database."""
+    """The third server or the witness is down. Fencing a server then needs --force, and must switch it on without the database."""
     judge, absent = scene.judge, scene.victim(scene.layout.roles[-1])
     target, console = scene.random.sample([scene.roles["primary"], scene.roles["standby"]], 2)
     boots = target.boots

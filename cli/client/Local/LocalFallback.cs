@@ -6,15 +6,15 @@ namespace Quorate.Cli.Local;
 /// <summary>Adds the <see cref="LocalView"/> to a query that finds no scheduler or database.</summary>
 /// <param name="survey">See <see cref="LocalSurvey.ReadAsync"/>. It is called at most once.</param>
 /// <param name="error">Gets the view.</param>
-/// <param name="patience">A query that takes longer is given up if no scheduler listens, rather than wait for each server in turn.</param>
-internal sealed class LocalFallback(Func<Task<LocalView?>> survey, TextWriter error, TimeSpan patience)
+/// <param name="delay">A query that takes longer is given up if no scheduler listens, rather than wait for each server in turn.</param>
+internal sealed class LocalFallback(Func<Task<LocalView?>> survey, TextWriter error, TimeSpan delay)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SurveyDelay = TimeSpan.FromSeconds(1);
 
     private readonly Lazy<Task<LocalView?>> _view = new(survey);
 
     public LocalFallback(CancellationToken cancellation)
-        : this(() => LocalSurvey.ReadAsync(cancellation), Console.Error, Patience)
+        : this(() => LocalSurvey.ReadAsync(cancellation), Console.Error, SurveyDelay)
     {
     }
 
@@ -25,7 +25,7 @@ internal sealed class LocalFallback(Func<Task<LocalView?>> survey, TextWriter er
         Task<int> query = ask(abandon.Token);
         try
         {
-            if (await Task.WhenAny(query, Task.Delay(patience, cancellation)) != query && await Task.WhenAny(query, _view.Value) != query
+            if (await Task.WhenAny(query, Task.Delay(delay, cancellation)) != query && await Task.WhenAny(query, _view.Value) != query
                 && await _view.Value is { } view && view.Servers.All(server => server.Reach != Reach.Listens))
             {
                 await abandon.CancelAsync();

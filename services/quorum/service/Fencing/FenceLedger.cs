@@ -20,7 +20,7 @@ internal sealed class FenceLedger(FenceTransactions transactions, ReplicaView vi
     }
 
     /// <summary>The devices are proven off: that incarnation runs nothing any more (rule S6).</summary>
-    /// <returns>False when the claim is no longer this replica's: then whoever has it proves it again.</returns>
+    /// <returns>False if another replica has taken the claim. That replica verifies the fence again.</returns>
     public async Task<bool> ConcludeAsync(FenceRow row, string reason, CancellationToken cancellationToken)
     {
         bool isStored = await transactions.RunAsync(

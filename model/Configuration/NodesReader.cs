@@ -38,12 +38,18 @@ internal static class NodesReader
             }
         }
 
-        foreach ((ClusterNode node, string device, string defect) in SharedOutlets.Find(nodes))
+        ImmutableArray<ClusterNode> marked = SharedOutlets.Mark(nodes.ToImmutable());
+        foreach (ClusterNode node in marked)
         {
-            problems.Warning(ProblemCode.FencingIncomplete, byName[node.Name.Value], $"node \"{node.Name}\": device \"{device}\": {defect}");
+            foreach (FenceDevice device in node.FenceMethods.SelectMany(method => method.Devices).Where(each => each.Conflict is not null))
+            {
+                problems.Warning(
+                    ProblemCode.FencingIncomplete, byName[node.Name.Value],
+                    $"node \"{node.Name}\": device \"{device.Name}\": {device.Conflict}");
+            }
         }
 
-        return nodes.ToImmutable();
+        return marked;
     }
 
     /// <remarks>Source: DESIGN 4: <c>on_lease_loss="keep"</c>, only with a fence device.</remarks>

@@ -23,4 +23,7 @@ public sealed record FenceDevice(string Name, string Agent, bool StaysOff, Immut
 
     /// <summary>The wait before <c>off</c>; <see cref="FenceClassifier"/> moves the option <c>delay</c> here.</summary>
     public TimeSpan Delay { get; init; }
+
+    /// <summary>Why the device must not be used, as <see cref="SharedOutlets"/> has found; null if it may be.</summary>
+    internal string? Conflict { get; init; }
 }

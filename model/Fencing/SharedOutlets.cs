@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Quorate.Contracts;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Model.Fencing;
@@ -11,16 +13,25 @@ internal static partial class SharedOutlets
 
     public static bool AreSame(FenceDevice one, FenceDevice other) => OutletOf(one) is { } outlet && outlet == OutletOf(other);
 
-    /// <summary>Only first methods count, because guests of one host may share the host's device as a fallback.</summary>
-    public static IEnumerable<(ClusterNode Node, string Device, string Defect)> Find(IEnumerable<ClusterNode> nodes) =>
-        from node in nodes
-        from device in node.FenceMethods.Take(1).SelectMany(method => method.Devices)
-        group (Node: node, Device: device.Name) by OutletOf(device) into users
-        where users.Key is not null
-        from use in users.DistinctBy(use => use.Node.Name).Skip(1)
-        select (use.Node, use.Device,
-            $"it has the same address and port as a device of {users.First().Node.Name}, so a fence can switch off the wrong machine; "
-            + "correct one of them");
+    /// <summary>Sets <see cref="FenceDevice.Conflict"/>. Nothing tells which of the two nodes is right, so both get it.</summary>
+    /// <remarks>Only first methods count, because guests of one host may share the host's device as a fallback.</remarks>
+    public static ImmutableArray<ClusterNode> Mark(ImmutableArray<ClusterNode> nodes)
+    {
+        ILookup<string?, NodeName> users = nodes
+            .SelectMany(node => node.FenceMethods.Take(1).SelectMany(method => method.Devices), (node, device) => (node.Name, device))
+            .ToLookup(use => OutletOf(use.device), use => use.Name);
+        return [.. nodes.Select(node => node.FenceMethods is not [var first, .. var rest] ? node : node with
+        {
+            FenceMethods = [first with { Devices = [.. first.Devices.Select(device => Marked(node.Name, device))] }, .. rest],
+        })];
+
+        FenceDevice Marked(NodeName node, FenceDevice device) =>
+            OutletOf(device) is not { } outlet || users[outlet].Except([node]).ToArray() is not [var other, ..] ? device : device with
+            {
+                Conflict = $"it has the same address and port as a device of {other}, and is not used, because it could switch off "
+                    + "the wrong machine; correct one of them",
+            };
+    }
 
     private static string? OutletOf(FenceDevice device) =>
         FenceClassifier.MayCutPower(device.Agent) && (Selectors.Any(device.Options.ContainsKey) || ManagementBoard().IsMatch(device.Agent))

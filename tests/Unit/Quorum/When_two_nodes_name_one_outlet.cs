@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Tests.Unit.Quorum;
@@ -15,7 +16,7 @@ public sealed class When_two_nodes_name_one_outlet
     [InlineData("fence_ipmilan", "ip='192.0.2.1'", "ip='192.0.2.1'", true)]
     [InlineData("fence_ipmilan", "ip='192.0.2.1'", "ip='192.0.2.2'", false)]
     [InlineData("fence_by_name", "ip='192.0.2.1'", "ip='192.0.2.1'", false)]
-    public void The_file_gets_a_warning_and_a_pair_does_not_use_it(string agent, string first, string second, bool isShared)
+    public void The_file_gets_a_warning_and_no_fence_uses_it(string agent, string first, string second, bool isShared)
     {
         ConfigurationResult result = ClusterConfigurationReader.Read(
             $"""
@@ -33,5 +34,6 @@ public sealed class When_two_nodes_name_one_outlet
 
         Assert.Equal(isShared, result.Problems.Any(problem => problem.Code == ProblemCode.FencingIncomplete));
         Assert.Equal(isShared, PeerFencing.Of(PowerOf(1), PowerOf(0), isPeerFirst: false, TimeSpan.Zero).Delay is null);
+        Assert.All([0, 1], node => Assert.Equal(isShared, FenceProcedure.Next(PowerOf(node), [], [], false) is FenceStep.GiveUp));
     }
 }

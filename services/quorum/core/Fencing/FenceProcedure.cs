@@ -48,8 +48,7 @@ public static class FenceProcedure
         }
 
         IEnumerable<string> failures = results.Where(HasFailed).Select(result => Describe(methods, result))
-            .Concat(methods.Where(FencesNothing).Select(method => method.Devices.Any(FenceClassifier.IsUntrustedSbd)
-                ? $"method {method.Name}: {FenceClassifier.SbdProvesNothing}" : $"method {method.Name} contains only heuristics"));
+            .Concat(methods.Select(WhyUnusable).OfType<string>());
         return new FenceStep.GiveUp(methods.IsEmpty ? "no fence device is configured for the node" : string.Join("; ", failures));
     }
 
@@ -82,7 +81,7 @@ public static class FenceProcedure
 
     private static FenceStep? SwitchOff(FenceMethod method, int index, ImmutableArray<FenceResult> results)
     {
-        if (FencesNothing(method))
+        if (WhyUnusable(method) is not null)
         {
             return null;
         }
@@ -111,7 +110,12 @@ public static class FenceProcedure
         return new FenceStep.Conclude(index, $"method {method.Name}: {names} {(isVerified ? "off and verified" : "reported success")}");
     }
 
-    private static bool FencesNothing(FenceMethod method) => method.Devices.All(device => device.Proof == FenceProof.None);
+    private static string? WhyUnusable(FenceMethod method) =>
+        method.Devices.FirstOrDefault(device => device.Conflict is not null) is { } shared
+            ? $"method {method.Name}, device {shared.Name}: {shared.Conflict}"
+        : method.Devices.Any(device => device.Proof != FenceProof.None) ? null
+        : method.Devices.Any(FenceClassifier.IsUntrustedSbd) ? $"method {method.Name}: {FenceClassifier.SbdProvesNothing}"
+        : $"method {method.Name} contains only heuristics";
 
     private static IEnumerable<(int Position, FenceAction Action)> ActionsOf(FenceMethod method)
     {

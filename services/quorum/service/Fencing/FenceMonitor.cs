@@ -113,8 +113,7 @@ internal sealed class FenceMonitor(
         Finding finding = new(null, null);
         foreach ((NodeName node, FenceDevice configured, FenceDevice device) in ports)
         {
-            if (SharedOutlets.Find(configuration.Current.Nodes).FirstOrDefault(use => use.Node.Name == node && use.Device == device.Name)
-                is { Defect: { } shared })
+            if (device.Conflict is { } shared)
             {
                 return new Finding(false, shared);
             }

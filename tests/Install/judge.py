@@ -90,7 +90,7 @@ class Judge:
         self.expect("services", lambda: self._missing_service(lost), bound, began, poll=0.5)
         self.expect("commands", lambda: None if self.client.last_success_sent_at > began else "no command succeeds", bound, began, poll=0.5)
 
-    def expect_text(self, machine: Machine, command: str, text: str, must_fail: bool = False) -> None:
+    def expect_text(self, machine: Machine, command: str, text: str, must_fail: bool = False, seconds: float = 0) -> None:
         """Waits until an operator's command prints the text."""
 
         def defect() -> str | None:
@@ -100,7 +100,7 @@ class Judge:
                 return None
             return f"on {machine.name}, it exits with {result.returncode} and prints\n{output}"
 
-        self.expect(f"{command} {'fails and ' if must_fail else ''}says '{text}'", defect, self.bounds.takeover_seconds)
+        self.expect(f"{command} {'fails and ' if must_fail else ''}says '{text}'", defect, seconds or self.bounds.takeover_seconds)
 
     def expect_redundancy(self) -> None:
         self.expect("redundancy", self._missing_redundancy, self.bounds.repair_seconds, poll=2)

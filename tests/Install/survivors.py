@@ -67,7 +67,8 @@ def two_histories(scene: Scene) -> None:
     for machine in absent:
         network.drop_between(survivor.name, machine.name)
         machine.restore_power()
-    judge.expect_text(scene.testbed.machines[scene.others(survivor)[0]], f"quorate disable {WITNESS_SERVICES[0]}", "Success")
+    judge.expect_text(scene.testbed.machines[scene.others(survivor)[0]], f"quorate disable {WITNESS_SERVICES[0]}", "Success",
+                      seconds=judge.bounds.repair_seconds)  # as in any start without one server
     network.heal()
     judge.expect_redundancy()
     judge.client.acknowledged.clear()  # the operator gave up the other history

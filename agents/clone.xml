@@ -10,6 +10,7 @@
   <attribute name="notify" />
   <attribute name="primary_domain" is="reconfigurable" />
   <attribute name="primary_where" is="reconfigurable" />
+  <attribute name="primary_move_where" is="reconfigurable" />
   <attribute name="recovery" is="reconfigurable" default="restart" />
   <attribute name="depend" />
   <attribute name="depend_mode" default="hard" />

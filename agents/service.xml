@@ -16,6 +16,7 @@
   <attribute name="priority" default="0" />
   <attribute name="where" is="reconfigurable" />
   <attribute name="prefer_where" is="reconfigurable" />
+  <attribute name="move_where" is="reconfigurable" />
   <action name="start" timeout="5s" />
   <action name="stop" timeout="5s" />
   <action name="reconfig" timeout="5s" />

@@ -43,6 +43,7 @@
   <attribute name="no_kill" />
   <attribute name="where" is="reconfigurable" />
   <attribute name="prefer_where" is="reconfigurable" />
+  <attribute name="move_where" is="reconfigurable" />
   <action name="start" timeout="300s" />
   <action name="stop" timeout="120s" />
   <action name="status monitor" every="30s" timeout="30s" />

@@ -12,8 +12,14 @@ public static class AttributeNames
     /// <summary>Followed by a resource's id: the state of its instance on the node.</summary>
     public const string State = "#state.";
 
-    /// <summary>The <see cref="State"/> of an instance that was already promoted when the node found it.</summary>
+    /// <summary>The <see cref="State"/> of an instance that is promoted although its node does not own the role.</summary>
     public const string FoundPromoted = "found-promoted";
+
+    /// <summary>Followed by a resource's id: the last check of its instance on the node has failed.</summary>
+    public const string Failed = "#failed.";
+
+    /// <summary>Followed by a resource's id: its agent has banned the instance from the node.</summary>
+    public const string Banned = "banned-";
 
     /// <summary>Followed by a resource's id: a tool call that Quorate does not support.</summary>
     public const string Unsupported = "#unsupported.";

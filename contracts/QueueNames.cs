@@ -28,6 +28,9 @@ public static class QueueNames
     /// </summary>
     public static string ToExecutor(NodeName node, Incarnation incarnation) => $"{Executor(node, incarnation)}?durable=false";
 
+    /// <summary>The queue in which an incarnation gets the notifications of clones. Other executors may send only to this one.</summary>
+    public static string Clones(NodeName node, Incarnation incarnation) => $"{Executor(node, incarnation)}-clones";
+
     /// <summary>The queue of the rmtab service of one node.</summary>
     public static string Rmtab(NodeName node) => $"rmtab.{Plain(node.Value)}";
 

@@ -941,6 +941,7 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
           service: service:web
           node: n2
+          isRolling: true
     SetMaintenance:
       name: SetMaintenance
       summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
@@ -1268,6 +1269,22 @@ components:
             remedies:
             - command: command in words
               purpose: purpose in words
+          member:
+            name: service:web
+            state: started
+            owner: n2
+            lastOwner: n2
+            epoch: 7
+            flags:
+            - 'n1: it runs there already'
+            restarts: 3
+            since: 2026-01-31T12:00:00+00:00
+            reason: started on n2 (best)
+            freshness: fresh
+            health: off
+            healthReason: healthReason in words
+            cloneName: cloneName in words
+            cloneRole: cloneRole in words
     ServiceHistory:
       name: ServiceHistory
       summary: The response to GetHistory.
@@ -1286,6 +1303,7 @@ components:
             epoch: 7
             reason: started on n2 (best)
             cause: cause in words
+            member: service:web
     ServiceLogsView:
       name: ServiceLogsView
       summary: Recent agent output of a service from all nodes.
@@ -1362,6 +1380,22 @@ components:
               - 'n1: it runs there already'
               isTruncated: true
           warning: warning in words
+          members:
+          - name: service:web
+            state: started
+            owner: n2
+            lastOwner: n2
+            epoch: 7
+            flags:
+            - 'n1: it runs there already'
+            restarts: 3
+            since: 2026-01-31T12:00:00+00:00
+            reason: started on n2 (best)
+            freshness: fresh
+            health: off
+            healthReason: healthReason in words
+            cloneName: cloneName in words
+            cloneRole: cloneRole in words
     ServiceView:
       name: ServiceView
       summary: The status of a service.
@@ -2061,6 +2095,11 @@ components:
           - "null"
           minLength: 1
           description: The target node, if the command takes one. Null lets the scheduler choose.
+        isRolling:
+          type:
+          - boolean
+          - "null"
+          description: 'For a whole clone: true restarts one instance at a time, and switches over before that of the primary.'
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -3150,6 +3189,88 @@ components:
           - next
           - remedies
           description: The root cause and the next step; null from an older scheduler.
+        member:
+          type:
+          - object
+          - "null"
+          properties:
+            name:
+              type: string
+              minLength: 1
+            state:
+              enum:
+              - uninitialized
+              - stopped
+              - starting
+              - started
+              - stopping
+              - recoverable
+              - recovering
+              - failed
+              - disabled
+              - migrating
+            owner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            lastOwner:
+              type:
+              - string
+              - "null"
+              minLength: 1
+            epoch:
+              type: integer
+            flags:
+              $ref: '#/components/schemas/PlacementView/properties/service/properties/flags'
+              description: Such as frozen, partial, held or parked.
+            restarts:
+              type: integer
+            since:
+              type: string
+              format: date-time
+            reason:
+              type: string
+            freshness:
+              enum:
+              - unknown
+              - stale
+              - fresh
+              - 
+              description: Whether a quorum replica confirms this state; null from an older scheduler.
+            health:
+              enum:
+              - unknown
+              - ok
+              - degraded
+              - down
+              - off
+              - 
+              description: Whether the service runs, which State alone does not say; null from an older scheduler.
+            healthReason:
+              type:
+              - string
+              - "null"
+              description: The reason for Health; null from an older scheduler.
+            cloneName:
+              type:
+              - string
+              - "null"
+              description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+            cloneRole:
+              type:
+              - string
+              - "null"
+              description: "The service's part in that clone: instance or primary. Null outside a clone."
+          required:
+          - name
+          - state
+          - epoch
+          - flags
+          - restarts
+          - since
+          - reason
+          description: "For a whole clone: the member that decides its health. The plan and the diagnosis are that member's."
       required:
       - service
       - action
@@ -3208,6 +3329,12 @@ components:
               cause:
                 type: string
                 description: The request or event that caused the transition.
+              member:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: 'In the history of a whole clone: the instance or the role.'
             required:
             - id
             - at
@@ -3489,6 +3616,91 @@ components:
           - string
           - "null"
           description: Why the states are unknown; null if they are known.
+        members:
+          type:
+          - array
+          - "null"
+          items:
+            type: object
+            properties:
+              name:
+                type: string
+                minLength: 1
+              state:
+                enum:
+                - uninitialized
+                - stopped
+                - starting
+                - started
+                - stopping
+                - recoverable
+                - recovering
+                - failed
+                - disabled
+                - migrating
+              owner:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              lastOwner:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              epoch:
+                type: integer
+              flags:
+                $ref: '#/components/schemas/ServiceResourcesView/properties/service/properties/flags'
+                description: Such as frozen, partial, held or parked.
+              restarts:
+                type: integer
+              since:
+                type: string
+                format: date-time
+              reason:
+                type: string
+              freshness:
+                enum:
+                - unknown
+                - stale
+                - fresh
+                - 
+                description: Whether a quorum replica confirms this state; null from an older scheduler.
+              health:
+                enum:
+                - unknown
+                - ok
+                - degraded
+                - down
+                - off
+                - 
+                description: Whether the service runs, which State alone does not say; null from an older scheduler.
+              healthReason:
+                type:
+                - string
+                - "null"
+                description: The reason for Health; null from an older scheduler.
+              cloneName:
+                type:
+                - string
+                - "null"
+                description: The name of the configured clone that the service belongs to, without a type; null for any other service.
+              cloneRole:
+                type:
+                - string
+                - "null"
+                description: "The service's part in that clone: instance or primary. Null outside a clone."
+            required:
+            - name
+            - state
+            - epoch
+            - flags
+            - restarts
+            - since
+            - reason
+            description: The status of a service.
+          description: 'For a whole clone, in place of resources: its role and its instances.'
       required:
       - service
       - resources

@@ -71,7 +71,7 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         EnableService => "enable",
         DisableService => "disable",
         StopService stop => stop.Hold ? "stop-hold" : "stop",
-        RestartService => "restart",
+        RestartService restart => restart.IsRolling ? "restart-rolling" : "restart",
         RelocateService => "relocate",
         MigrateService => "migrate",
         FreezeService => "freeze",

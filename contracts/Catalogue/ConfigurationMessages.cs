@@ -291,7 +291,7 @@ internal static class ConfigurationMessages
 
         new(CatalogueMessage.NodeRuleInvalid, Error, Configuration,
             "a rule on node attributes cannot be read", [],
-            "The value of where, prefer_where or primary_where is not a rule, and is ignored.",
+            "The value of where, prefer_where, move_where or their primary_ forms is not a rule, and is ignored.",
             "Write conditions such as `pingd gt 0` or `defined site`, with spaces between the words, and join them with `and`."),
 
         new(CatalogueMessage.AgentCannotWork, Warning, Configuration,

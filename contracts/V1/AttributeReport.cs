@@ -11,4 +11,7 @@ public sealed record AttributeReport
 
     /// <summary>All unconfirmed changes, oldest first.</summary>
     public IReadOnlyList<AttributeWrite> Writes { get; init; } = [];
+
+    /// <summary>True in an additional inventory that is sent only for this report.</summary>
+    public bool IsAdditional { get; init; }
 }

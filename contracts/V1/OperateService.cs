@@ -58,4 +58,7 @@ public sealed record OperateService
 
     /// <summary>True for a probe that only announces a stop, which follows once the service's dependents have stopped.</summary>
     public bool AnnouncesStop { get; init; }
+
+    /// <summary>Set for a member of a clone; null from a scheduler before 0.4.0.</summary>
+    public CloneTransition? Transition { get; init; }
 }

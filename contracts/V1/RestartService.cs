@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.V1;
 
 /// <summary>
@@ -16,4 +18,9 @@ public sealed record RestartService : IServiceCommand
 
     /// <inheritdoc/>
     public NodeName? Node { get; init; }
+
+    /// <summary>For a whole clone: true restarts one instance at a time, and switches over before that of the primary.</summary>
+    [JsonConverter(typeof(OptionalFlagConverter))]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRolling { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>The stored state of a service and the placement decision that the scheduler would make now.</summary>
@@ -25,4 +27,8 @@ public sealed record PlacementView
 
     /// <summary>The root cause and the next step; null from an older scheduler.</summary>
     public DiagnosisView? Diagnosis { get; init; }
+
+    /// <summary>For a whole clone: the member that decides its health. The plan and the diagnosis are that member's.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ServiceView? Member { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>A service with the state of each resource.</summary>
@@ -10,4 +12,8 @@ public sealed record ServiceResourcesView
 
     /// <summary>Why the states are unknown; null if they are known.</summary>
     public string? Warning { get; init; }
+
+    /// <summary>For a whole clone, in place of resources: its role and its instances.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ServiceView>? Members { get; init; }
 }

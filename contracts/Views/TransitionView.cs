@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>One state transition in the history of a service.</summary>
@@ -19,4 +21,8 @@ public sealed record TransitionView
 
     /// <summary>The request or event that caused the transition.</summary>
     public required string Cause { get; init; }
+
+    /// <summary>In the history of a whole clone: the instance or the role.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ServiceName? Member { get; init; }
 }

@@ -25,6 +25,7 @@ public static class BusPermissions
 
     private const string Executors = @"executor\..+";
 
+    private const string Clones = @"executor\..+-clones";
     private const string AnyRmtab = @"rmtab\..+";
 
     /// <summary>What the scheduler shows of what is parked, and puts back.</summary>
@@ -65,7 +66,7 @@ public static class BusPermissions
         {
             BusParty.Quorum or BusParty.Rmtab => [Executors],
             BusParty.Scheduler => [Executors, Askers],
-            BusParty.Executor => [node is { } one ? Literal(QueueNames.Rmtab(one)) : AnyRmtab],
+            BusParty.Executor => [node is { } one ? Literal(QueueNames.Rmtab(one)) : AnyRmtab, Clones],
             _ => [],
         };
         return new BusGrant(

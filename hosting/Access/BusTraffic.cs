@@ -53,6 +53,7 @@ public static class BusTraffic
         // No event for everybody: a cluster.conf holds the passwords of fence devices.
         nameof(ConfigurationPublished) => Published(nameof(ConfigurationPublished), [Scheduler], [Quorum, Scheduler, Executor]),
         nameof(OperateService) or nameof(InspectNode) => new BusRoute(message.Name, [Scheduler], [Executor], IsSent: true),
+        nameof(NotifyInstance) or nameof(InstanceNotified) => new BusRoute(message.Name, [Executor], [Executor], IsSent: true),
         nameof(HeartbeatAnswer) => new BusRoute(nameof(HeartbeatAnswer), [Quorum], [Executor], IsSent: true),
         // Answers to questions go to the queue that the asker named.
         nameof(ServiceHistory) or nameof(NotFound) => new BusRoute(message.Name, [Scheduler], [Operator, Observer], IsSent: true),

@@ -15,13 +15,17 @@ internal sealed class CloneExpansion(
     /// <summary>The name under which a resource's actions hold <c>&lt;action name="monitor" role="promoted"&gt;</c>.</summary>
     public const string PromotedMonitor = "monitor-promoted";
 
+    /// <summary>The name under which the role's actions hold the instance's <c>stop</c>, to which a demotion can escalate.</summary>
+    public const string InstanceStop = "stop-instance";
+
     private readonly Dictionary<string, ImmutableArray<NodeName>> _nodesOf = new(StringComparer.Ordinal);
 
     /// <summary>True for the name of a whole clone, its role or its replicas.</summary>
     public static bool IsClonal(ServiceName name) => name.Type is CloneMember.CloneType or CloneMember.RoleType or CloneMember.ReplicaType;
 
     /// <summary>The first step: the clone, and the other names by which dependencies may refer to it.</summary>
-    public IEnumerable<ServiceDefinition> Declare(ServiceDefinition clone, string? primaryDomain, NodeRule? primaryWhere)
+    public IEnumerable<ServiceDefinition> Declare(
+        ServiceDefinition clone, string? primaryDomain, NodeRule? primaryWhere, NodeRanking? primaryMoveWhere)
     {
         string name = clone.Name.Name;
         FailoverDomain? domain = domains.GetValueOrDefault(clone.Domain ?? "");
@@ -49,6 +53,7 @@ internal sealed class CloneExpansion(
                 InClone = new(name, null),
                 Domain = primaryDomain,
                 Where = primaryWhere,
+                MoveWhere = primaryMoveWhere,
                 IsAutostart = true,
                 Dependencies = [],
                 Hosts = [new(clone.Name, StopsFirst: true)],
@@ -151,7 +156,11 @@ internal sealed class CloneExpansion(
         Children = [],
         Independence = Independence.None,
         TrustsStop = false,
-        Actions = [.. node.Actions.Select(action => AsRole(action, node.Actions))],
+        Actions =
+        [
+            .. node.Actions.Select(action => AsRole(action, node.Actions)),
+            .. node.Actions.Where(action => action.Name == "stop").Select(action => action with { Name = InstanceStop }),
+        ],
     };
 
     private static ResourceAction AsRole(ResourceAction action, ImmutableArray<ResourceAction> all)

@@ -13,6 +13,9 @@ public sealed class NodeRule
 
     private NodeRule(ImmutableArray<ImmutableArray<Condition>> alternatives) => _alternatives = alternatives;
 
+    /// <summary>The attributes that the rule reads.</summary>
+    internal IEnumerable<string> Names => _alternatives.SelectMany(all => all).Select(condition => condition.Name);
+
     /// <summary>Null if the text is not a rule.</summary>
     public static NodeRule? Parse(string text)
     {
@@ -62,6 +65,11 @@ public sealed class NodeRule
     /// <inheritdoc/>
     public override string ToString() => string.Join(" or ", _alternatives.Select(all => string.Join(" and ", all)));
 
+    internal static decimal? NumberOf(string text) => decimal.TryParse(
+        text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)
+        ? number
+        : null;
+
     private static string? OperatorOf(string word) => word switch
     {
         "eq" or "=" or "==" => "eq",
@@ -91,10 +99,5 @@ public sealed class NodeRule
         private int Compare(string actual) =>
             NumberOf(actual) is { } left && NumberOf(Value) is { } right ? left.CompareTo(right)
                 : string.Compare(actual, Value, StringComparison.OrdinalIgnoreCase);
-
-        private static decimal? NumberOf(string text) => decimal.TryParse(
-            text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out decimal number)
-            ? number
-            : null;
     }
 }

@@ -131,7 +131,7 @@ public sealed record ClusterConfiguration
             field ??= _services.Where(service => service.InClone is { IsRole: false }).ToLookup(service => service.InClone?.Name);
 
         public bool UsesAttributes { get; } =
-            configuration.Services.Any(service => service is not { InClone: null, Where: null, PreferWhere: null });
+            configuration.Services.Any(service => service is not { InClone: null, Where: null, PreferWhere: null, MoveWhere: null });
 
         public FrozenDictionary<ServiceName, int> Depths => field ??= PreferenceDepths.Of(_services);
 

@@ -127,7 +127,7 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         TimeSpan? timeout = given.Length("timeout", "the agent's default is used", problems);
         TimeSpan? interval = given.Length("interval", "the agent's default is used", problems);
         bool isPromoted = name is "status" or "monitor" && given.Text("role")?.ToLowerInvariant() is "promoted" or "master";
-        if ((isPromoted || name is "promote" or "demote") && IsInClone(element))
+        if ((isPromoted || name is "promote" or "demote" or "notify") && IsInClone(element))
         {
             return actions.Add(new(isPromoted ? CloneExpansion.PromotedMonitor : name, 0, timeout ?? default, interval ?? default));
         }

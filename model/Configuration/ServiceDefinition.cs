@@ -51,6 +51,13 @@ public sealed record ServiceDefinition
     /// <summary>The nodes that it prefers when it is placed; null for no rule.</summary>
     public NodeRule? PreferWhere { get; init; }
 
+    /// <summary>Ranks the nodes. The service moves to a better one, also while it runs.</summary>
+    internal NodeRanking? MoveWhere { get; init; }
+
+    /// <summary>For a member of a clone: its <c>ocf</c> resources.</summary>
+    internal IEnumerable<ResourceNode> CloneAgents =>
+        InClone is null ? [] : ResourceOrder.Start(Tree).Where(node => node.InClone is not null);
+
     /// <summary>The services that must run before this one starts.</summary>
     public IEnumerable<ServiceName> Needs =>
         Dependencies.Where(dependency => dependency.Require is Requirement.Start or Requirement.Always).Select(dependency => dependency.Target);

@@ -39,7 +39,9 @@ internal static class ServicesReader
                         ServiceDefinition service = Service(element, tree, root, domains, problems);
                         ReportIneffectivePolicies(element, service, problems);
                         services.AddRange(tree.Type.Name == CloneMember.CloneType
-                            ? clones.Declare(service, root.Domain("primary_domain", domains), root.Rule("primary_where"))
+                            ? clones.Declare(
+                                service, root.Domain("primary_domain", domains), root.Rule("primary_where"),
+                                root.Rule("primary_move_where", NodeRanking.Parse))
                             : [service]);
                     }
 
@@ -78,6 +80,7 @@ internal static class ServicesReader
             Domain = root.Domain("domain", domains),
             Where = root.Rule("where"),
             PreferWhere = root.Rule("prefer_where"),
+            MoveWhere = root.Rule("move_where", NodeRanking.Parse),
             IsAutostart = root.Boolean("autostart", ifAbsent: true),
             Exclusive = root.Exclusive(),
             Recovery = root.Recovery(),
@@ -159,9 +162,11 @@ internal static class ServicesReader
             return domain;
         }
 
-        public NodeRule? Rule(string attribute)
+        public NodeRule? Rule(string attribute) => Rule(attribute, NodeRule.Parse);
+
+        public T? Rule<T>(string attribute, Func<string, T?> parse) where T : class
         {
-            NodeRule? rule = Text(attribute) is { } text ? NodeRule.Parse(text) : null;
+            T? rule = Text(attribute) is { } text ? parse(text) : null;
             if (rule is null && Text(attribute) is { } wrong)
             {
                 problems.Error(ProblemCode.BadNodeRule, element,

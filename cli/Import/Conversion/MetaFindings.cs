@@ -38,7 +38,7 @@ internal static class MetaFindings
 
         if (service.Primary is not null)
         {
-            report.Differs(service.Id, "a changed promotion score never moves a healthy primary; use quorate relocate");
+            report.Differs(service.Id, "a healthy primary moves if its score is negative or deleted, but not if another is higher");
         }
     }
 

@@ -57,8 +57,6 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
             primary.Stickiness = CibText.Add(primary.Stickiness, follower.Stickiness);
             primary.Standings =
                 primary.Standings.With(follower.Standings.Map((_, own) => own.IsPossible ? new(own.Allowed, 0) : Standing.Free));
-            report.Differs(follower.Service.Id, $"it follows {primary.Name} and never moves it: if it keeps failing on that node, "
-                + "Pacemaker would promote another instance");
             if (follower.Standings.Possible.Any(node => !follower.Standings.Nodes[node].Allowed.IsTrue))
             {
                 report.Differs(primary.Service.Id, $"it is promoted only on nodes that meet the rules of {follower.Service.Id}");
@@ -100,7 +98,8 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
             if (rank == 0 && canPrefer && allowed.Any(node => !wish.Conditions[node].IsFalse))
             {
                 element.SetAttributeValue("prefer_where", Rule(placed, allowed, node => wish.Conditions[node]));
-                report.Differs(wish.Id, "it becomes prefer_where, which outweighs the preferred nodes, and never moves a running service");
+                report.Differs(wish.Id, "it becomes prefer_where, which outweighs the preferred nodes, and never moves a running service; "
+                    + "move_where does");
             }
             else
             {
@@ -178,7 +177,7 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
         if (placed.IsPrimary)
         {
             report.Differs(placed.Service.Id, "the agent's promotion score outweighs the preferred nodes in an election"
-                + (moves[0] ? ", but the primary returns to a preferred node with any score that is not negative" : ""));
+                + (moves[0] ? ", but the primary returns to a preferred node whose score is as high as those of the other replicas" : ""));
         }
 
         return moves[0];

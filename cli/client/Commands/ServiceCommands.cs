@@ -26,7 +26,12 @@ internal static class ServiceCommands
         return command;
     }
 
-    public static Command Restart() => Create("restart", "Stop a service and start it again on the same node.", takesNode: false);
+    public static Command Restart()
+    {
+        Command command = Create("restart", "Stop a service and start it again on the same node.", takesNode: false);
+        command.Options.Add(Rolling);
+        return command;
+    }
 
     public static Command Relocate() => Create("relocate", "Move a service to another node.", takesNode: true);
 
@@ -44,6 +49,11 @@ internal static class ServiceCommands
     public static Command Unpark() => Create("unpark",
         "Resume management of a service that was quarantined after an internal error (flag parked). Check "
         + "first where it is running.", takesNode: false);
+
+    private static readonly Option<bool> Rolling = new("--rolling")
+    {
+        Description = "For a clone: restart one instance at a time, and switch over before that of the primary.",
+    };
 
     private static readonly Option<bool> Hold = new("--hold")
     {
@@ -74,7 +84,8 @@ internal static class ServiceCommands
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
             string? confirmed = verb == "disable" ? parsed.GetValue(ConfirmStoppedOn) : null;
-            string asked = confirmed is not null ? "confirm-stopped" : verb == "stop" && parsed.GetValue(Hold) ? "stop-hold" : verb;
+            string? flag = ((Option<bool>[])[Hold, Rolling]).Where(command.Options.Contains).FirstOrDefault(parsed.GetValue)?.Name;
+            string asked = confirmed is not null ? "confirm-stopped" : verb + flag?[1..];
             CommandRequest request = new()
             {
                 Node = takesNode ? parsed.GetValue(node) : confirmed,
@@ -83,7 +94,7 @@ internal static class ServiceCommands
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
-            return Outcome.Of($"{(asked == "stop-hold" ? "stop --hold" : asked)} {name}", reply, wait).Print(waiting.IsJson(parsed));
+            return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
         return command;
     }

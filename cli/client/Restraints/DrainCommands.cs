@@ -9,6 +9,7 @@ using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
+using Quorate.Model.Clones;
 
 namespace Quorate.Cli.Restraints;
 
@@ -16,6 +17,9 @@ namespace Quorate.Cli.Restraints;
 internal static class DrainCommands
 {
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>Just after a switchover, agents need a check to give the replicas a score again.</summary>
+    private static readonly TimeSpan SuccessorWait = TimeSpan.FromSeconds(8);
 
     public static Command Drain() => Create("drain", isOn: true,
         "Move all services off a node and start none there until it is undrained. Waits until the node is empty.");
@@ -43,7 +47,8 @@ internal static class DrainCommands
         Command command = new(word, description) { node };
         Option<bool> restart = new("--allow-restart")
         {
-            Description = "Restart a guest on another node if its migration fails. By default it keeps running, and the command fails.",
+            Description = "Restart a guest on another node if its migration fails, and stop a primary that has no successor. "
+                + "By default they keep running, and the command fails.",
         };
         if (isOn)
         {
@@ -75,13 +80,30 @@ internal static class DrainCommands
             }
 
             ClusterView cluster = await UntilEmptyAsync(api, name, before, began, waitMax, cancellation);
-            (int code, string text) = ResultOf(cluster, name);
+            (int code, string text) = ResultOfPrimaries(cluster, name, before) ?? ResultOf(cluster, name);
             await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
                 .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, cluster, name) : text);
             return code;
         });
         return command;
     }
+
+    private static IEnumerable<ServiceView> WithoutSuccessor(ClusterView cluster, NodeName node) =>
+        On(cluster, node).Where(service => service.Flags.Contains("no-successor"));
+
+    /// <summary>The roles that have left a node since <paramref name="before"/>, and should run but do not.</summary>
+    private static IEnumerable<ServiceView> VacantRoles(ClusterView cluster, NodeName node, ClusterView? before) =>
+        cluster.Services.Where(
+            role => role is { Name.Type: CloneMember.RoleType, State: not ServiceState.Started, Health: not ServiceHealth.Off }
+            && role.Owner != node && !role.Flags.Contains("held") && before is not null
+            && On(before, node).Any(old => old.Name == role.Name));
+
+    /// <summary>Null unless a primary stays, or no other has taken its place.</summary>
+    private static (int Code, string Text)? ResultOfPrimaries(ClusterView cluster, NodeName node, ClusterView? before) =>
+        WithoutSuccessor(cluster, node).FirstOrDefault() is { } stuck
+            ? (ExitCode.Refused, PlainText.Line($"still on {node}: {stuck.Name} ({stuck.HealthReason}). Repair the replicas, "
+                + $"or stop it with: quorate drain {node} --allow-restart"))
+            : VacantRoles(cluster, node, before).ToList() is [_, ..] vacant ? (ExitCode.Refused, $"no primary: {Named(vacant)}") : null;
 
     private static (int Code, string Text) ResultOf(ClusterView cluster, NodeName node) => (On(cluster, node), HeldOn(cluster, node)) switch
     {
@@ -106,10 +128,17 @@ internal static class DrainCommands
         IReadOnlyList<ServiceView> left = [];
         return await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
 
+        bool IsInProgress(ClusterView view)
+        {
+            bool isEarly = Stopwatch.GetElapsedTime(began) < SuccessorWait;
+            left = [.. On(view, node), .. VacantRoles(view, node, before).Where(role => isEarly || role.State != ServiceState.Stopped)];
+            return left.Count > 0 && (isEarly || !WithoutSuccessor(view, node).Any());
+        }
+
         async Task<ClusterView> PollAsync()
         {
             ClusterView view;
-            while ((left = On(view = await api.GetClusterAsync(cancellation), node)).Count > 0
+            while (IsInProgress(view = await api.GetClusterAsync(cancellation))
                 && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= waitMax)
             {
                 await Task.Delay(LookAgainAfter, cancellation);

@@ -13,7 +13,9 @@ internal static class ResourceTable
     public static IEnumerable<string> Lines(ServiceResourcesView view, DateTimeOffset now, int width) =>
     [
         .. Terminal.Fit([.. Heading(view.Service), ""], width),
-        .. TextTable.Lines([["Resource", "State", "Last check", "Failures"], .. view.Resources.Select(one => Row(one, now))], width),
+        .. view.Members is { } members
+            ? TextTable.Lines([["Service", "State", "Health", "Reason"], .. members.Select(Row)], width)
+            : TextTable.Lines([["Resource", "State", "Last check", "Failures"], .. view.Resources.Select(one => Row(one, now))], width),
         .. view.Resources.Select(resource => resource.LastFailure).OfType<AgentRun>().DistinctBy(run => run.Id).SelectMany(run =>
             Terminal.Fit(["", $"Last failure, {Terminal.Span(now - run.At)} ago {CauseText.Headline(run)}"], width)
                 .Concat(CauseText.Output(run, OutputLinesMax, indent: 4, width))),
@@ -26,6 +28,9 @@ internal static class ResourceTable
         string health = $"Health: {HealthText.Summary(service)}";
         return service.Health is null ? state : HealthText.ContradictsState(service) ? [health, .. state] : [.. state, health];
     }
+
+    private static string[] Row(ServiceView member) =>
+        [member.Name.Value, member.State.ToString().ToLowerInvariant(), HealthText.Word(member.Health), HealthText.Reasons(member)];
 
     private static string[] Row(ResourceView resource, DateTimeOffset now)
     {

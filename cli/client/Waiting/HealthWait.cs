@@ -2,6 +2,8 @@ using Quorate.Cli.Api;
 using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Clones;
+using Quorate.Scheduler.Core.Clones;
 
 namespace Quorate.Cli.Waiting;
 
@@ -65,7 +67,9 @@ internal sealed class HealthWait(Func<CancellationToken, Task<ClusterView>> read
     /// <summary>The result, or null to continue.</summary>
     private static WaitResult? Judge(WaitGoal goal, ClusterView cluster, TimeSpan elapsed, TimeSpan timeout)
     {
-        ServiceView? service = cluster.Services.FirstOrDefault(one => one.Name == goal.Service);
+        ServiceView? service = CloneSummary.MembersOf(cluster.Services, goal.Service)
+            .FirstOrDefault(member => goal.Node is { } host && member.Name == CloneMember.InstanceOf(goal.Service.Name, host))
+            ?? CloneSummary.Find(cluster.Services, goal.Service);
         bool isLate = elapsed >= timeout;
         bool namesAreFinal = isLate || (elapsed >= NewNameGrace && !cluster.IsUnconfirmed());
         return service switch

@@ -17,6 +17,12 @@ internal static class CauseText
 
     public static IEnumerable<string> Lines(PlacementView why, DateTimeOffset now, int width)
     {
+        if (why.Member is { } member)
+        {
+            return Terminal.Fit([$"{why.Service.Name} is {HealthText.Word(why.Service.Health)}: {why.Service.Reason}.", ""], width)
+                .Concat(Lines(why with { Service = member, Member = null }, now, width));
+        }
+
         string[] placement =
             WhyText.Of(why with { Service = why.Service with { Reason = PlainText.Line(why.Service.Reason) } }).Split('\n');
         if (why.Diagnosis is not { } diagnosis)

@@ -47,7 +47,9 @@ internal static class WhyText
 
     private static string Line(TransitionView transition) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Local(transition.At)}  {Word(transition.From),-13} -> {Word(transition.To),-13} {transition.Owner?.Value ?? "-"}  epoch {transition.Epoch}  {transition.Reason} ({transition.Cause})");
+        $"{Local(transition.At)}  {(transition.Member is { } member ? $"{member}  " : "")}{Word(transition.From),-13} -> "
+        + $"{Word(transition.To),-13} {transition.Owner?.Value ?? "-"}  epoch {transition.Epoch}  "
+        + $"{transition.Reason} ({transition.Cause})");
 
     private static string Word(ServiceState state) => state.ToString().ToLowerInvariant();
 

@@ -17,6 +17,12 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
     {
         EndpointBuilder builder = new(queue);
         configure(builder);
+        if (bus.IsRabbitMq && builder.RequiredPermission is { } unused)
+        {
+            // On a connection of its own, because a refusal closes the channel.
+            await Connected.RemoveExchangeAsync(bus.Options, bus.Prefixed(unused), cancellationToken);
+        }
+
         WatchedEndpoint endpoint = bus.Connect(queue, configurator => builder.Apply(configurator, services, bus));
         Connected connected = new(endpoint, builder, bus, logger);
         try
@@ -57,7 +63,7 @@ internal sealed class BusEndpoints(BusConnection bus, IServiceProvider services,
         }
 
         /// <summary>The queue expires by itself, and is its connection's alone until then; its exchange would stay.</summary>
-        private static async Task RemoveExchangeAsync(QuorateOptions options, string name, CancellationToken cancellationToken)
+        public static async Task RemoveExchangeAsync(QuorateOptions options, string name, CancellationToken cancellationToken)
         {
             await using IConnection connection = await RabbitMqHost.ConnectAsync(RabbitMqHost.Factory(options), options, cancellationToken);
             await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);

@@ -127,6 +127,9 @@ public sealed class EndpointBuilder
         return this;
     }
 
+    /// <summary>An exchange that the broker's user must be allowed to configure. Otherwise the endpoint does not connect.</summary>
+    internal string? RequiredPermission { get; set; }
+
     /// <summary>The queue ends with this process: events to every replica.</summary>
     public EndpointBuilder Temporary()
     {

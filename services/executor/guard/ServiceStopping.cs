@@ -144,6 +144,9 @@ internal sealed class ServiceStopping(IResourceAgents runner, IContainment conta
         {
             ResourceRunState.NotRunning => null,
             ResourceRunState.Running => $"{monitor.Resource} still runs{advice}",
+            // The agent objects to the data that the crash has left. The probe before the next start keeps the instance down.
+            _ when entry.IsOfEarlierBoot && monitor.InClone is not null
+                && judged is { End: AgentEnd.Exited, SystemState: SystemState.NotChecked } => null,
             _ => SecretText.Mask(AgentMeaning.Describe(monitor, judged), AgentOutput.SecretsOf(monitor)) + advice,
         };
     }

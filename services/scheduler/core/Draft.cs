@@ -43,6 +43,8 @@ internal sealed class Draft(ServiceSituation situation)
             State = state,
             ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
             FailedResource = state == Next.State ? Next.FailedResource : null,
+            NoSuccessor = state == Next.State ? Next.NoSuccessor : null,
+            OutrankedSince = state == Next.State ? Next.OutrankedSince : null,
             Since = state == Next.State ? Next.Since : situation.Now,
             Reason = reason,
         };
@@ -148,6 +150,7 @@ internal sealed class Draft(ServiceSituation situation)
             RenamedFrom = order.RenamedFrom?.Service,
             RenamedBelowEpoch = order.RenamedFrom?.NextEpoch ?? 0,
             Adopts = order.Adopts,
+            Transition = CloneTransitions.Of(Next, order),
             IsConfirmedStopped = isConfirmed,
             AnnouncesStop = announcesStop,
             TrustsScripts = order.TrustsScripts,
@@ -191,6 +194,7 @@ internal sealed class Draft(ServiceSituation situation)
             NotStarted = null,
             IsRemoved = false,
             IsDormant = false,
+            ElectedWith = Plan?.ElectedWith,
             RunsBy = situation.Configuration.Digest,
             RunsByVersion = situation.Configuration.Version,
             PrunedFor = null,
@@ -303,7 +307,10 @@ internal sealed class Draft(ServiceSituation situation)
 
         Next = Next with { Generation = Math.Max(Next.Generation, situation.Membership.Generation) };
         ImmutableArray<ServiceName> concerned =
-            [.. _seeks ? [Next.Name] : Array.Empty<ServiceName>(), .. Dependents().Union(DeferredStop.Concerned(situation, Next))];
+        [
+            .. _seeks ? [Next.Name] : Array.Empty<ServiceName>(),
+            .. Dependents().Union(DeferredStop.Concerned(situation, Next)).Union(CloneTransitions.Concerned(situation, Next)),
+        ];
         if (!concerned.IsEmpty)
         {
             _effects.Add(new Effect.NeedsPlacement(concerned));

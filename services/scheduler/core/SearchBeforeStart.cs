@@ -28,7 +28,7 @@ internal static class SearchBeforeStart
         ServiceRecord service = draft.Next;
         bool isDue = isChanged || service.OwedSearch is not null || service.IsRemoved || HasNeverRun(service)
             || draft.Situation.Membership.Nodes.Any(node => node.IsAdopting)
-            || (draft.Situation.Definition is { } definition && HasGuest(definition));
+            || (draft.Situation.Definition is { } definition && (HasGuest(definition) || IsDueInClone(draft, definition)));
         CopySearch search = new() { Hold = service.Hold, RanBy = service.RunsBy, RanByVersion = service.RunsByVersion };
         if (!isDue || !Silent(draft, search).Any())
         {
@@ -137,7 +137,7 @@ internal static class SearchBeforeStart
         foreach (MemberNode node in draft.Situation.Membership.Nodes)
         {
             if (node is { State: NodeState.Online, CanSearch: true, Incarnation: { } incarnation } && node.Name != search.Hold?.Node
-                && MayHaveCopy(draft, node.Name)
+                && (MayHaveCopy(draft, node.Name) || HasInstance(draft, node.Name))
                 && !search.Responses.Any(response => response.Node == node.Name && response.Incarnation == incarnation))
             {
                 yield return (node.Name, incarnation);
@@ -145,7 +145,16 @@ internal static class SearchBeforeStart
         }
     }
 
-    /// <summary>An instance can be only on its own node. A promoted instance is found through its attributes.</summary>
+    /// <summary>No instance is promoted while another may be, and none is started that its agent could not stop again.</summary>
+    private static bool IsDueInClone(Draft draft, ServiceDefinition definition) => definition.InClone is { IsRole: true }
+        ? draft.Plan is not { AreInstancesChecked: true }
+        : definition.CloneAgents.Any() && !CloneTransitions.IsRestart(draft.Next.Journey);
+
+    /// <summary>The copy of a role is a promoted instance.</summary>
+    private static bool HasInstance(Draft draft, NodeName node) => draft.Situation.Definition?.InClone is { IsRole: true } role
+        && draft.Situation.Configuration.InstancesOf(role.Name).Any(instance => instance.InClone?.Node == node);
+
+    /// <summary>An instance can be only on its own node.</summary>
     private static bool MayHaveCopy(Draft draft, NodeName node) => draft.Situation.Definition?.IsOwnCopyOn(node) != false;
 
     /// <summary>The configured nodes that are offline and may run a copy: one was seen there, or the node is still to be adopted.</summary>
@@ -181,7 +190,7 @@ internal static class SearchBeforeStart
         draft.Next = starting with { OwedSearch = owed with { SeenOn = seenOn, Confirmed = owed.Confirmed.RemoveRange(seen) } };
         Withdraw(draft, search);
         FoundCopies.Copy? copy = found.Copies.FirstOrDefault();
-        if ((found.Obstacle ?? ObstacleTo(draft, copy)) is { } obstacle)
+        if ((BrokenInstance(draft, search) ?? found.Obstacle ?? ObstacleTo(draft, copy)) is { } obstacle)
         {
             Block(draft, obstacle);
         }
@@ -201,6 +210,13 @@ internal static class SearchBeforeStart
 
         return true;
     }
+
+    private static string? BrokenInstance(Draft draft, CopySearch search) =>
+        draft.Situation.Definition?.CloneAgents.FirstOrDefault()?.InClone is { IsPromotable: true, IsRole: false }
+        && search.Responses is [{ Finding.Problem: { } problem } response]
+            ? $"{problem}. If another instance is the primary, copy its data to {response.Node}; otherwise recover this one by hand and "
+                + $"stop it. It then starts by itself, or at once with: quorate enable {ShellWord.Of(draft.Next.Name)}"
+            : null;
 
     /// <summary>What forbids going on with no copy, or with the only one.</summary>
     private static string? ObstacleTo(Draft draft, FoundCopies.Copy? copy)

@@ -140,6 +140,29 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDormant { get; init; }
 
+    /// <summary>See <see cref="NodeFailures"/>; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ImmutableList<NodeFailure>? FailedOn { get; init; }
+
+    /// <summary>For a role: the promotion score that its instance had as a replica; null if that is not known.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal int? ElectedWith { get; init; }
+
+    /// <summary>For a role that should leave its owner: why no other instance can take it.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? NoSuccessor { get; init; }
+
+    /// <summary>Since when <c>move_where</c> ranks another node above its owner.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal DateTimeOffset? OutrankedSince { get; init; }
+
+    /// <summary>True if an operator has stopped it, or has not enabled it.</summary>
+    internal bool IsSwitchedOff => Journey is null && (State == ServiceState.Disabled || AwaitsOperator || AwaitsTransition);
+
     /// <summary>How many consecutive runs failed soon after their start.</summary>
     public int ShortRuns { get; init; }
 

@@ -78,7 +78,7 @@ public static class SchedulerHost
         services.AddSingleton<IGaugeSource, FlappingGauges>();
         services.AddHostedService<Evaluator>();
         services.AddHostedService<DeadlineTicker>();
-        services.AddHostedService<CommandSweep>();
+        services.AddHostedService<CommandSweep>().AddHostedService<CloneCommandWorker>();
         services.AddHostedService<HistoryCleaning>();
         services.AddSingleton<EventBell>();
         services.AddHostedService(static provider => provider.GetRequiredService<EventBell>());
@@ -134,7 +134,7 @@ public static class SchedulerHost
         services.AddSingleton<EventStream>();
         services.AddHttpContextAccessor().AddSingleton<CommandAuthor>();
         services.AddSingleton<CommandIntake>();
-        services.AddSingleton<CloneAdmission>();
+        services.AddSingleton<CloneAdmission>().AddSingleton<CloneCommands>().AddSingleton<PartResults>();
         services.AddSingleton<ParkedMessageAudit>();
         services.AddSingleton<QueuesApi>();
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();

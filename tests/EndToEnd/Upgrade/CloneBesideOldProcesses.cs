@@ -23,7 +23,7 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
           monitor) exit "$(cat "$state" 2>/dev/null || echo 7)" ;;
           promote) echo 8 >"$state" ;;
           demote) echo 0 >"$state" ;;
-          notify) ;;
+          notify) echo "$node $OCF_RESKEY_CRM_meta_notify_type-$OCF_RESKEY_CRM_meta_notify_operation" >>"${state%/*}/notices" ;;
           *) exit 3 ;;
         esac
         """;
@@ -33,6 +33,34 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
         await File.WriteAllTextAsync($"{directory}/agent", Agent);
         string[] arguments = ["-D", $"{directory}/agent", $"{directory}/test/Replica"];
         (await ProcessRun.RunAsync("install", arguments, new Dictionary<string, string?>(), LabStory.StepTimeout)).MustSucceed();
+    }
+
+    /// <summary>For a release that has clones, before anything is upgraded.</summary>
+    public async Task StartAsync()
+    {
+        Assert.Equal(HttpStatusCode.OK, (await ApplyAsync()).Status);
+        await lab.WaitForServiceAsync("address", "n3", Timeout);
+        await lab.WaitForServiceAsync("local", "n3", Timeout);
+    }
+
+    /// <summary>Each instance gets each notification once, whichever release sends it.</summary>
+    public async Task SwitchOverAsync(params string[] nodes)
+    {
+        string[] notices = ["pre-demote", "post-demote", "pre-promote", "post-promote"];
+        string file = lab.FileCalled("notices");
+        await lab.WaitAsync(
+            "the clone runs",
+            async () => (await lab.ClusterAsync())?.Services.Count(each => each is { CloneName: "db", State: ServiceState.Started }) == 4,
+            Timeout);
+        foreach (string node in nodes)
+        {
+            await File.WriteAllTextAsync(file, "");
+            (await lab.QuorateAsync("relocate", "clone:db", "--node", node)).MustSucceed();
+            await lab.WaitForServiceAsync("address", node, Timeout);
+            await lab.WaitAsync("all are notified", async () => (await File.ReadAllLinesAsync(file)).Length >= 3 * notices.Length, Timeout);
+            Assert.All(
+                (await File.ReadAllLinesAsync(file)).GroupBy(line => line[..2], line => line[3..]), seen => Assert.Equal(notices, seen));
+        }
     }
 
     /// <summary>Only scheduler1 is upgraded.</summary>

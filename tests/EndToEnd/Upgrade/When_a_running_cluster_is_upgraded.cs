@@ -23,9 +23,10 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
 
     [ReleaseFact("0.3.0")]
-    public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.3.0", addsClone: false);
+    public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
+        UpgradeAsync("0.3.0", addsClone: false, hasClone: true);
 
-    private async Task UpgradeAsync(string release, bool addsClone)
+    private async Task UpgradeAsync(string release, bool addsClone, bool hasClone = false)
     {
         ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);
         Install(built.MustSucceed().Output.Trim(), "quorum", "scheduler", "executor", "guard");
@@ -36,21 +37,22 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
         CloneBesideOldProcesses? clone = addsClone ? new(lab) : null;
         (await lab.QuorateAsync("relocate", "mail", "--node", "n3")).MustSucceed();
         (await lab.QuorateAsync("disable", "batch")).MustSucceed();
+        await (hasClone ? new CloneBesideOldProcesses(lab).StartAsync() : Task.CompletedTask);
         string[] history = await HistoryAsync(lab);
-        string[] first = clone is null ? Nodes : ["n1", "n2"];
+        string[] first = addsClone || hasClone ? ["n1", "n2"] : Nodes;
 
         await AssertUndisturbedAsync(lab, async () =>
         {
             await UpgradeReplicasAsync(lab, clone);
             await UpgradeExecutorsAsync(lab, first);
         });
-        await UpgradeGuardsAsync(lab, first);
+        await (hasClone ? UpgradeUnderCloneAsync(lab) : UpgradeGuardsAsync(lab, first));
         if (clone is not null)
         {
             await UpgradeLastNodeAsync(lab, clone);
         }
 
-        int enabled = 3 + (clone is null ? 0 : CloneBesideOldProcesses.ServiceCount);
+        int enabled = 3 + (addsClone || hasClone ? CloneBesideOldProcesses.ServiceCount : 0);
         await lab.WaitAsync(
             "the enabled services run",
             async () => (await lab.ClusterAsync())?.Services.Count(service => service.State == ServiceState.Started) == enabled,
@@ -98,6 +100,17 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
             await lab.WaitForNodeAsync(node, NodeState.Online, LabStory.StepTimeout);
             await RunSpareAsync(lab, node);
         }
+    }
+
+    /// <summary>The primary moves between an old node and a new executor, first under its old guard and then under a new one.</summary>
+    private async Task UpgradeUnderCloneAsync(Lab lab)
+    {
+        CloneBesideOldProcesses clone = new(lab);
+        await clone.SwitchOverAsync("n2", "n3");
+        await UpgradeGuardsAsync(lab, ["n1", "n2"]);
+        await clone.SwitchOverAsync("n2", "n3");
+        await UpgradeGuardsAsync(lab, ["n3"]);
+        await clone.SwitchOverAsync("n3");
     }
 
     /// <summary>The clone is added while all of n3 is old. A new executor under the old guard gets no instance either.</summary>

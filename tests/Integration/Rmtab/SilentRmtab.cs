@@ -49,4 +49,10 @@ internal sealed class SilentRmtab(Exception? refusal = null) : IExecutorBus
 
     public Task<IAsyncDisposable> ConnectAsync(NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation) =>
         throw new NotSupportedException();
+
+    public Task<IAsyncDisposable> ConnectClonesAsync(
+        NodeName node, Incarnation incarnation, Action<NotifyInstance> notify, Action<InstanceNotified> confirm,
+        CancellationToken cancellation) => throw new NotSupportedException();
+
+    public void SendToClones<T>(NodeName node, Incarnation incarnation, T message) where T : class => throw new NotSupportedException();
 }

@@ -32,6 +32,33 @@ internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge jud
         }
     }
 
+    public void SendToClones<T>(NodeName node, Incarnation incarnation, T message) where T : class =>
+        _cluster.Bus.Publish(machine.Host, new Envelope(QueueNames.Clones(node, incarnation), message));
+
+    /// <summary>Some executors lack the broker's permission, as during an upgrade.</summary>
+    public async Task<IAsyncDisposable> ConnectClonesAsync(
+        NodeName node, Incarnation incarnation, Action<NotifyInstance> notify, Action<InstanceNotified> confirm,
+        CancellationToken cancellation)
+    {
+        if (incarnation.Value.Sum(letter => letter) % 7 == 0)
+        {
+            await new Hosting.Timing.Signal().Task.WaitAsync(cancellation);
+        }
+
+        Subscription subscription = new(_cluster.Bus, QueueNames.Clones(node, incarnation));
+        _cluster.Bus.Consume(subscription.Queue, life, envelope =>
+        {
+            switch (subscription.IsClosed ? null : envelope.Message)
+            {
+                case NotifyInstance notice: notify(notice); break;
+                case InstanceNotified response: confirm(response); break;
+            }
+
+            return Task.CompletedTask;
+        });
+        return subscription;
+    }
+
     public Task<SendOutcome> AskRmtabAsync(SyncRmtab request, CancellationToken cancellation) => throw new NotSupportedException();
 
     public Task<IAsyncDisposable> ConnectAsync(

@@ -118,7 +118,7 @@ public sealed class When_an_agent_calls_a_tool
     }
 
     [Theory]
-    [InlineData("crm_resource -B -r pg -N a", "crm_resource -B -r -N")]
+    [InlineData("crm_resource -M -r pg -N a", "crm_resource -M -r -N")]
     [InlineData("stonith_admin --reboot=a", "stonith_admin --reboot")]
     [InlineData("crm_attribute -n", "crm_attribute -n")]
     public void An_unsupported_call_fails_and_is_recorded(string call, string recorded)

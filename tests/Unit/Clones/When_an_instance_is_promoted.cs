@@ -24,7 +24,7 @@ public sealed class When_an_instance_is_promoted
 
     [Fact]
     public void A_better_score_does_not_move_it() =>
-        Assert.Empty(Running().Scores(null, "5000", "1").Settle(new PlacementEvent.QuorumFormed()).Operations);
+        Assert.Empty(Running().Scores("1", "5000", "1").Settle(new PlacementEvent.QuorumFormed()).Operations);
 
     [Fact]
     public void It_waits_for_an_instance_that_is_still_starting()

@@ -38,6 +38,16 @@ public sealed record AgentInvocation
     /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
     public CloneContext? InClone { get; init; }
 
+    /// <summary>Set with <see cref="InClone"/>, except by a release before 0.4.0.</summary>
+    public Clones.CloneTimes? Times { get; init; }
+
+    /// <summary>In a clone: the executor makes the checks around this action, and the guard runs it as it is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDirect { get; init; }
+
+    /// <summary>Within the guard: a probe that the agent sees as a periodic check.</summary>
+    internal bool IsHiddenProbe { get; init; }
+
     /// <summary>True if the agent keeps its files in the machine's <c>HA_RSCTMP</c>, where it has them under Pacemaker.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPacemakerEnvironment { get; init; }

@@ -40,6 +40,7 @@ public static class InvocationOf
             Action = called,
             Resource = node.Label,
             InClone = node.InClone,
+            Times = node.InClone is null ? null : CloneTimes.Of(node),
             HasPacemakerEnvironment = AgentCall.HasPacemakerEnvironment(node),
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
             TimeoutMilliseconds = timeout,

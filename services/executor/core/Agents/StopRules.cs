@@ -32,7 +32,7 @@ public static class StopRules
 
     /// <summary>Advice to append when a user's script or agent contradicts its own successful stop; otherwise empty.</summary>
     public static string Advice(AgentInvocation monitor, AgentResult result) =>
-        MayBeHook(monitor, result)
+        MayBeHook(monitor, result) && monitor.InClone is not { IsPromotable: true }
             ? $". If {monitor.Resource} cannot report that it is stopped (a hook script), set __trust_stop=\"1\" on it"
             : "";
 

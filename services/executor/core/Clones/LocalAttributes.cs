@@ -30,6 +30,12 @@ internal sealed record LocalAttributes(
     /// <summary>True if nothing waits but what is held back.</summary>
     public bool IsConfirmed => Snapshot is not null && Pending.All(write => write is { Sequence: 0, NotBefore: > 0 });
 
+    public long Version => Snapshot?.Version ?? 0;
+
+    /// <summary>Null unless the node is online.</summary>
+    public Incarnation? IncarnationOf(NodeName node) =>
+        Snapshot?.Nodes.FirstOrDefault(member => member.Name == node && member.State == NodeState.Online)?.Incarnation;
+
     public static LocalAttributes Empty(NodeName node, Incarnation? incarnation = null) => new(node, incarnation, null, [], 0);
 
     /// <summary>Null for a missing or damaged file, which the next snapshot replaces.</summary>

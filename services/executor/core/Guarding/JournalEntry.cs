@@ -58,4 +58,7 @@ public sealed record JournalEntry
 
     /// <summary>True if the start succeeded without running an agent, so that the service's processes are outside its cgroup.</summary>
     public bool IsAdopted { get; init; }
+
+    /// <summary>True while the guard cleans up after a boot, which has ended all of the service's processes. It is not stored.</summary>
+    internal bool IsOfEarlierBoot { get; init; }
 }

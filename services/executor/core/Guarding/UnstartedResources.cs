@@ -38,6 +38,7 @@ public static class UnstartedResources
     {
         Missing = [.. ResourcesOf(entry.Monitor)],
         Unstarted = ResourcesOf(entry.Monitor),
+        IsOfEarlierBoot = true,
     };
 
     /// <summary>The list when an operation begins. A guest that arrived by migration runs before its start.</summary>

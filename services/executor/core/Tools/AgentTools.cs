@@ -24,7 +24,7 @@ internal static class AgentTools
         "attrd_updater" => AttributeTools.AttrdUpdater(call, attributes),
         "crm_node" => QueryTools.CrmNode(call, attributes),
         "crm_mon" => QueryTools.CrmMon(call, attributes),
-        "crm_resource" => QueryTools.CrmResource(call, attributes),
+        "crm_resource" => QueryTools.CrmResource(call, attributes) ?? AttributeTools.Ban(call, attributes),
         "cibadmin" => QueryTools.Cibadmin(call, attributes),
         _ => null,
     } ?? Unsupported(call, attributes);

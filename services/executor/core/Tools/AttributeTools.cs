@@ -78,6 +78,13 @@ internal static class AttributeTools
             : new(attributes, ToolResult.NoSuchObject, Error: $"{call.Tool}: {name} is not set\n");
     }
 
+    /// <summary><c>crm_resource --ban</c>, by which an agent withdraws an instance whose data has diverged.</summary>
+    public static ToolResult? Ban(ToolCall call, LocalAttributes attributes) =>
+        call.Options("B/ban r/resource= N/node= Q/quiet") is { } options && options.ContainsKey("ban")
+        && options.GetValueOrDefault("resource") == call.Id
+            ? Write(call, attributes, new() { Node = NodeOf(options, attributes), Name = AttributeNames.Banned + call.Id, Value = "1" }, 0)
+            : null;
+
     /// <summary>Some agents change the case of a node's name.</summary>
     private static NodeName NodeOf(Dictionary<string, string> options, LocalAttributes attributes) =>
         options.GetValueOrDefault("node") is not { Length: > 0 } name ? attributes.Node

@@ -44,7 +44,8 @@ internal static class QueryTools
             {
                 xml.AppendJoin(
                     "", "    <resource id=\"", Text(id), "\" resource_agent=\"ocf\" role=\"", isPromoted ? "Promoted" : "Unpromoted",
-                    "\" active=\"true\" orphaned=\"false\" blocked=\"false\" managed=\"true\" failed=\"false\" nodes_running_on=\"1\">\n",
+                    "\" active=\"true\" orphaned=\"false\" blocked=\"false\" managed=\"true\" failed=\"",
+                    attributes.HasFailed(node, id) ? "true" : "false", "\" nodes_running_on=\"1\">\n",
                     "      <node name=\"", Text(node.Value), "\" cached=\"true\"/>\n    </resource>\n");
             }
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Core.Guarding;
@@ -15,7 +16,7 @@ namespace Quorate.Executor.Guard.Clones;
 /// </summary>
 internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string attributeFile, BootClock clock) : IResourceAgents
 {
-    private const string Monitor = "monitor";
+    private const string Monitor = CloneRuns.Monitor;
     private const string Stop = "stop";
 
     private readonly ConcurrentDictionary<(string Name, string Resource), Instance> _instances = new();
@@ -32,21 +33,37 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
 
     public Task<AgentResult> RunAsync(
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
-        CancellationToken cancellation) =>
-        run.InClone is not { } clone || run.Action == InstallationRules.Action
-            ? agents.RunAsync(service, journal, run, limit, killLimit, cancellation)
-            : RunInTurnAsync(
-                clone, run, limit,
-                action => agents.RunAsync(
-                    CloneMember.InstanceOf(clone.Name, node), journal, ForAction(run, action), limit, killLimit, cancellation),
-                cancellation);
+        CancellationToken cancellation)
+    {
+        if (run.InClone is not { } clone || run.Action == InstallationRules.Action)
+        {
+            return agents.RunAsync(service, journal, run, limit, killLimit, cancellation);
+        }
+
+        bool isProbe = run.Action == Monitor && !CloneRuns.IsPeriodic(run)
+            && (run.IsDirect || (!clone.IsRole && journal is null or { IsStopProven: true }));
+        return RunInTurnAsync(
+            clone, run, limit, action => action == Monitor && !isProbe ? CheckAsync() : ExecuteAsync(ForAction(run, action)), cancellation);
+
+        Task<AgentResult> ExecuteAsync(AgentInvocation action) =>
+            agents.RunAsync(CloneMember.InstanceOf(clone.Name, node), journal, action, limit, killLimit, cancellation);
+
+        // Many agents tolerate missing files only in a probe, and a stop may have unmounted them.
+        async Task<AgentResult> CheckAsync() =>
+            await ExecuteAsync(CloneRuns.AsCheck(ForAction(run, Monitor))) is var result && result is { End: AgentEnd.Exited }
+            && result.ExitCode is > 0 and < (int)OcfExitCode.NotRunning && !clone.IsRole && journal is { Action: NodeAction.Stop }
+            && run.Action == Monitor
+                ? await ExecuteAsync(run)
+                : result;
+    }
 
     /// <summary>The guard's only notification announces the recovery of this node's replica.</summary>
-    private AgentInvocation ForAction(AgentInvocation run, string action) => action != CloneRuns.Notify || run.Action == action
-        ? CloneRuns.As(run, action)
+    private AgentInvocation ForAction(AgentInvocation run, string action) =>
+        run.Action == action && action != Stop ? run
+        : action != CloneRuns.Notify ? CloneRuns.As(run, action)
         : CloneRuns.With(
             CloneRuns.As(run, action),
-            Notice.Before(LocalAttributes.Empty(node), CloneRuns.IdOf(run), Stop, isRecovery: true).OfType("pre").Variables);
+            new CloneChange(Stop: node, Start: node).Describe(LocalAttributes.Empty(node), CloneRuns.IdOf(run)).For("pre", Stop).Variables);
 
     private async Task<AgentResult> RunInTurnAsync(
         CloneContext clone, AgentInvocation run, TimeSpan limit, RunAction act, CancellationToken cancellation)
@@ -66,10 +83,10 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
 
             return await ((clone, run.Action) switch
             {
-                ({ IsRole: true }, "start") => PromoteAsync(instance, act),
-                ({ IsRole: true }, Stop) => DemoteAsync(instance, act, clone),
+                ({ IsRole: true }, "start") => PromoteAsync(instance, act, run.IsDirect),
+                ({ IsRole: true }, Stop) => run.IsDirect ? act("demote") : DemoteAsync(instance, act, clone),
                 ({ IsRole: true }, Monitor) => MonitorRoleAsync(instance, act),
-                ({ IsPromotable: true }, Stop) => StopAsync(instance, act, clone),
+                ({ IsPromotable: true }, Stop) => run.IsDirect ? StopOnlyAsync(instance, act, clone) : StopAsync(instance, act, clone),
                 _ => act(run.Action),
             });
         }
@@ -79,10 +96,9 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
         }
     }
 
-    private static async Task<AgentResult> PromoteAsync(Instance instance, RunAction act)
+    private static async Task<AgentResult> PromoteAsync(Instance instance, RunAction act, bool isChecked)
     {
-        AgentResult monitor = await act(Monitor);
-        if (!CloneRuns.IsUnpromoted(monitor))
+        if (!isChecked && await act(Monitor) is var monitor && !CloneRuns.IsUnpromoted(monitor))
         {
             return CloneRuns.IsPromoted(monitor) ? monitor with { ExitCode = 0 } : CloneRuns.Failure("the instance is not running");
         }
@@ -93,14 +109,17 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
         return result;
     }
 
-    /// <summary>Where a demotion fails or proves nothing, the whole instance is stopped. Its own monitor then has it restarted.</summary>
+    /// <summary>Where a demotion fails or has no effect, the whole instance is stopped. Its own monitor then has it restarted.</summary>
     private static async Task<AgentResult> DemoteAsync(Instance instance, RunAction act, CloneContext clone)
     {
-        AgentResult monitor = await MonitorRoleAsync(instance, act);
-        AgentResult result = AgentMeaning.Judge(Model.Resources.AgentClass.Ocf, monitor) == ResourceRunState.NotRunning
-            ? monitor with { ExitCode = 0, Reason = "" }
-            : await act("demote");
-        return (result.IsSuccess && !instance.MayBePromoting) || result.End == AgentEnd.Cancelled
+        if (CloneRuns.IsStopped(await MonitorRoleAsync(instance, act)) && !instance.MayBePromoting)
+        {
+            return CloneRuns.Exit(OcfExitCode.Success);
+        }
+
+        AgentResult result = await act("demote");
+        return result.End == AgentEnd.Cancelled
+            || (result.IsSuccess && !instance.MayBePromoting && CloneRuns.IsStopped(await MonitorRoleAsync(instance, act)))
             ? result : await StopOnlyAsync(instance, act, clone);
     }
 

@@ -56,8 +56,8 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         }
     }
 
-    private static bool IsProbe(AgentInvocation run) =>
-        run.Action is "monitor" or "status" && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0";
+    private static bool IsProbe(AgentInvocation run) => run.IsHiddenProbe
+        || (run.Action is "monitor" or "status" && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0");
 
     private async Task<AgentResult> RunCheckedAsync(
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,

@@ -35,6 +35,13 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>After an upgrade, the broker may lack the permission for clones until an operator loads it.</summary>
+    private static readonly TimeSpan PermissionPause = TimeSpan.FromSeconds(15);
+
+    /// <summary>Spread by receiver, so that a node whose broker hangs rarely delays another.</summary>
+    private readonly Channel<Func<CancellationToken, Task<bool>>>[] _notices =
+        [.. Enumerable.Range(0, AnswerLanes).Select(_ => Lane(AnswersMax))];
+
     private readonly Channel<Func<CancellationToken, Task<bool>>> _rhythm = Lane(RhythmMax);
     private readonly Channel<Func<CancellationToken, Task<bool>>>[] _answers =
         [.. Enumerable.Range(0, AnswerLanes).Select(_ => Lane(AnswersMax))];
@@ -60,25 +67,49 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
         sender.AskAsync(request, QueueNames.ToRmtab(request.Node), cancellation);
 
     /// <inheritdoc/>
-    public async Task<IAsyncDisposable> ConnectAsync(NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation)
+    public void SendToClones<T>(NodeName node, Incarnation incarnation, T message) where T : class =>
+        _notices[unchecked((uint)node.Value.Sum(letter => letter)) % AnswerLanes].Writer.TryWrite(async cancellation =>
+            await sender.AskAsync(message, $"{QueueNames.Clones(node, incarnation)}?durable=false", cancellation) == SendOutcome.Sent);
+
+    /// <inheritdoc/>
+    public Task<IAsyncDisposable> ConnectAsync(
+        NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation) =>
+        ConnectAsync(
+            QueueNames.Executor(node, incarnation),
+            endpoint => endpoint
+                .OfOneLife(QueueExpiry, inbox.Connected)
+                .On<OperateService>((order, _, stop) => inbox.TakeAsync(order, stop))
+                .On<HeartbeatAnswer>((answer, _, stop) => inbox.TakeAsync(answer, stop))
+                .On<ConfigurationPublished>((configuration, _, stop) => inbox.TakeAsync(configuration, stop))
+                .On<QuorumDissolved>((dissolved, _, stop) => inbox.TakeAsync(dissolved, stop))
+                .OnSent<InspectNode>((query, _, stop) => inbox.TakeAsync(query, stop))
+                .On<RmtabSynced>((synced, _, stop) => inbox.TakeAsync(synced, stop)),
+            RetryPause, cancellation);
+
+    /// <inheritdoc/>
+    public Task<IAsyncDisposable> ConnectClonesAsync(
+        NodeName node, Incarnation incarnation, Action<NotifyInstance> notify, Action<InstanceNotified> confirm,
+        CancellationToken cancellation) => ConnectAsync(
+            QueueNames.Clones(node, incarnation),
+            endpoint => endpoint.OfOneLife(QueueExpiry, static () => { }).OnSent(Handler(notify)).OnSent(Handler(confirm))
+                .RequiredPermission = QueueNames.Clones(new($"not-{node}"), incarnation),
+            PermissionPause, cancellation);
+
+    private static Func<T, Delivery, CancellationToken, Task> Handler<T>(Action<T> take) => (message, _, _) =>
     {
-        string queue = QueueNames.Executor(node, incarnation);
+        take(message);
+        return Task.CompletedTask;
+    };
+
+    private async Task<IAsyncDisposable> ConnectAsync(
+        string queue, Action<Hosting.Bus.EndpointBuilder> configure, TimeSpan pause, CancellationToken cancellation)
+    {
         OutageLog outage = new(logger, $"Connecting to queue {queue}", TimeProvider.System);
         while (true)
         {
             try
             {
-                IAsyncDisposable connection = await endpoints.ConnectAsync(
-                    queue,
-                    endpoint => endpoint
-                        .OfOneLife(QueueExpiry, inbox.Connected)
-                        .On<OperateService>((order, _, stop) => inbox.TakeAsync(order, stop))
-                        .On<HeartbeatAnswer>((answer, _, stop) => inbox.TakeAsync(answer, stop))
-                        .On<ConfigurationPublished>((configuration, _, stop) => inbox.TakeAsync(configuration, stop))
-                        .On<QuorumDissolved>((dissolved, _, stop) => inbox.TakeAsync(dissolved, stop))
-                        .OnSent<InspectNode>((query, _, stop) => inbox.TakeAsync(query, stop))
-                        .On<RmtabSynced>((synced, _, stop) => inbox.TakeAsync(synced, stop)),
-                    cancellation);
+                IAsyncDisposable connection = await endpoints.ConnectAsync(queue, configure, cancellation);
                 outage.Succeeded();
                 return connection;
             }
@@ -88,7 +119,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
                 outage.Failed(failure).QueueNotConnected(queue, failure.Message);
             }
 
-            await Task.Delay(RetryPause, cancellation);
+            await Task.Delay(pause, cancellation);
         }
     }
 
@@ -97,7 +128,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     {
         _rhythm.Writer.TryComplete();
         _inspections.Writer.TryComplete();
-        Array.ForEach(_answers, lane => lane.Writer.TryComplete());
+        Array.ForEach([.. _answers, .. _notices], lane => lane.Writer.TryComplete());
         if (ExecuteTask is { } delivering)
         {
             await Task.WhenAny(delivering, Task.Delay(LastWordsTimeMax, cancellationToken));
@@ -109,6 +140,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
         Task.WhenAll(_answers.Select(lane => DeliverAsync(lane.Reader, AnswerTriesMax, stoppingToken))
+            .Concat(_notices.Select(lane => DeliverAsync(lane.Reader, triesMax: 1, stoppingToken)))
             .Append(DeliverAsync(_inspections.Reader, triesMax: 1, stoppingToken))
             .Append(DeliverAsync(_rhythm.Reader, triesMax: 1, stoppingToken)));
 

@@ -18,4 +18,12 @@ internal interface IExecutorBus
 
     /// <summary>Connects the queue of one incarnation. Returns at once; the queue is there when the broker is.</summary>
     Task<IAsyncDisposable> ConnectAsync(NodeName node, Incarnation incarnation, IIncarnationInbox inbox, CancellationToken cancellation);
+
+    /// <summary>Connects the incarnation's queue for clones. Waits until the broker also lets this node send to the others'.</summary>
+    Task<IAsyncDisposable> ConnectClonesAsync(
+        NodeName node, Incarnation incarnation, Action<NotifyInstance> notify, Action<InstanceNotified> confirm,
+        CancellationToken cancellation);
+
+    /// <summary>Sends once to another incarnation's queue for clones, without waiting.</summary>
+    void SendToClones<T>(NodeName node, Incarnation incarnation, T message) where T : class;
 }

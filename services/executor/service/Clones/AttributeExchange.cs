@@ -31,6 +31,7 @@ internal sealed class AttributeExchange(
     private readonly OutageLog _outage = new(logger, "Writing the attribute file", clock);
     private AttributeSnapshot? _received;
     private long _heardAt;
+    private long _givenUpAt = long.MinValue;
     private long _keys;
     private int _waiting;
     private bool _isFileBehind;
@@ -44,7 +45,14 @@ internal sealed class AttributeExchange(
     public string NewKey() => $"{_empty.Incarnation}.{clock.Now}.{Interlocked.Increment(ref _keys)}";
 
     /// <summary>For an inventory. Does not touch the disk.</summary>
-    public AttributeReport Report() => View.Report(asks: Volatile.Read(ref _waiting) > 0);
+    public AttributeReport Report() =>
+        View.Report(asks: Volatile.Read(ref _waiting) > 0 || Volatile.Read(ref _givenUpAt) > Volatile.Read(ref _heardAt));
+
+    /// <summary>An operation has arrived, so the schedulers are worth waiting for again.</summary>
+    public void ForgetSilence() => Volatile.Write(ref _givenUpAt, long.MinValue);
+
+    /// <summary>Lets each wait test its condition again.</summary>
+    public void Wake() => _changed.Raise();
 
     /// <summary>Does not touch the disk, because leases arrive through the same queue.</summary>
     public void Receive(AttributeSnapshot snapshot)
@@ -123,14 +131,21 @@ internal sealed class AttributeExchange(
             {
                 Task changed = Changed;
                 long now = clock.Now;
-                if (isMet(View) is var met
-                    && (met || now - began > timeout.TotalMilliseconds
-                        || now - Math.Max(began, Volatile.Read(ref _heardAt)) > SilenceMaxMilliseconds))
+                long heardAt = Volatile.Read(ref _heardAt);
+                if (isMet(View) is var met && (met || now - began > timeout.TotalMilliseconds))
                 {
                     return met;
                 }
 
-                if (now - asked >= Interval.TotalMilliseconds)
+                // The waits of one action do not add up.
+                if (now - Math.Max(began, heardAt) > SilenceMaxMilliseconds || Volatile.Read(ref _givenUpAt) > heardAt)
+                {
+                    Volatile.Write(ref _givenUpAt, now);
+                    return false;
+                }
+
+                // A long wait for an agent asks less often than one for a write.
+                if (now - asked >= (View.IsConfirmed ? 3 : 1) * Interval.TotalMilliseconds)
                 {
                     asked = now;
                     send();

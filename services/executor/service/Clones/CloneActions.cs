@@ -1,165 +1,178 @@
+using System.Collections.Concurrent;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
-using Quorate.Executor.Service.Guard;
-using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Timing;
-using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Clones;
 
-/// <summary>Surrounds the actions of a clone's agent with notifications, and publishes the instance's state.</summary>
-internal sealed class CloneActions
+/// <summary>Starts, stops, promotes and demotes the instances of clones, with the notifications around each action.</summary>
+/// <param name="exchange">Has the states of all instances.</param>
+/// <param name="instances">Runs the agents.</param>
+/// <param name="notices">Reaches the other instances.</param>
+/// <param name="orderOf">Returns a service's newest operation.</param>
+internal sealed class CloneActions(
+    AttributeExchange exchange, LocalInstances instances, CloneNotices notices, Func<ServiceName, OperateService?> orderOf)
 {
     private const string Unreachable = "the schedulers or the other instances did not respond";
 
-    private readonly IReadOnlyDictionary<ServiceName, ServiceActor> _actors;
-    private readonly GuardClient _guard;
-    private readonly CloneNotices _notices;
+    /// <summary>How long a healthy primary waits for the stop of a second one, which would otherwise get the role.</summary>
+    private static readonly TimeSpan SecondPrimaryWaitMax = TimeSpan.FromSeconds(30);
 
-    public CloneActions(
-        AttributeExchange exchange, IReadOnlyDictionary<ServiceName, ServiceActor> actors, GuardClient guard, ILogger logger)
-    {
-        (Exchange, _actors, _guard) = (exchange, actors, guard);
-        _notices = new(exchange, FindInstance, guard, logger);
-    }
+    private readonly CloneMonitors _monitors = new(exchange, instances, notices);
 
-    public AttributeExchange Exchange { get; }
+    /// <summary>By resource: the check that has just shown a demotion. It is the verification of the role's stop.</summary>
+    private readonly ConcurrentDictionary<string, AgentResult> _demoted = new();
 
-    public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(
-        Background.RunAsync(() => Exchange.RunAsync(cancellation)), Background.RunAsync(() => _notices.RunAsync(cancellation)));
+    /// <summary>By resource: the stop to which a demotion has escalated. The instance's recovery does not repeat it.</summary>
+    private readonly ConcurrentDictionary<string, AgentResult> _stopped = new();
 
-    /// <summary>Runs one action of a resource in a clone through <paramref name="execute"/>.</summary>
-    public async Task<AgentResult> ActAsync(
-        ServiceName service, AgentInvocation run, CloneContext clone, Func<AgentInvocation, Task<AgentResult>> execute,
-        CancellationToken cancellation)
+    public AttributeExchange Exchange => exchange;
+
+    private NodeName Self => exchange.View.Node;
+
+    public Task RunAsync(Incarnation incarnation, CancellationToken cancellation) =>
+        Task.WhenAll(Background.RunAsync(() => exchange.RunAsync(cancellation)), notices.RunAsync(incarnation, cancellation));
+
+    public Task<AgentResult> ActAsync(CloneStep step)
     {
         // The file may still be that of an earlier incarnation.
-        Exchange.Update(static attributes => attributes);
-        Step step = new(service, run, clone, execute, cancellation);
-        return await (run.Action switch
+        exchange.Update(static attributes => attributes);
+        AgentResult? demoted = step.InClone.IsRole && _demoted.TryRemove(step.Id, out AgentResult? check) ? check : null;
+        CloneTransition transition = orderOf(step.Service)?.Transition ?? new();
+        return step.Run.Action switch
         {
-            "start" => clone.IsRole ? PromoteAsync(step) : StartAsync(step),
-            "stop" => StopAsync(step),
-            "monitor" => MonitorAsync(step),
-            _ => execute(run),
-        });
+            "start" => step.InClone.IsRole ? PromoteAsync(step, transition) : StartAsync(step, transition),
+            "stop" => step.InClone.IsRole ? EndRoleAsync(step, transition) : StopAsync(step, transition),
+            CloneRuns.Monitor => demoted is null ? _monitors.RunAsync(step) : Task.FromResult(demoted),
+            _ => instances.RunAsync(step, step.Run),
+        };
     }
-
-    private (ServiceName, AgentInvocation)? FindInstance(string id) => _actors
-        .Where(actor => actor.Key.Type == CloneMember.CloneType)
-        .SelectMany(actor => actor.Value.Running?.Monitor ?? [],
-            (actor, run) => ((ServiceName Service, AgentInvocation Run)?)(actor.Key, run))
-        .FirstOrDefault(found => found is { Run: { InClone: not null } run } && CloneRuns.IdOf(run) == id);
 
     /// <summary>An agent that does not see the other instances may claim the promoted role, so it does not start without them.</summary>
-    private async Task<AgentResult> StartAsync(Step step)
+    private async Task<AgentResult> StartAsync(CloneStep step, CloneTransition transition)
     {
-        Exchange.Update(attributes => attributes.WithState(step.Id, InstanceStates.Starting)
-            .WriteOwn(AttributeNames.Unsupported + step.Id, null).WriteOwn(Notice.FailedPrimary + step.Id, null));
-        return await Exchange.FlushAsync(step.Cancellation) || !step.InClone.IsPromotable
-            ? await ChangeAsync(step, Notice.Before(Exchange.View, step.Id, "start"), InstanceStates.Started)
+        exchange.Update(attributes =>
+            attributes.WithState(step.Id, InstanceStates.Starting).WriteOwn(AttributeNames.Unsupported + step.Id, null));
+        return await exchange.FlushAsync(step.Cancellation) || !step.InClone.IsPromotable
+            ? await ChangeAsync(step, "start", new(Stop: transition.Restarts ? Self : null, Start: Self), InstanceStates.Started)
             : CloneRuns.Failure(Unreachable);
     }
 
-    private async Task<AgentResult> PromoteAsync(Step step)
+    /// <summary>Agents repair a crashed instance, so that it can stop, only if its start is announced too.</summary>
+    private async Task<AgentResult> StopAsync(CloneStep step, CloneTransition transition)
     {
-        if (await ProbeAsync(step) == ResourceRunState.Running)
-        {
-            Exchange.Update(attributes => attributes.WithState(step.Id, InstanceStates.Promoted));
-            return await step.Execute(step.Run);
-        }
-
-        // A new value forces a round trip, so the agent sees the current instances and attributes.
-        Exchange.Update(attributes => attributes.WriteOwn("#promoting", Exchange.NewKey()));
-        return await Exchange.FlushAsync(step.Cancellation)
-            ? await ChangeAsync(step, Notice.Before(Exchange.View, step.Id, "promote"), InstanceStates.Promoted)
-            : CloneRuns.Failure(Unreachable);
+        bool restarts = transition.Restarts || exchange.View.HasFailed(Self, step.Id);
+        return _stopped.TryRemove(step.Id, out AgentResult? stop) && exchange.View.StateOf(Self, step.Id) is null ? stop
+            : await ChangeAsync(step, "stop", new(Stop: Self, Start: restarts ? Self : null), stateAfter: null);
     }
 
-    private async Task<AgentResult> StopAsync(Step step)
+    /// <summary>All instances were checked just before, by the scheduler's search or for the demotion.</summary>
+    private async Task<AgentResult> PromoteAsync(CloneStep step, CloneTransition transition)
     {
-        ResourceRunState state = await ProbeAsync(step);
-        bool isFailedPrimary = step.InClone.IsRole && state == ResourceRunState.Unknown
-            && Exchange.View.StateOf(Exchange.View.Node, step.Id) == InstanceStates.Promoted;
-        Exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + step.Id, isFailedPrimary ? "1" : null));
-        AgentResult result = step.InClone.IsRole && state == ResourceRunState.NotRunning
-            ? await step.Execute(step.Run)
-            : await ChangeAsync(
-                step, Notice.Before(Exchange.View, step.Id, step.InClone.IsRole ? "demote" : "stop", state == ResourceRunState.Unknown),
-                step.InClone.IsRole ? InstanceStates.Started : null);
-        if (step.InClone.IsRole)
+        LocalAttributes view = exchange.View;
+        OperateService? order = orderOf(step.Service);
+        if ((order?.Transition is null || view.StateOf(Self, step.Id) != InstanceStates.Started)
+            && await instances.CheckAsync(step) is var check && !CloneRuns.IsUnpromoted(check))
         {
-            // The instance may have failed with the role, and must not look like a candidate until its next check.
-            _ = _actors.GetValueOrDefault(CloneMember.InstanceOf(step.InClone.Name, Exchange.View.Node))?.TryProbeAgain();
+            return CloneRuns.IsPromoted(check) ? CloneRuns.Exit(OcfExitCode.Success) : CloneRuns.Failure("the instance is not running");
         }
 
-        return result;
+        // A new value forces a round trip. After a demotion, its notification has brought the current attributes.
+        if (transition.Demoted is null || view.OtherPrimaries(step.Id).Any() || !(view.Snapshot?.Generation >= order?.Generation))
+        {
+            exchange.Update(attributes => attributes.WriteOwn("#promoting", exchange.NewKey()));
+        }
+
+        if (!await exchange.FlushAsync(step.Cancellation))
+        {
+            return CloneRuns.Failure(Unreachable);
+        }
+
+        NodeName? demoted = exchange.View.Active(step.Id)
+            .Any(other => other.Node == transition.Demoted && !exchange.View.HasFailed(other.Node, step.Id)) ? transition.Demoted : null;
+        return await ChangeAsync(Direct(step), "promote", new(Demote: demoted, Promote: Self), InstanceStates.Promoted);
     }
+
+    private async Task<AgentResult> EndRoleAsync(CloneStep step, CloneTransition transition)
+    {
+        _monitors.Demoting[step.Id] = true;
+        try
+        {
+            AgentResult result = await CheckAndDemoteAsync(step, transition);
+            await (_demoted.ContainsKey(step.Id) ? Task.CompletedTask : VerifyAsync(step));
+            instances.ReportTrouble(step);
+            await exchange.FlushAsync(step.Cancellation);
+            return result;
+        }
+        finally
+        {
+            _monitors.Demoting.TryRemove(step.Id, out _);
+        }
+    }
+
+    private async Task<AgentResult> CheckAndDemoteAsync(CloneStep step, CloneTransition transition)
+    {
+        Task others = notices.CheckOthersAsync(step);
+        AgentResult? own = exchange.View.HasFailed(Self, step.Id) ? null : await instances.CheckAsync(step);
+        await others;
+        if (own is not null && CloneRuns.IsPromoted(own))
+        {
+            await exchange.WaitAsync(
+                view => view.OtherPrimaries(step.Id).All(node => node == transition.Promoted), SecondPrimaryWaitMax, step.Cancellation);
+        }
+
+        // After a switchover by hand, notifications would detach the replicas from the new primary, or restart the old one.
+        return own is not null && CloneRuns.IsUnpromoted(own) ? CloneRuns.Exit(OcfExitCode.Success)
+            : exchange.View.OtherPrimaries(step.Id).Any() || exchange.View.StateOf(Self, step.Id) is null
+                ? await instances.RunAsync(step, step.Run)
+            : await DemoteAsync(step, transition);
+    }
+
+    /// <summary>Agents repair a crashed primary, so that it can be demoted, only if its promotion is announced too.</summary>
+    private async Task<AgentResult> DemoteAsync(CloneStep step, CloneTransition transition)
+    {
+        CloneChange change = new(Demote: Self, Promote: exchange.View.HasFailed(Self, step.Id) ? Self : transition.Promoted);
+        AgentResult result = await ChangeAsync(Direct(step), "demote", change, InstanceStates.Started);
+        if (result.End == AgentEnd.Cancelled || (result.IsSuccess && await VerifyAsync(step)))
+        {
+            return result;
+        }
+
+        AgentInvocation stop = CloneRuns.As(step.Run, "stop") with { InClone = step.InClone with { IsRole = false } };
+        result = await ChangeAsync(Direct(step with { Run = stop }), "stop", new(Stop: Self, Start: Self), stateAfter: null);
+        return result.IsSuccess ? _stopped[step.Id] = result : result;
+    }
+
+    private async Task<bool> VerifyAsync(CloneStep step) =>
+        await instances.CheckAsync(step) is var check && CloneRuns.IsStopped(check) && _demoted.TryAdd(step.Id, check);
+
+    private static CloneStep Direct(CloneStep step) => step with { Run = step.Run with { IsDirect = true } };
 
     /// <summary>Only a promotion is given up if a notification is not confirmed: agents elect the primary in it.</summary>
-    private async Task<AgentResult> ChangeAsync(Step step, Notice notice, string? stateAfter)
+    private async Task<AgentResult> ChangeAsync(CloneStep step, string action, CloneChange change, string? stateAfter)
     {
-        bool isConnected = Exchange.View.Snapshot is not null;
-        if (isConnected && step.InClone.Notifies && !await _notices.PostAsync(notice.OfType("pre"), step.Cancellation))
+        Notice lists = change.Describe(exchange.View, step.Id);
+        bool notifies = step.InClone.Notifies && exchange.View.Snapshot is not null;
+        if (notifies && !await notices.PostAsync(step, lists.For("pre", action)) && action == "promote")
         {
-            if (stateAfter == InstanceStates.Promoted)
-            {
-                return CloneRuns.Failure(Unreachable);
-            }
-
-            isConnected = step.Run.Action == "start";
+            return CloneRuns.Failure(Unreachable);
         }
 
-        AgentResult result = await step.Execute(step.InClone.Notifies ? CloneRuns.With(step.Run, notice.Variables) : step.Run);
+        AgentResult result = await instances.RunAsync(step, step.InClone.Notifies ? CloneRuns.With(step.Run, lists.Variables) : step.Run);
         bool succeeded = AgentMeaning.IsStarted(AgentClass.Ocf, result);
-        Exchange.Update(attributes => succeeded ? attributes.WithState(step.Id, stateAfter) : attributes);
+        exchange.Update(
+            attributes => attributes.WithState(step.Id, succeeded ? stateAfter : attributes.StateOf(Self, step.Id), !succeeded));
+        if (notifies)
+        {
+            // The primary's followers need not wait until each replica has connected to it.
+            await notices.PostAsync(step, lists.For("post", action), awaitsOthers: action != "promote");
+        }
 
         // The scheduler must have the agent's new scores before it has the result.
-        if (isConnected && await Exchange.FlushAsync(step.Cancellation) && succeeded && step.InClone.Notifies)
-        {
-            await _notices.PostAsync(notice.OfType("post"), step.Cancellation);
-        }
-
+        await (exchange.View.Snapshot is null ? Task.CompletedTask : exchange.FlushAsync(step.Cancellation));
         return result;
-    }
-
-    /// <summary>An instance that became promoted without the role has failed. One that was found so may be adopted.</summary>
-    private async Task<AgentResult> MonitorAsync(Step step)
-    {
-        bool HasRole() => _actors.GetValueOrDefault(CloneMember.RoleOf(step.InClone.Name))?.MayRun == true;
-        bool hadRole = HasRole();
-        AgentResult result = await step.Execute(step.Run);
-        LocalAttributes view = Exchange.View;
-        string? known = view.StateOf(view.Node, step.Id);
-        bool isStray = step.InClone is { IsPromotable: true, IsRole: false } && CloneRuns.IsPromoted(result) && !hadRole && !HasRole();
-        bool isFound = known is null or AttributeNames.FoundPromoted
-            && !view.Active(step.Id).Any(other => other.IsPromoted && other.Node != view.Node);
-        string? state = step.InClone.IsRole ? known
-            : isStray && isFound ? AttributeNames.FoundPromoted
-            : CloneRuns.IsUnpromoted(result) && !HasRole() ? InstanceStates.Started
-            : AgentMeaning.Judge(AgentClass.Ocf, result) == ResourceRunState.NotRunning ? null
-            : known;
-        Exchange.Update(attributes => state == known ? attributes : attributes.WithState(step.Id, state));
-        if (view.Active(step.Id).Any(other => other.IsPromoted && other.Node != view.Node))
-        {
-            // This node was not notified if it was offline then.
-            Exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + step.Id, null));
-        }
-
-        return isStray && !isFound && step.Run.Environment.GetValueOrDefault(CloneRuns.MetaPrefix + "interval") != "0"
-            ? result with { ExitCode = (int)OcfExitCode.FailedPromoted, Reason = "it is promoted, but not by the cluster" }
-            : result;
-    }
-
-    private async Task<ResourceRunState> ProbeAsync(Step step) =>
-        AgentMeaning.Judge(AgentClass.Ocf, await _guard.RunAsync(step.Service, CloneRuns.As(step.Run, "monitor"), step.Cancellation));
-
-    private sealed record Step(
-        ServiceName Service, AgentInvocation Run, CloneContext InClone, Func<AgentInvocation, Task<AgentResult>> Execute,
-        CancellationToken Cancellation)
-    {
-        public string Id => CloneRuns.IdOf(Run);
     }
 }

@@ -1,120 +1,58 @@
+using System.Collections.Concurrent;
 using Quorate.Contracts;
-using Quorate.Contracts.V1;
-using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
-using Quorate.Executor.Service.Guard;
+using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Clones;
 
-/// <summary>Posts this node's notifications, and runs <c>notify</c> for those of all nodes.</summary>
-/// <remarks>A confirmation is stored after the writes of the notified agent, so the acting node sees those writes before it acts.</remarks>
-/// <param name="exchange">Carries notices and confirmations.</param>
-/// <param name="findInstance">Returns the service and the monitor of a resource's instance on this node, by the resource's id.</param>
-/// <param name="guard">Runs the agent.</param>
-/// <param name="logger">Gets the failures.</param>
-internal sealed class CloneNotices(
-    AttributeExchange exchange, Func<string, (ServiceName Service, AgentInvocation Monitor)?> findInstance,
-    GuardClient guard, ILogger logger)
+/// <summary>Takes this node's notices to all instances on online nodes.</summary>
+internal sealed class CloneNotices(AttributeExchange exchange, NoticeQueue queue, IExecutorBus bus, BootClock clock, ILogger logger)
 {
-    private const long NotifyTimeoutMilliseconds = 90_000;
+    private const long MarginMilliseconds = 10_000;
 
-    private static readonly TimeSpan WaitMax = TimeSpan.FromMilliseconds(NotifyTimeoutMilliseconds + 10_000);
+    private readonly NoticeMessages _messages = new(exchange, queue, bus, clock);
+    private readonly NoticeAttributes _attributes = new(exchange, queue);
+    private readonly ConcurrentDictionary<string, Task> _unawaited = new();
 
-    /// <summary>Notifies all instances on online nodes. False if one did not confirm in time, or the schedulers do not respond.</summary>
-    public async Task<bool> PostAsync(Notice notice, CancellationToken cancellation)
+    public Task RunAsync(Incarnation incarnation, CancellationToken cancellation) => Task.WhenAll(
+        Background.RunAsync(() => queue.RunAsync(cancellation)), Background.RunAsync(() => _attributes.RunAsync(cancellation)),
+        Background.RunAsync(() => _messages.RunAsync(incarnation, cancellation)));
+
+    /// <summary>Has the other instances checked. Afterwards the attributes show their states.</summary>
+    public Task CheckOthersAsync(CloneStep step) => SendAsync(step, Notice.Check(step.Id));
+
+    /// <summary>False if an instance did not confirm in time, or the schedulers do not respond.</summary>
+    /// <param name="step">The action.</param>
+    /// <param name="notice">What the agents are told.</param>
+    /// <param name="awaitsOthers">If false, only the next notice waits for the other nodes.</param>
+    public async Task<bool> PostAsync(CloneStep step, Notice notice, bool awaitsOthers = true)
     {
-        string key = exchange.NewKey();
-        exchange.Update(attributes => attributes.WriteOwn(Notice.Posted + key, notice.Format()));
-        try
-        {
-            if (await exchange.WaitAsync(view => view.IsConfirmed && !notice.Awaited(view, key).Any(), WaitMax, cancellation))
-            {
-                return true;
-            }
-
-            logger.NotificationFailed(NameOf(notice), notice.Id,
-                $"not confirmed by {string.Join(", ", notice.Awaited(exchange.View, key))}");
-            return false;
-        }
-        finally
-        {
-            exchange.Update(attributes => attributes.WriteOwn(Notice.Posted + key, null));
-        }
+        await _unawaited.GetValueOrDefault(step.Id, Task.CompletedTask);
+        await queue.DrainAsync(step.Id, step.Cancellation);
+        Task<bool> others = SendAsync(step, notice);
+        _unawaited[step.Id] = awaitsOthers ? Task.CompletedTask : others.SettleAsync();
+        await queue.DeliverAsync(notice, step.Cancellation);
+        return !awaitsOthers || await others;
     }
 
-    public async Task RunAsync(CancellationToken cancellation)
+    /// <summary>A peer may first have to finish a check, or an earlier notification.</summary>
+    private async Task<bool> SendAsync(CloneStep step, Notice notice)
     {
-        // An earlier executor of this incarnation may have left notices for which nobody waits.
-        exchange.Update(attributes => Keys(attributes, Notice.Posted, attributes.Node)
-            .Aggregate(attributes, (next, key) => next.WriteOwn(Notice.Posted + key, null)));
-        Dictionary<string, Task> running = [];
-        while (true)
+        CloneTimes times = CloneRuns.TimesOf(step.Run);
+        TimeSpan timeout = TimeSpan.FromMilliseconds((2 * Math.Max(times.Notify, times.Monitor)) + MarginMilliseconds);
+        bool isConnected = await exchange.FlushAsync(step.Cancellation);
+        NodeName[] peers = [.. exchange.View.Peers(step.Id)];
+        NodeName[] silent = !isConnected || peers.Length == 0 ? peers
+            : await (_messages.Reaches(peers)
+                ? _messages.SendAsync(notice, peers, timeout, step.Cancellation)
+                : _attributes.SendAsync(notice, timeout, step.Cancellation));
+        if (silent.Length > 0)
         {
-            Task changed = exchange.Changed;
-            LocalAttributes view = exchange.View;
-            Dictionary<string, Notice?> posted = view.Online.SelectMany(
-                node => Keys(view, Notice.Posted, node), (node, key) => (key, Notice.Parse(view.ValueOf(node, Notice.Posted + key) ?? "")))
-                .ToDictionary();
-            foreach ((string key, Notice? notice) in posted.Where(pair => !running.ContainsKey(pair.Key)))
-            {
-                if (notice is not null && notice.Awaited(view, key).Contains(view.Node))
-                {
-                    running[key] = Background.RunAsync(() => RespondAsync(key, notice, cancellation).SettleAsync());
-                }
-            }
-
-            running = running.Where(pair => posted.ContainsKey(pair.Key) || !pair.Value.IsCompleted).ToDictionary();
-            if (Keys(view, Notice.Seen, view.Node).Where(key => !posted.ContainsKey(key)).ToList() is [_, ..] finished)
-            {
-                exchange.Update(attributes => finished.Aggregate(attributes, (next, key) => next.WriteOwn(Notice.Seen + key, null)));
-                changed = exchange.View == view ? exchange.Changed : Task.CompletedTask;
-            }
-
-            await changed.WaitAsync(cancellation);
-        }
-    }
-
-    private static IEnumerable<string> Keys(LocalAttributes attributes, string prefix, NodeName node) =>
-        from NodeAttributeValue attribute in attributes.All
-        where attribute.Node == node && attribute.Name.StartsWith(prefix, StringComparison.Ordinal)
-        select attribute.Name[prefix.Length..];
-
-    private static string NameOf(Notice notice) => $"{notice.Variables.GetValueOrDefault("type")}-{notice.Variables["operation"]}";
-
-    /// <summary>As in Pacemaker, a failed notification fails nothing.</summary>
-    private async Task RespondAsync(string key, Notice notice, CancellationToken cancellation)
-    {
-        if (notice.Variables["operation"] == "promote")
-        {
-            exchange.Update(attributes => attributes.WriteOwn(Notice.FailedPrimary + notice.Id, null));
+            logger.NotificationFailed(notice.Name, notice.Id, $"not confirmed by {string.Join(", ", silent)}");
         }
 
-        LocalAttributes view = exchange.View;
-        if (findInstance(notice.Id) is var (service, monitor)
-            && (notice.IsForStarting || view.StateOf(view.Node, notice.Id) != InstanceStates.Starting))
-        {
-            AgentInvocation run = CloneRuns.With(CloneRuns.As(monitor, CloneRuns.Notify), notice.Variables);
-            run = run with
-            {
-                TimeoutMilliseconds = NotifyTimeoutMilliseconds,
-                Environment = run.Environment.SetItem(CloneRuns.MetaPrefix + "timeout", $"{NotifyTimeoutMilliseconds}"),
-            };
-            try
-            {
-                if (await guard.RunAsync(service, run, cancellation)
-                    is { IsSuccess: false, ExitCode: not (int)OcfExitCode.Unimplemented } result)
-                {
-                    logger.NotificationFailed(NameOf(notice), notice.Id, AgentMeaning.Describe(run, result));
-                }
-            }
-            catch (Exception failure) when (failure is GuardRefusedException or IOException)
-            {
-                logger.NotificationFailed(NameOf(notice), notice.Id, failure.Message);
-            }
-        }
-
-        exchange.Update(attributes => attributes.WriteOwn(Notice.Seen + key, "1"));
+        return isConnected && silent.Length == 0;
     }
 }

@@ -286,6 +286,15 @@ internal sealed class HeartbeatLoop(
     /// <summary>Sends the findings of a search in an additional inventory.</summary>
     public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(parts.Clock.Now, null, null, findings);
 
+    /// <summary>Sends the node's changes of attributes in an additional inventory.</summary>
+    public void SendAttributes()
+    {
+        if (lease.Current.IsAdmitted && Attributes?.Report() is { } report)
+        {
+            PublishInventory(parts.Clock.Now, null, null, attributes: report with { IsAdditional = true });
+        }
+    }
+
     private void TellInventory()
     {
         long now = parts.Clock.Now;
@@ -294,7 +303,8 @@ internal sealed class HeartbeatLoop(
     }
 
     private void PublishInventory(
-        long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs, IReadOnlyList<CopyFinding>? findings = null)
+        long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs, IReadOnlyList<CopyFinding>? findings = null,
+        AttributeReport? attributes = null)
     {
         parts.Bus.Publish(new NodeInventory
         {
@@ -306,7 +316,7 @@ internal sealed class HeartbeatLoop(
             Inspection = inspection,
             Runs = runs,
             Findings = findings,
-            Attributes = Attributes?.Report(),
+            Attributes = attributes ?? Attributes?.Report(),
             Unmanaged = parts.Adoption.Unmanaged,
         });
     }

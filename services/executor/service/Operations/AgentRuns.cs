@@ -38,7 +38,7 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
 
     private Task<AgentResult> ExecuteAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
         run.InClone is not { } clone ? guard.RunAsync(service, run, cancellation)
-        : Clones?.ActAsync(service, run, clone, action => guard.RunAsync(service, action, cancellation), cancellation)
+        : Clones?.ActAsync(new(service, run, clone, cancellation))
             ?? Task.FromResult(new AgentResult { End = AgentEnd.Missing, NeverStarted = true, Reason = "this guard cannot run clones" });
 
     private async Task<AgentResult> MeasuredAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)

@@ -38,6 +38,7 @@ internal sealed class CopyFinder(ServiceName service, ActorContext context)
     public async Task NoteSurvivorsAsync(ResourceNode tree, CancellationToken cancellation) =>
         _survivors = [.. (await ProbeAsync(tree, cancellation)).Running.Select(found => found.Resource)];
 
+    /// <summary>A role has the resources of its instances, but its monitors report only a promoted one.</summary>
     private bool IsShared(ResourceNode tree, AgentInvocation run) =>
-        SharedFileSystem.Is(run) || context.IsUsedByOthers(service, tree, run.Resource);
+        run.InClone is not { IsRole: true } && (SharedFileSystem.Is(run) || context.IsUsedByOthers(service, tree, run.Resource));
 }

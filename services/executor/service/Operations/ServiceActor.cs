@@ -30,11 +30,13 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     private bool _mayRun = journal is { StartEpoch: > 0, IsStopProven: false };
     private long _startEpoch = journal?.StartEpoch ?? 0;
     private ServiceChecks? _checks;
-    private TimeSpan _pollInterval = StatusPoll.Default;
     private ImmutableHashSet<string> _letGo = [];
 
     /// <summary>True while the service was started here and is not proven stopped.</summary>
     public bool MayRun => Volatile.Read(ref _mayRun);
+
+    /// <summary>True from the end of its start until the beginning of a stop.</summary>
+    public bool IsStarted => _checks is not null;
 
     /// <summary>True while something non-critical of it is left stopped.</summary>
     public bool IsPartial => _checks is { IsPartial: true };
@@ -154,8 +156,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     {
         // The read outlives a timeout: cancelling it would cost an exception per check.
         Task next = _nextWork ??= _work.Reader.ReadAsync(cancellation).RelayAsync();
-        TimeSpan wait = _checks?.NextDue is null ? Timeout.InfiniteTimeSpan : _pollInterval + StatusPoll.TimerResolution;
-        if (!await context.Clock.WaitAsync(next, wait, CancellationToken.None))
+        if (!await context.Clock.WaitAsync(next, _checks?.Pause ?? Timeout.InfiniteTimeSpan, CancellationToken.None))
         {
             return null;
         }
@@ -336,8 +337,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         }
 
         context.Exports.Note(service, _startEpoch, tree);
-        _checks = new ServiceChecks(service, context, tree, _startEpoch);
-        _pollInterval = context.Trees.PollIntervalOf(local.ConfigurationDigest);
+        _checks = new ServiceChecks(service, context, tree, _startEpoch) { Poll = context.Trees.PollIntervalOf(local.ConfigurationDigest) };
         NotStarted = context.Trees.NotStarted(service, local.ConfigurationDigest, tree);
     }
 

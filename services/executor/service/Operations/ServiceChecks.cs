@@ -18,6 +18,7 @@ internal sealed class ServiceChecks
     private readonly ImmutableArray<ResourceNode> _steps;
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
     private readonly HashSet<StatusCheck> _degraded = [];
+    private readonly bool _isPunctual;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
     private volatile ImmutableHashSet<StatusCheck> _failing = [];
@@ -28,11 +29,21 @@ internal sealed class ServiceChecks
         _steps = ResourceOrder.Start(tree);
         _runs = StatusPlan.Of(tree).DistinctBy(row => row.Check).ToImmutableDictionary(row => row.Check, row => OnNode.Named(row.Run, context.Node));
         _schedule = StatusSchedule.Begin(_runs.Keys, _context.Clock.Now);
+        foreach (StatusCheck check in _runs.Keys.Where(check => _runs[check].InClone is not null))
+        {
+            // These agents publish scores and attributes in their checks, and others wait for them.
+            _schedule = _schedule.Ended(check, _context.Clock.Now - (long)(check.Interval - StatusPoll.Least).TotalMilliseconds);
+            _isPunctual = true;
+        }
+
         _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
     }
 
-    /// <summary>When something is due; null when nothing ever is.</summary>
-    public long? NextDue => _schedule.NextDue;
+    public TimeSpan Poll { get; init; } = StatusPoll.Default;
+
+    /// <summary>The time until the next look for due checks. The intervals of a clone's agents apply exactly.</summary>
+    public TimeSpan Pause => _schedule.NextDue is not { } due ? Timeout.InfiniteTimeSpan : StatusPoll.TimerResolution
+        + (!_isPunctual ? Poll : due > _context.Clock.Now ? _context.Clock.Until(due) : StatusPoll.Least);
 
     /// <summary>True while something non-critical of it is left stopped.</summary>
     public bool IsPartial => _recovery.IsPartial;

@@ -16,6 +16,7 @@ internal sealed partial class ExecutorSession
     /// <inheritdoc/>
     public Task TakeAsync(OperateService order, CancellationToken cancellation)
     {
+        _heartbeats.Attributes?.ForgetSilence();
         Take(order, mayWait: _firstLease.HasRoom);
         return Task.CompletedTask;
     }

@@ -35,14 +35,21 @@ internal sealed partial class ExecutorSession
 
     private CloneActions? OpenClones()
     {
+        if (_greeting.AttributeFile is not { } file)
+        {
+            return null;
+        }
+
         LocalAttributes empty = LocalAttributes.Empty(_greeting.Node, _greeting.Incarnation);
-        return _greeting.AttributeFile is not { } file ? null
-            : new(new(_parts.Disk, file, empty, () => _heartbeats.TellAgain(), _parts.Clock, _logger), _actors, _parts.Guard, _logger);
+        AttributeExchange exchange = new(_parts.Disk, file, empty, () => _heartbeats.SendAttributes(), _parts.Clock, _logger);
+        LocalInstances instances = new(exchange, _actors, _parts.Guard);
+        CloneNotices notices = new(exchange, new(exchange, instances, _logger), _parts.Bus, _parts.Clock, _logger);
+        return new(exchange, instances, notices, service => _store.Find(service)?.Order);
     }
 
     private async Task BeginAsync(CancellationToken cancellation)
     {
-        _running.Add(_context.Agents.Clones?.RunAsync(cancellation).SettleAsync() ?? Task.CompletedTask);
+        _running.Add(_context.Agents.Clones?.RunAsync(Incarnation, cancellation).SettleAsync() ?? Task.CompletedTask);
         _running.Add(_parts.Disk.WatchAsync(_parts.Health, _greeting.StateDirectory, cancellation).SettleAsync());
         _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
         _parts.Adoption.Resume();

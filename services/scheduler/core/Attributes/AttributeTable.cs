@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Attributes;
 
@@ -13,6 +14,9 @@ internal sealed record AttributeTable(long Version, ImmutableArray<AttributeRow>
 {
     /// <summary>Further attributes of operators and agents are refused.</summary>
     public const int RowsMax = 2_000;
+
+    private static readonly ImmutableArray<string> DecidingPrefixes =
+        [AttributeNames.Sequence, AttributeNames.Score, AttributeNames.UpToDate, AttributeNames.Failed, AttributeNames.Banned];
 
     public static AttributeTable Empty { get; } = new(0, []);
 
@@ -74,13 +78,18 @@ internal sealed record AttributeTable(long Version, ImmutableArray<AttributeRow>
     }
 
     /// <summary>True if a difference between the tables can change where a service runs.</summary>
-    public bool PlacesLike(AttributeTable other) => Deciding().SetEquals(other.Deciding());
+    public bool PlacesLike(AttributeTable other, ClusterConfiguration configuration)
+    {
+        HashSet<string> read =
+            [.. configuration.Services.SelectMany(service => (service.Where?.Names ?? []).Concat(service.MoveWhere?.Names ?? []))];
+        return Deciding(read).SetEquals(other.Deciding(read));
+    }
 
-    private HashSet<(NodeName?, string, string, Incarnation?)> Deciding() =>
+    private HashSet<(NodeName?, string, string, Incarnation?)> Deciding(HashSet<string> readByRules) =>
     [
         .. from row in Rows
-           where !row.Name.StartsWith(AttributeNames.OwnPrefix) || row.Name == AttributeNames.Sequence
-               || row.Value == AttributeNames.FoundPromoted
+           where readByRules.Contains(row.Name) || row.Value == AttributeNames.FoundPromoted
+               || DecidingPrefixes.Any(prefix => row.Name.StartsWith(prefix, StringComparison.Ordinal))
            select (row.Node, row.Name, row.Name == AttributeNames.Sequence ? "" : row.Value, row.Incarnation),
     ];
 

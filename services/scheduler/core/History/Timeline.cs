@@ -79,7 +79,9 @@ public static class Timeline
     private static TakeoverView? TakeoverFrom(MemberNode lost, ServiceStep[] steps)
     {
         int last = Array.FindLastIndex(steps, step => step.At < lost.Since);
-        if (last < 0 || steps[last].Owner != lost.Name)
+
+        // An instance of a clone belongs to its node.
+        if (last < 0 || steps[last].Owner != lost.Name || steps[last].Service.Type == Model.Clones.CloneMember.CloneType)
         {
             return null;
         }

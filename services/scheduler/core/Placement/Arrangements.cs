@@ -17,8 +17,8 @@ internal sealed class Arrangements
     /// <summary>The cost of a dependent not returning to its node: above a domain's preference, below a request.</summary>
     private const int ResumeCost = 10;
 
-    /// <summary>The cost of an unmet colocation preference: above a domain's order, below the return to a node.</summary>
-    private const int PreferenceCost = 4;
+    /// <summary>The promotion of a replica that is behind counts as this many moves.</summary>
+    private const int BehindCost = 10_000;
 
     private readonly Dictionary<ServiceName, NodeName?> _places = [];
     private readonly Dictionary<ServiceName, string> _notes = [];
@@ -128,8 +128,9 @@ internal sealed class Arrangements
     {
         ServiceRecord record = @case.Record;
         NodeName? owner = @case.Standing == OwnerStanding.Online ? record.Owner : null;
-        (NodeName? asked, int missed) = record.Journey?.Target is { } target ? (target, MissedCost)
+        (NodeName? asked, int missed) = RestingServicePlanner.RequestedNode(@case) is { } target ? (target, MissedCost)
             : (StopOrderPlanner.ResumesOn(record, @case.Membership), ResumeCost);
+        asked = asked is { } wanted && @case.Membership.IsAvailable(wanted) ? asked : null;
         List<Choice> choices = [];
         for (int index = 0; index < @case.Scores.Length; index++)
         {
@@ -138,10 +139,11 @@ internal sealed class Arrangements
             if (isHome || @case.FitsWithoutConstraints(index))
             {
                 // What runs where no domain would put it may stay there; nothing else is sent there.
-                int distance = NodeScorers.FailoverDomain(@case, index);
-                int preference = asked is null ? distance : asked == score.Node ? 0 : missed + distance;
-                preference += asked == score.Node ? 0 : NodeScorers.Preference(@case, index) * PreferenceCost;
-                Cost cost = new(0, owner is not null && !isHome ? 1 : 0, isHome ? 0 : preference, NodeScorers.Load(@case, index));
+                bool isAsked = asked == score.Node;
+                int moves = (owner is null ? 0 : 1) + ((isAsked && missed == MissedCost)
+                    || Promotion.WhyBehind(@case.Board, @case.Definition, score.Node) is null ? 0 : BehindCost);
+                Cost cost = isHome ? default
+                    : isAsked ? new(0, moves, 0, default) : new(0, moves, asked is null ? 0 : missed, NodeScorers.Of(@case, index));
                 choices.Add(new Choice(score.Node, cost));
             }
         }
@@ -149,12 +151,13 @@ internal sealed class Arrangements
         if (owner is { } unlisted && choices.All(choice => choice.Node != unlisted))
         {
             // It runs on a node that is no longer in the configuration: it may go on there.
-            choices.Add(new Choice(unlisted, new Cost(0, 0, 0, 0)));
+            choices.Add(new Choice(unlisted, default));
         }
 
         if (owner is null)
         {
-            choices.Add(new Choice(null, new Cost(Math.Max(1, IdleCost / (1 + Math.Min(@case.Definition.Priority, IdleCost))), 0, 0, 0)));
+            int idle = Math.Max(1, IdleCost / (1 + Math.Min(@case.Definition.Priority, IdleCost)));
+            choices.Add(new Choice(null, new Cost(idle, 0, 0, default)));
         }
 
         return [.. choices.OrderBy(choice => choice.Cost)];

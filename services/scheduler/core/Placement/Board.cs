@@ -65,7 +65,8 @@ internal sealed class Board
 
     public ServiceRecord? Find(ServiceName name) => _records.GetValueOrDefault(name);
 
-    public string? Attribute(NodeName node, string name) => Situation.Attributes?.ValueOf(node, name, Situation.Membership);
+    public string? Attribute(NodeName node, string name) =>
+        name == Model.Clones.NodeRule.NodeNameAttribute ? node.Value : Situation.Attributes?.ValueOf(node, name, Situation.Membership);
 
     /// <summary>True for what no plan is made for, although it may run.</summary>
     public bool IsParked(ServiceName name) => Situation.Parked.Contains(name);

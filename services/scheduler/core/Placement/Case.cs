@@ -79,6 +79,13 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public bool FitsWithoutConstraints(int index) =>
         Scores[index].Score > Score.Illegal && NodeFilters.WithoutConstraints.Objection(new(Board, Record, Definition, index)) is null;
 
+    /// <summary>The case with further objections to the nodes that can take the service.</summary>
+    public Case Excluding(Func<NodeName, string?> objection) => this with
+    {
+        Scores = [.. Scores.Select(score =>
+            score is { Objection: null, Score: > Score.Illegal } ? score with { Objection = objection(score.Node) } : score)],
+    };
+
     public bool CanTake(NodeName node) => Scores.Any(score => score.Node == node && score.Score > Score.Illegal && score.Objection is null);
 
     /// <summary>True for a node that could take it, were it not for where the services are that it is tied to.</summary>

@@ -7,13 +7,15 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>The decisions that concern the members of one clone together.</summary>
 internal static class ClonePlanner
 {
+    private static readonly TimeSpan CatchUpTimeMax = TimeSpan.FromSeconds(30);
+
     /// <summary>True for a member of a clone that is not meant to run at present.</summary>
     public static bool IsDormant(Case @case) => @case.Definition.InClone switch
     {
         { Node: { } node } member => (!@case.Membership.IsOnline(node) || @case.Membership.IsDrained(node)
                 || NodeRequirements.Objection(@case.Board, @case.Definition.Where, node) is not null)
             && Instances(@case.Board, member).Any(other => other.State == ServiceState.Started && @case.Board.MayRun(other)),
-        { } role => Instances(@case.Board, role).All(IsSwitchedOff),
+        { } role => Instances(@case.Board, role).All(instance => instance.IsSwitchedOff),
         null => false,
     };
 
@@ -23,7 +25,8 @@ internal static class ClonePlanner
         Board board = @case.Board;
         NodeName? primary = board.Find(CloneMember.RoleOf(member.Name))?.Owner;
         List<ServiceRecord> managed = [.. Instances(board, member).Where(other => !other.IsFrozen && !board.IsParked(other.Name))];
-        ServiceRecord? first = managed.Find(other => other.Name != @case.Record.Name && IsRestarting(board, other))
+        ServiceRecord? first = managed.Find(other => other.Name != @case.Record.Name
+                && (IsRestarting(board, other) || (!MustRestart(board, other) && IsCatchingUp(board, other))))
             ?? managed.Where(other => other.State == ServiceState.Started && board.MayRun(other) && MustRestart(board, other))
                 .OrderBy(other => other.Owner == primary).FirstOrDefault();
         return first is null || first.Name == @case.Record.Name ? null : $"the configuration changed; {first.Name} restarts first";
@@ -33,8 +36,14 @@ internal static class ClonePlanner
     public static bool Interrupts(ServiceChange? change) =>
         change is { Kind: ServiceChangeKind.Replace } or ({ Kind: ServiceChangeKind.Adjust } and not { Down: [], Up: [] });
 
-    private static bool IsSwitchedOff(ServiceRecord record) =>
-        record is { State: ServiceState.Disabled } or { AwaitsOperator: true } or { AwaitsTransition: true };
+    /// <summary>True for a restarted replica, until its agent would promote it again or <see cref="CatchUpTimeMax"/> has passed.</summary>
+    public static bool IsCatchingUp(Board board, ServiceRecord instance) =>
+        board.Situation is { Attributes: not null, Configuration: var configuration }
+        && instance is { State: ServiceState.Started, Owner: { } node, LastOwner: not null }
+        && (board.Situation.Now - instance.Since).Duration() < CatchUpTimeMax
+        && configuration.FindService(instance.Name)?.InClone is { } member
+        && configuration.FindService(CloneMember.RoleOf(member.Name)) is { } role && board.Find(role.Name) is { Owner: not null } primary
+        && !(Promotion.ScoreOf(board, role, node) >= (primary.ElectedWith ?? 0) / 2);
 
     private static bool MustRestart(Board board, ServiceRecord record) =>
         Interrupts(board.Situation.Changes.GetValueOrDefault(record.Name));
@@ -42,7 +51,7 @@ internal static class ClonePlanner
     /// <summary>An instance that cannot start counts too, so that a wrong edit takes down only the first.</summary>
     private static bool IsRestarting(Board board, ServiceRecord record) =>
         (record.Journey is not null
-            || (record is { State: ServiceState.Stopped, IsDormant: false, LastOwner: not null } && !IsSwitchedOff(record)))
+            || (record is { State: ServiceState.Stopped, IsDormant: false, LastOwner: not null } && !record.IsSwitchedOff))
         && board.Situation.Configuration.FindService(record.Name)?.InClone?.Node is { } node && board.Situation.Membership.CanStartOn(node);
 
     private static IEnumerable<ServiceRecord> Instances(Board board, CloneMember member) => board.Situation.Configuration

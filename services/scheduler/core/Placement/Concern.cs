@@ -66,6 +66,9 @@ internal static class Concern
         || IsMisplaced(board, record)
         || NodeRequirements.ObjectionToStay(board, record) is not null
         || Preferences.HasTargetMoved(board, record)
+        || (record is { State: ServiceState.Started, Owner: { } owner }
+            && situation.Configuration.FindService(record.Name) is { } definition
+            && (Rankings.Applies(definition) || Promotion.IsFoundPromoted(board, definition, owner)))
         || record.IncompleteReason != IncompleteServices.Describe(situation.Configuration.FindService(record.Name))
         || (record.State == ServiceState.Started && HasNewRules(situation, record))
         || (record.State == ServiceState.Started && (!record.Newcomers.IsEmpty || situation.Configuration.ResourceManager.IsDisabled));

@@ -1,17 +1,37 @@
+using System.Runtime.CompilerServices;
+
 namespace Quorate.Scheduler.Core.Placement;
 
 /// <summary>What an arrangement costs, the weightiest first.</summary>
-/// <param name="Idle">Services that do not run, each weighted by its priority.</param>
-/// <param name="Moves">Services that run and have to move.</param>
-/// <param name="Score">What their failover domains would rather have.</param>
-/// <param name="Load">How many services the chosen nodes run.</param>
-internal readonly record struct Cost(int Idle, int Moves, int Score, int Load) : IComparable<Cost>
+/// <param name="idle">Services that do not run, each weighted by its priority.</param>
+/// <param name="moves">Services that run and have to move.</param>
+/// <param name="missed">Services that do not get the node that was asked for.</param>
+/// <param name="penalties">Those of the <see cref="NodeScorers"/> for the other services' nodes.</param>
+internal readonly struct Cost(int idle, int moves, int missed, Penalties penalties) : IComparable<Cost>
 {
-    public Cost Plus(Cost other) => new(Idle + other.Idle, Moves + other.Moves, Score + other.Score, Load + other.Load);
+    private readonly (int Idle, int Moves, int Missed) _counts = (idle, moves, missed);
+    private readonly Penalties _penalties = penalties;
+
+    public Cost Plus(in Cost other)
+    {
+        Penalties sum = _penalties;
+        for (int index = 0; index < Penalties.Length; index++)
+        {
+            sum[index] += other._penalties[index];
+        }
+
+        return new(_counts.Idle + other._counts.Idle, _counts.Moves + other._counts.Moves, _counts.Missed + other._counts.Missed, sum);
+    }
 
     public int CompareTo(Cost other) =>
-        Idle.CompareTo(other.Idle) is not 0 and var idle ? idle
-        : Moves.CompareTo(other.Moves) is not 0 and var moves ? moves
-        : Score.CompareTo(other.Score) is not 0 and var score ? score
-        : Load.CompareTo(other.Load);
+        _counts.CompareTo(other._counts) is not 0 and var order ? order : _penalties[..].SequenceCompareTo(other._penalties[..]);
+}
+
+/// <summary>One number for each of the <see cref="NodeScorers"/>, with room for more.</summary>
+[InlineArray(Length)]
+internal struct Penalties
+{
+    public const int Length = 12;
+
+    private int _first;
 }

@@ -28,6 +28,7 @@ internal static class NodeFilters
         HeldResources,
         Requirements,
         Promotion.Objection,
+        OptionalMoves.ObjectionToRequest,
         Constraints,
     ];
 
@@ -55,8 +56,10 @@ internal static class NodeFilters
     private static string? AlreadyTried(Candidate candidate) =>
         candidate.Record.Journey?.HasTried(candidate.Node) == true ? "already tried" : null;
 
+    /// <summary>After a failed promotion, the demoted instance may be the only one with all the data.</summary>
     private static string? BeingLeft(Candidate candidate) =>
         candidate.Record.Journey is { Intent: Intent.Relocate or Intent.Failback } journey && journey.Origin == candidate.Node
+        && (journey.StartsFailed == 0 || candidate.Definition.InClone is null)
             ? "it is leaving this node"
             : null;
 

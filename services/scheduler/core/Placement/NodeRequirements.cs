@@ -16,16 +16,27 @@ internal static class NodeRequirements
     public static string? ObjectionToStart(Board board, ServiceDefinition definition, NodeName node) => !AppliesTo(definition) ? null
         : definition.InClone is not null && board.Situation.Attributes is not null && board.Attribute(node, AttributeNames.Sequence) is null
             ? "it has not reported that it can run clones; a node of an older release never does"
-        : Objection(board, definition, node, host => IsReady(host) && board.WillBe(host) == node);
+        : Objection(board, definition, node, host => IsReady(host) && board.WillBe(host) == node)
+            ?? Objection(board, definition.Where, node);
 
     /// <summary>Why the service cannot go on running on its node; null if it can. A host counts until its stop is verified.</summary>
     public static string? ObjectionToStay(Board board, ServiceRecord record) =>
         record is { State: ServiceState.Started, Owner: { } owner }
         && board.Situation.Configuration.FindService(record.Name) is { } definition && AppliesTo(definition)
-        && Objection(board, definition, owner, host => host.State != ServiceState.Failed) is { } objection
-        && !AwaitsNewService(board, definition, owner)
+        && (Objection(board, definition, owner, host => host.State != ServiceState.Failed)
+            ?? (BreaksRule(board, definition, owner) ? Objection(board, definition.Where, owner) : null)) is { } objection
+        && !AwaitsNewHost(board, definition, owner)
             ? objection
             : null;
+
+    /// <summary>True if a node fails the service's rule, and no planned start of a clone is about to set the rule's attributes.</summary>
+    public static bool BreaksRule(Board board, ServiceDefinition definition, NodeName node) =>
+        Objection(board, definition.Where, node) is not null && !AwaitsNewClone(board, node)
+        && !AttributeSources.AreRestarting(board, definition.Where?.Names, node);
+
+    /// <summary>One edit may add a rule together with the clone that sets its attribute.</summary>
+    public static bool AwaitsNewClone(Board board, NodeName node) =>
+        board.Situation.Configuration.Services.Any(other => other.InClone?.Node == node && IsNew(board, other, node));
 
     /// <summary>The plan for a running service whose node no longer meets its requirements; null for any other.</summary>
     public static ServicePlan? Plan(Case @case, NodeName owner) => ObjectionToStay(@case.Board, @case.Record) is not { } objection ? null
@@ -33,22 +44,21 @@ internal static class NodeRequirements
         : @case.Stopped($"on {owner}, {objection}; no other node can take it");
 
     /// <summary>True if a better node that has just joined may meet the requirements later, as when its instances have started.</summary>
-    public static bool AwaitsBetterNode(Case @case, Score present) => AppliesTo(@case.Definition) && @case.Scores.Index().Any(pair =>
-        pair.Item.Score > present && @case.Newcomers.Contains(pair.Item.Node) && pair.Item.Objection is { } objection
-        && objection == (ObjectionToStart(@case.Board, @case.Definition, pair.Item.Node)
-            ?? Promotion.Objection(new(@case.Board, @case.Record, @case.Definition, pair.Index))));
+    public static bool AwaitsBetterNode(Case @case, Score present) => @case.Scores.Any(score =>
+        score.Score > present && @case.Newcomers.Contains(score.Node) && score.Objection is { } objection
+        && (Rankings.Applies(@case.Definition) || objection == ObjectionToStart(@case.Board, @case.Definition, score.Node)));
 
     /// <summary>Why a node fails a rule; null if it meets it, or if the attributes are unknown, as in a simulation of a file.</summary>
     public static string? Objection(Board board, NodeRule? rule, NodeName node) =>
-        board.Situation.Attributes is null ? null
-            : rule?.Objection(name => name == NodeRule.NodeNameAttribute ? node.Value : board.Attribute(node, name));
+        board.Situation.Attributes is null ? null : rule?.Objection(name => board.Attribute(node, name));
 
-    /// <summary>One edit may add a requirement together with what will meet it: a host, or a clone that sets an attribute.</summary>
-    private static bool AwaitsNewService(Board board, ServiceDefinition definition, NodeName owner) => definition.Hosts
+    /// <summary>One edit may add a requirement together with its host.</summary>
+    private static bool AwaitsNewHost(Board board, ServiceDefinition definition, NodeName owner) => definition.Hosts
         .SelectMany(requirement => requirement.Hosts).Select(board.Situation.Configuration.FindService).OfType<ServiceDefinition>()
-        .Concat(board.Situation.Configuration.Services.Where(other => definition.Where is not null && other.InClone?.Node == owner))
-        .Where(other => (other.InClone?.Node ?? owner) == owner).Select(other => board.Find(other.Name))
-        .Any(other => other is not null && (board.Renames.RunsUnderOldName(other) || IsArriving(board, other, owner)));
+        .Any(other => (other.InClone?.Node ?? owner) == owner && IsNew(board, other, owner));
+
+    private static bool IsNew(Board board, ServiceDefinition service, NodeName node) =>
+        board.Find(service.Name) is { } record && (board.Renames.RunsUnderOldName(record) || IsArriving(board, record, node));
 
     /// <summary>The time also counts from the node's join, because a service can be adopted there before its hosts are.</summary>
     private static bool IsArriving(Board board, ServiceRecord record, NodeName node) => record is { LastOwner: null, StartFailures: 0 }
@@ -73,6 +83,8 @@ internal static class NodeRequirements
             }
         }
 
-        return Objection(board, definition.Where, node);
+        return definition.CloneAgents.Select(resource => AttributeNames.Banned + ResourceId.Of(resource.Name))
+            .Where(ban => board.Attribute(node, ban) is not null)
+            .Select(ban => $"its agent has banned it; repair its data, and run: quorate attributes delete {node} {ban}").FirstOrDefault();
     }
 }

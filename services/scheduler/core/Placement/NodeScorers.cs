@@ -6,18 +6,20 @@ namespace Quorate.Scheduler.Core.Placement;
 internal delegate int NodeScorer(Case @case, int index);
 
 /// <summary>Ranks the nodes that pass the <see cref="NodeFilters"/>. A scorer only breaks the ties of those before it.</summary>
+/// <remarks>Of nodes that tie in all, the first in the configuration wins.</remarks>
 internal static class NodeScorers
 {
     private static readonly ImmutableArray<NodeScorer> All =
     [
         Health,
-        Followers,
+        BarredFollowers,
         PromotionScore,
+        Ranking,
         Preference,
         FailoverDomain,
         Rank,
+        LastPrimary,
         Load,
-        ConfiguredOrder,
     ];
 
     public static bool IsBetter(Case @case, int index, int other)
@@ -33,24 +35,39 @@ internal static class NodeScorers
         return false;
     }
 
-    public static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node)
+    /// <summary>All penalties of a node, for services that are placed together.</summary>
+    public static Penalties Of(Case @case, int index)
+    {
+        Penalties penalties = default;
+        for (int scorer = 0; scorer < All.Length; scorer++)
+        {
+            penalties[scorer] = All[scorer](@case, index);
+        }
+
+        return penalties;
+    }
+
+    private static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node)
         + (NodeRequirements.Objection(@case.Board, @case.Definition.PreferWhere, @case.Scores[index].Node) is null ? 0 : 1);
 
-    public static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
+    private static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 
-    public static int Load(Case @case, int index) => @case.Board.ServicesOn(index);
+    private static int Load(Case @case, int index) => @case.Board.ServicesOn(index);
 
     private static int Rank(Case @case, int index) => FailoverDomainScore.RankOf(
         @case.Scores[index].Node, @case.Definition, FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration));
 
     private static int Health(Case @case, int index) => @case.Membership.IsAvailable(@case.Scores[index].Node) ? 0 : 1;
 
-    private static int Followers(Case @case, int index) =>
+    private static int BarredFollowers(Case @case, int index) =>
         @case.Definition.InClone is { IsRole: true }
-            ? Promotion.BarredFollowers(@case.Board, @case.Definition, @case.Scores[index].Node) : 0;
+            ? Followers.BarredOn(@case.Board, @case.Definition, @case.Scores[index].Node).Count : 0;
+
+    private static int Ranking(Case @case, int index) => Rankings.Penalty(@case.Board, @case.Definition, @case.Scores[index].Node);
 
     private static int PromotionScore(Case @case, int index) =>
         @case.Definition.InClone is { IsRole: true } ? -Promotion.ScoreOf(@case.Board, @case.Definition, @case.Scores[index].Node) ?? 0 : 0;
 
-    private static int ConfiguredOrder(Case @case, int index) => index;
+    private static int LastPrimary(Case @case, int index) =>
+        @case.Definition.InClone is { IsRole: true } && @case.Record.LastOwner != @case.Scores[index].Node ? 1 : 0;
 }

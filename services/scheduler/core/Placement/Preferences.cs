@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 
@@ -56,15 +55,9 @@ internal static class Preferences
     public static Case WithoutWorseNodes(Case @case, NodeName owner) =>
         @case.Definition.Preferences.IsEmpty ? @case : Within(@case, Unmet(@case.Board, @case.Definition, owner));
 
-    private static Case Within(Case @case, int unmetMax)
-    {
-        ImmutableArray<NodeScore> scores = [.. @case.Scores.Select(score =>
-            score is { Objection: null, Score: > Score.Illegal } && UnmetOn(@case.Board, @case.Definition, score.Node).ToList() is var unmet
-            && unmet.Count > unmetMax
-                ? score with { Objection = $"it prefers to run {Describe(unmet)}" }
-                : score)];
-        return @case with { Scores = scores };
-    }
+    private static Case Within(Case @case, int unmetMax) => @case.Excluding(node =>
+        UnmetOn(@case.Board, @case.Definition, node).ToList() is var unmet && unmet.Count > unmetMax
+            ? $"it prefers to run {Describe(unmet)}" : null);
 
     private static IEnumerable<ServicePreference> UnmetOn(Board board, ServiceDefinition definition, NodeName node) =>
         definition.Preferences.Where(preference =>

@@ -6,12 +6,13 @@ using Quorate.Model.Resources;
 
 namespace Quorate.Scheduler.Core.Placement;
 
-/// <summary>Chooses the instance of a clone to promote. None of this applies to a primary that runs.</summary>
+/// <summary>Judges the instances of a clone by what their agents report.</summary>
 internal static class Promotion
 {
     private const int Infinity = 1_000_000;
 
-    private static readonly TimeSpan ReportTimeMax = TimeSpan.FromSeconds(20);
+    /// <summary>How long after a demotion the checks that were made for it still count.</summary>
+    private static readonly TimeSpan CheckLifetime = TimeSpan.FromSeconds(2);
 
     /// <summary>Why the instance on a node may not be promoted; null if it may.</summary>
     public static string? Objection(Candidate candidate)
@@ -31,6 +32,8 @@ internal static class Promotion
         NodeName[] current = NodesWith(
             board, role, resource => AttributeNames.UpToDate + resource.Attributes.GetValueOrDefault("drbd_resource"), "1");
         return current.Length > 0 && !current.Contains(node) ? $"its disk is outdated: only {current[0]} has the current data"
+            : HasFailed(board, role, node) && board.Attribute(node, AttributeNames.State + IdOf(role.Tree.Children[0])) is null
+                ? "its instance has stopped"
             : ScoreOf(board, role, node) switch
             {
                 null => "its agent has set no promotion score",
@@ -46,39 +49,67 @@ internal static class Promotion
         return scores.Contains(null) ? null : scores.Min();
     }
 
-    /// <summary>The number of services that follow the role and could not run on a node.</summary>
-    public static int BarredFollowers(Board board, ServiceDefinition role, NodeName node) =>
-        board.Situation.Configuration.FollowersOf(role.Name).Count(follower =>
-            follower.Hosts.Any(requirement => requirement.Target == role.Name)
-            && board.Find(follower.Name) is not { State: ServiceState.Disabled }
-            && (!FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(follower, board.Situation.Configuration), node)
-                || NodeRequirements.Objection(board, follower.Where, node) is not null));
+    /// <summary>Why a replica's data may be older than another's; null if its agent does not say so.</summary>
+    /// <remarks>
+    /// Agents have no common scale, and a primary often outscores every replica. Its own score as a replica is a measure.
+    /// </remarks>
+    public static string? WhyBehind(Board board, ServiceDefinition role, NodeName node)
+    {
+        if (role.InClone is not { IsRole: true } member || ScoreOf(board, role, node) is not { } score)
+        {
+            return null;
+        }
 
-    /// <summary>Why a vacant role waits: an instance that is about to start may have the newest data. Null if it need not.</summary>
-    public static string? ReasonToWait(Case @case) => @case.Definition.InClone is not { IsRole: true } role ? null
-        : @case.Board.Situation.Configuration.InstancesOf(role.Name)
-            .Where(instance => IsAboutToRun(@case.Board, instance) || MayBeUnadoptedPrimary(@case, instance) || MayReport(@case, instance))
-            .Select(instance => $"waiting for {instance.Name} to start before an instance is promoted").FirstOrDefault();
+        ServiceRecord? record = board.Find(role.Name);
+        int? best = board.Situation.Configuration.InstancesOf(member.Name).Select(instance => board.Find(instance.Name))
+            .Select(other => other is { State: ServiceState.Started } ? board.NodeOf(other) : null).OfType<NodeName>()
+            .Where(other => other != record?.Owner).Max(other => ScoreOf(board, role, other));
+        int? usual = record?.Owner is { } owner ? new[] { record.ElectedWith, ScoreOf(board, role, owner) }.Min() : null;
+        return score < best || score < usual / 2
+            ? string.Create(CultureInfo.InvariantCulture, $"its promotion score of {score} ranks it as behind") : null;
+    }
 
-    /// <summary>A node reports with its next inventory that it can run the first clone. An older node never does.</summary>
-    private static bool MayReport(Case @case, ServiceDefinition instance) =>
-        @case.Board.Situation is { Attributes: not null, Now: var now } && instance.InClone?.Node is { } node
-        && @case.Membership.CanStartOn(node) && @case.Board.Attribute(node, AttributeNames.Sequence) is null
-        && SearchBeforeStart.HasNeverRun(@case.Record) && now - @case.Record.Since < ReportTimeMax;
+    /// <summary>As above, for a move that can wait. A score may be left from before the start, until the agents have checked.</summary>
+    public static string? WhyNotCurrent(Case @case, NodeName node) => WhyBehind(@case.Board, @case.Definition, node)
+        ?? (@case.Definition.InClone is { IsRole: true } role && @case.Board.Situation.Attributes is not null
+            && @case.Board.Find(CloneMember.InstanceOf(role.Name, node)) is { } instance && instance.Since > @case.Record.Since
+            && (@case.Board.Situation.Now - instance.Since).Duration() < AttributeSources.RefreshTimeOf(@case.Definition)
+            ? "its instance has only just started" : null);
+
+    /// <summary>Adds to the start of a role what its workflow needs to know about the instances.</summary>
+    public static ServicePlan Annotate(Case @case, ServicePlan plan)
+    {
+        (Board board, ServiceDefinition role) = (@case.Board, @case.Definition);
+        return role.InClone is not { IsRole: true } || plan.Node is not { } node ? plan : plan with
+        {
+            ElectedWith = ScoreOf(board, role, node),
+            AreInstancesChecked =
+                @case.Record is { Owner: null, LastOwner: { } last, Journey: { Intent: not Intent.Start, StartsFailed: 0 } }
+                && @case.Membership.IsOnline(last) && (board.Situation.Now - @case.Record.Since).Duration() < CheckLifetime
+                && role.CloneAgents.All(resource => resource.InClone is { Notifies: true })
+                && !board.Nodes.Any(other => HasFailed(board, role, other.Name) || IsFoundPromoted(board, role, other.Name)),
+        };
+    }
 
     /// <summary>While a cluster adopts what runs, the primary may be on a node that has not been searched yet.</summary>
-    private static bool MayBeUnadoptedPrimary(Case @case, ServiceDefinition instance) =>
-        SearchBeforeStart.HasNeverRun(@case.Record) && @case.Membership.Nodes.Any(node => node.IsAdopting)
-        && @case.Board.Find(instance.Name) is { } record && SearchBeforeStart.HasNeverRun(record)
-        && FoundPromoted(@case.Board, @case.Definition).Length == 0;
+    public static string? ReasonToAwaitAdoption(Case @case) =>
+        @case is { Definition.InClone: { IsRole: true } role, Record.Journey: not { RequestIds.IsEmpty: false } }
+        && SearchBeforeStart.HasNeverRun(@case.Record) && @case.Membership.Nodes.Any(node => node.IsAdopting)
+        && FoundPromoted(@case.Board, @case.Definition).Length == 0
+            ? @case.Board.Situation.Configuration.InstancesOf(role.Name)
+                .Where(instance => @case.Board.Find(instance.Name) is { } record && SearchBeforeStart.HasNeverRun(record))
+                .Select(instance => $"waiting for {instance.Name} to start before an instance is promoted").FirstOrDefault()
+            : null;
+
+    /// <summary>True if a check on a node has failed. The instance's record may not show that yet.</summary>
+    public static bool HasFailed(Board board, ServiceDefinition member, NodeName node) =>
+        member.CloneAgents.Any(resource => board.Attribute(node, AttributeNames.Failed + IdOf(resource)) is not null);
+
+    public static bool IsFoundPromoted(Board board, ServiceDefinition member, NodeName node) =>
+        member.CloneAgents.Any(resource => board.Attribute(node, AttributeNames.State + IdOf(resource)) == AttributeNames.FoundPromoted);
 
     private static NodeName[] FoundPromoted(Board board, ServiceDefinition role) =>
-        NodesWith(board, role, resource => AttributeNames.State + IdOf(resource), AttributeNames.FoundPromoted);
-
-    private static bool IsAboutToRun(Board board, ServiceDefinition instance) =>
-        instance.InClone?.Node is { } node && board.Situation.Membership.CanStartOn(node) && !board.IsParked(instance.Name)
-        && board.Find(instance.Name) is { IsFrozen: false, StartFailures: 0, IsFlapping: false } record
-        && (record.State == ServiceState.Starting || (record.Owner is null && board.PlannedNodeOf(record) is not null));
+        [.. board.Nodes.Select(node => node.Name).Where(node => IsFoundPromoted(board, role, node))];
 
     private static string IdOf(ResourceNode resource) => ResourceId.Of(resource.Name);
 

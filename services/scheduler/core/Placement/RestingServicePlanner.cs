@@ -38,8 +38,13 @@ internal static class RestingServicePlanner
 
     private static bool IsOnlineAs(Board board, Hold hold) => board.Situation.Membership.OnlineIncarnation(hold.Node) == hold.Incarnation;
 
+    /// <summary>The available node to try first. A failed primary returns only if no instance has a higher score.</summary>
+    public static NodeName? RequestedNode(Case @case) =>
+        @case.Record.Journey is { Target: { } target } journey && @case.Membership.IsAvailable(target)
+        && (journey.Intent != Intent.Recover || Promotion.WhyBehind(@case.Board, @case.Definition, target) is null) ? target : null;
+
     public static ServicePlan Placed(Case @case, PlacementAction action) =>
-        Choose(@case, action) with { IsChangedSinceLastRun = @case.Change is { Up.IsEmpty: false } };
+        Promotion.Annotate(@case, Choose(@case, action)) with { IsChangedSinceLastRun = @case.Change is { Up.IsEmpty: false } };
 
     private static ServicePlan Choose(Case @case, PlacementAction action)
     {
@@ -56,7 +61,7 @@ internal static class RestingServicePlanner
             return journey is null or { RequestIds.IsEmpty: true } ? @case.LeaveAlone(held, null) : @case.GaveUp(ResultCode.Again, held);
         }
 
-        if (journey is not { RequestIds.IsEmpty: false } && Promotion.ReasonToWait(@case) is { } wait)
+        if ((CloneOrder.ReasonToWait(@case) ?? Promotion.ReasonToAwaitAdoption(@case)) is { } wait)
         {
             return @case.LeaveAlone(wait, null) with { IsReasonShown = true, IsDormant = false };
         }
@@ -66,9 +71,7 @@ internal static class RestingServicePlanner
             return plan;
         }
 
-        // After a failure, the agents' scores alone choose the primary.
-        bool isElection = journey?.Intent == Intent.Recover && @case.Definition.InClone is { IsRole: true };
-        if (!isElection && journey?.Target is { } target && @case.CanTake(target) && @case.Membership.IsAvailable(target))
+        if (RequestedNode(@case) is { } target && @case.CanTake(target))
         {
             return @case.PutOn(target, action, $"{target} is the requested node ({Planner.Text(@case.ScoreOf(target))})");
         }

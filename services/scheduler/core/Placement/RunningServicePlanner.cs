@@ -23,10 +23,11 @@ internal static class RunningServicePlanner
             return @case.LeaveBusy($"an operation is in progress on {record.Owner}");
         }
 
-        ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
+        ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? PrimaryPlanner.Plan(@case, owner) ?? Evacuation.Plan(@case, owner)
+            ?? Stays(@case, owner);
         return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
             ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
-            : plan;
+            : plan with { IsJudged = true };
     }
 
     private static string ObjectionOf(Case @case, NodeName node) =>
@@ -53,7 +54,9 @@ internal static class RunningServicePlanner
         bool isDrained = @case.Membership.IsDrained(owner);
         if (!isDrained && @case.ScoreOf(owner) > Score.Illegal)
         {
-            if (Concern.MissingDependency(@case.Board, record) is null && Preferences.Plan(@case, owner) is { } preferred)
+            @case = OptionalMoves.Narrow(@case, owner);
+            if (Concern.MissingDependency(@case.Board, record) is null
+                && (Rankings.Plan(@case, owner) ?? Preferences.Plan(@case, owner)) is { } preferred)
             {
                 return preferred;
             }

@@ -25,6 +25,19 @@ public sealed record ServicePlan
     /// <summary>The next <see cref="ServiceRecord.IsDormant"/>; null keeps it.</summary>
     internal bool? IsDormant { get; init; }
 
+    /// <summary>For a promotion: the next <see cref="ServiceRecord.ElectedWith"/>.</summary>
+    internal int? ElectedWith { get; init; }
+
+    /// <summary>True for a promotion that needs no search, because all instances were checked for the demotion just before.</summary>
+    internal bool AreInstancesChecked { get; init; }
+
+    /// <summary>True if a running service was judged by its rules, so that the next two values replace those of its record.</summary>
+    internal bool IsJudged { get; init; }
+
+    internal string? NoSuccessor { get; init; }
+
+    internal DateTimeOffset? OutrankedSince { get; init; }
+
     /// <summary>The step of a rename, which is applied in place of <see cref="Action"/>; null for none.</summary>
     internal RenameStep? Rename { get; init; }
 
@@ -66,6 +79,11 @@ public sealed record ServicePlan
         if (Newcomers is { } newcomers && record.Owner is not null && !newcomers.SequenceEqual(record.Newcomers))
         {
             record = record with { Newcomers = newcomers };
+        }
+
+        if (IsJudged && (NoSuccessor, OutrankedSince) != (record.NoSuccessor, record.OutrankedSince))
+        {
+            record = record with { NoSuccessor = NoSuccessor, OutrankedSince = OutrankedSince };
         }
 
         record = IsDormant is { } isDormant && isDormant != record.IsDormant ? record with { IsDormant = isDormant } : record;

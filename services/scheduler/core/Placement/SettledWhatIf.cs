@@ -11,7 +11,7 @@ namespace Quorate.Scheduler.Core.Placement;
 internal static class SettledWhatIf
 {
     public static bool IsNeededFor(ClusterConfiguration configuration) => configuration.Services.Any(service =>
-        NodeRequirements.AppliesTo(service) || service.PreferWhere is not null || !service.Preferences.IsEmpty);
+        NodeRequirements.AppliesTo(service) || service is not { PreferWhere: null, MoveWhere: null } || !service.Preferences.IsEmpty);
 
     /// <summary>Adds the instances and other hosts without which the running services could not be where they are.</summary>
     public static ImmutableDictionary<ServiceName, NodeName> WithHosts(

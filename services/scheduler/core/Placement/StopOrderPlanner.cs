@@ -39,7 +39,8 @@ internal sealed class StopOrderPlanner(Board board)
 
         // Once the owner is lost this is a recovery, which waits for no dependent.
         List<ServiceRecord> dependents = IsOwnerOnline(record) ? [.. Dependents(record).Where(board.MayRun)] : [];
-        ImmutableArray<ServiceName> awaited = [.. dependents.Where(other => Obstacle(other) is null).Select(other => other.Name)];
+        ImmutableArray<ServiceName> awaited = [.. dependents.Where(other => Obstacle(other) is null)
+            .Concat(IsOwnerOnline(record) ? CloneOrder.AwaitedBy(board, record) : []).Select(other => other.Name).Distinct()];
         return new ServicePlan
         {
             Service = record.Name,
@@ -57,7 +58,7 @@ internal sealed class StopOrderPlanner(Board board)
     public ServicePlan? Plan(Case @case)
     {
         ServiceRecord record = @case.Record;
-        if (!Membership.IsQuorate || (board.BondsOf(record.Name).Count == 0 && @case.Definition.Hosts.IsEmpty))
+        if (!Membership.IsQuorate || (board.BondsOf(record.Name).Count == 0 && @case.Definition is { Hosts.IsEmpty: true, InClone: null }))
         {
             return null;
         }
@@ -69,12 +70,13 @@ internal sealed class StopOrderPlanner(Board board)
 
         if (StoppingDependencies.GetValueOrDefault(record.Name) is { } stopping)
         {
-            return @case.Stopped($"its dependency {stopping.Name} is about to stop") with { StoppedFor = new(stopping.Name, record.Owner) };
+            return PrimaryPlanner.AheadOf(@case, stopping)
+                ?? @case.Stopped($"its dependency {stopping.Name} is about to stop") with { StoppedFor = new(stopping.Name, record.Owner) };
         }
 
         // Nothing moves under a lock, and the node's guard would stop the service without regard to its dependents.
         return Membership is { IsLocked: true, IsMaintenance: false } && record.Owner is { } owner && Membership.IsHandingOver(owner)
-            && Dependents(record).Any(board.MayRun)
+            && (Dependents(record).Any(board.MayRun) || @case.Definition.InClone is not null)
             ? @case.Stopped($"{owner} is shutting down while the cluster is locked")
             : null;
     }
@@ -82,7 +84,13 @@ internal sealed class StopOrderPlanner(Board board)
     /// <summary>Adds to a plan that stops a service how long it may wait for its dependents.</summary>
     public ServicePlan WithTimeout(ServicePlan plan) =>
         plan.Action is PlacementAction.Stop or PlacementAction.Relocate or PlacementAction.Replace
-            ? plan with { DependentsTimeout = _plannedGraph.TimeToStopDependents(plan.Service) }
+            ? plan with
+            {
+                DependentsTimeout = new[]
+                {
+                    _plannedGraph.TimeToStopDependents(plan.Service), CloneOrder.TimeToAwaitRole(board, plan.Service, _plannedGraph),
+                }.Max(),
+            }
             : plan;
 
     /// <summary>The node that a stopped dependent prefers: its last, unless a node has joined since that it might fail back to.</summary>

@@ -58,6 +58,12 @@ internal static class RecoveryWorkflow
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         Flapping.CountFailure(draft);
+        draft.Next = draft.Next.IsFlapping ? draft.Next : draft.Next with { FailedOn = null };
+        if (journey.HasTried(owner))
+        {
+            NodeFailures.Note(draft);
+        }
+
         draft.BeginStop(ServiceState.Recoverable, $"{failure}; {reason}");
     }
 

@@ -61,6 +61,7 @@ internal static class StartWorkflow
         draft.Next = draft.Next with
         {
             Journey = journey with { Target = command.Node ?? journey.Target, RequestIds = journey.RequestIds.Add(command.RequestId) },
+            FailedOn = null,
         };
         draft.SeekPlacement();
         return draft.Done($"an operator asked for it ({Text(command.Kind)}); looking for a node");
@@ -175,7 +176,7 @@ internal static class StartWorkflow
         bool isBack = draft.Next.Journey is { Intent: Intent.Relocate } journey && journey.Origin == report.Node;
         string how = draft.Next.Pending is { Adopts: true } ? "adopted" : "started";
         draft.Next = draft.Next with { Pending = null, StartFailures = 0, RetryAt = null, StartEndedAt = report.EndedAt };
-        draft.Next = draft.Next with { OwedSearch = null };
+        draft.Next = draft.Next with { OwedSearch = null, FailedOn = NodeFailures.Without(draft.Next, report.Node) };
         draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
         draft.EndJourney(isBack ? ResultCode.Relocated : ResultCode.Success, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty || ReconfigurationWorkflow.IsBehind(draft) || draft.Situation.Membership.IsDrained(report.Node))
@@ -190,6 +191,7 @@ internal static class StartWorkflow
         string what = report.Outcome == OperationOutcome.Refused ? "refused to start it" : "could not start it";
         string reason = $"{report.Node} {what}{Culprit(report)}";
         draft.Raise(CatalogueMessage.StartFailed, draft.Next.Name.Value, report.ExitCode ?? 1);
+        NodeFailures.Note(draft);
         Journey journey = draft.Next.Journey ?? new Journey(Intent.Start);
         draft.Next = draft.Next with
         {
@@ -227,6 +229,12 @@ internal static class StartWorkflow
             draft.Become(
                 ServiceState.Stopped,
                 service.Journey is { StartsFailed: > 0, Reasons: [.., var cause] } ? $"{cause}; no node can take it" : plan.Reason);
+        }
+
+        if (service.FailedOn is not null)
+        {
+            // The primary that it follows may move for it.
+            draft.SeekSweep();
         }
 
         draft.EndJourney(plan.Result, plan.Reason);

@@ -7,6 +7,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Status;
@@ -77,6 +78,11 @@ internal sealed class ClusterQueries(
     /// <summary>One service that is configured, or was and may still run; null when there is none such.</summary>
     public async Task<ServiceView?> ServiceAsync(ServiceName name, CancellationToken ct)
     {
+        if (MembersOf(name).Length > 0)
+        {
+            return CloneSummary.Find((await ClusterAsync(ct)).Services, name);
+        }
+
         await using DbConnection connection = await database.OpenAsync(ct);
         (Freshness freshness, _) = await confirmations.ReadAsync(connection, null, ct);
         try
@@ -105,7 +111,7 @@ internal sealed class ClusterQueries(
         NameSuggestion.Hint(typed.Value, configuration.Current.Services.Select(service => service.Name.Value));
 
     /// <summary>The role and the instances of a clone; empty if the name is not that of a clone.</summary>
-    public ServiceName[] MembersOf(ServiceName clone) => CloneCommands.Members(configuration.Current, clone);
+    public ServiceName[] MembersOf(ServiceName clone) => CloneCommand.Members(configuration.Current, clone);
 
     /// <summary>A hint to append to the error about an unknown node.</summary>
     public string Suggest(NodeName typed) => NameSuggestion.Hint(typed.Value, configuration.Current.Nodes.Select(node => node.Name.Value));
@@ -119,6 +125,17 @@ internal sealed class ClusterQueries(
     /// <summary>The last transitions of a service before one of them, oldest first.</summary>
     public async Task<IReadOnlyList<TransitionView>> HistoryAsync(ServiceName name, int last, long before, CancellationToken ct)
     {
+        if (MembersOf(name) is [_, ..] members)
+        {
+            List<TransitionView> all = [];
+            foreach (ServiceName member in members)
+            {
+                all.AddRange((await HistoryAsync(member, last, before, ct)).Select(transition => transition with { Member = member }));
+            }
+
+            return [.. all.OrderBy(transition => transition.Id).TakeLast(last)];
+        }
+
         await using DbConnection connection = await database.OpenAsync(ct);
         IEnumerable<HistoryRow> rows = await connection.QueryAsync<HistoryRow>(new CommandDefinition(
             """

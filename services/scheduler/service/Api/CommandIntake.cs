@@ -5,7 +5,9 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -16,7 +18,7 @@ namespace Quorate.Scheduler.Service.Api;
 /// </summary>
 internal sealed class CommandIntake(
     UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, CommandAuthor author, ConfigurationHolder configuration,
-    TimeProvider time)
+    CloneCommands clones, TimeProvider time)
 {
     /// <summary>
     /// Commands that may wait to be taken, in the outbox while the broker is away and in the queue; more are refused. Orders about nodes
@@ -118,10 +120,9 @@ internal sealed class CommandIntake(
             {
                 return stored;
             }
-            if (!wanted.IsForQuorum && CloneCommands.Members(
-                configuration.Current, new ServiceName(wanted.Service), ServiceCommands.KindOf(wanted.Command)) is [_, ..] members)
+            if (!wanted.IsForQuorum && CloneCommand.Members(configuration.Current, new ServiceName(wanted.Service)).Length > 0)
             {
-                await CloneCommands.SplitAsync(work, stored, members, token);
+                await clones.BeginAsync(work, stored.RequestId, token);
             }
             else
             {

@@ -35,7 +35,8 @@ internal static class SchedulerApi
         DiagnosticsApi.Map(api);
         HealthApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
-            .WithSummary("enable, disable, stop, stop-hold, restart, relocate, migrate, freeze, unfreeze or convalesce a service, "
+            .WithSummary("enable, disable, stop, stop-hold, restart, restart-rolling, relocate, migrate, freeze, unfreeze or "
+                + "convalesce a service, "
                 + "confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields);
         OperationsApi.Map(api);
@@ -130,9 +131,7 @@ internal static class SchedulerApi
         return TypedResults.NotFound(new ProblemDetails
         {
             Title = ResultCodeText.Of(ResultCode.NoService),
-            Detail = queries.MembersOf(service) is [_, ..] members
-                ? $"{service} is a clone; name one of its services: {string.Join(", ", members)}"
-                : $"no service {service} is configured; GET /api/services lists them{queries.Suggest(service)}",
+            Detail = $"no service {service} is configured; GET /api/services lists them{queries.Suggest(service)}",
             Status = StatusCodes.Status404NotFound,
         });
     }

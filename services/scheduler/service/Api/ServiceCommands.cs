@@ -13,6 +13,7 @@ internal static class ServiceCommands
     public const string StopHold = "stop-hold";
     public const string Migrate = "migrate";
     public const string Restart = "restart";
+    public const string RestartRolling = "restart-rolling";
     public const string Relocate = "relocate";
     public const string Freeze = "freeze";
     public const string Unfreeze = "unfreeze";
@@ -20,7 +21,8 @@ internal static class ServiceCommands
     public const string ConfirmStopped = "confirm-stopped";
     public const string Unpark = "unpark";
 
-    public static readonly IReadOnlyList<string> Names = [Enable, Disable, Stop, StopHold, Restart, Relocate, Migrate, Freeze, Unfreeze, Convalesce, ConfirmStopped, Unpark];
+    public static readonly IReadOnlyList<string> Names =
+        [Enable, Disable, Stop, StopHold, Restart, RestartRolling, Relocate, Migrate, Freeze, Unfreeze, Convalesce, ConfirmStopped, Unpark];
 
     /// <summary>What the route of these commands uses.</summary>
     public static readonly RequestFields Fields = RequestFields.OfCommand("node") with
@@ -40,6 +42,7 @@ internal static class ServiceCommands
         StopHold => new StopService { RequestId = requestId, Service = service, Node = node, Hold = true },
         Migrate => new MigrateService { RequestId = requestId, Service = service, Node = node },
         Restart => new RestartService { RequestId = requestId, Service = service, Node = node },
+        RestartRolling => new RestartService { RequestId = requestId, Service = service, Node = node, IsRolling = true },
         Relocate => new RelocateService { RequestId = requestId, Service = service, Node = node },
         Freeze => new FreezeService { RequestId = requestId, Service = service, Node = node },
         Unfreeze => new UnfreezeService { RequestId = requestId, Service = service, Node = node },
@@ -57,7 +60,7 @@ internal static class ServiceCommands
         Stop => CommandKind.Stop,
         StopHold => CommandKind.StopHold,
         Migrate => CommandKind.Migrate,
-        Restart => CommandKind.Restart,
+        Restart or RestartRolling => CommandKind.Restart,
         Relocate => CommandKind.Relocate,
         Freeze => CommandKind.Freeze,
         Unfreeze => CommandKind.Unfreeze,
@@ -75,6 +78,7 @@ internal static class ServiceCommands
         StopService { Hold: true } => StopHold,
         StopService => Stop,
         MigrateService => Migrate,
+        RestartService { IsRolling: true } => RestartRolling,
         RestartService => Restart,
         RelocateService => Relocate,
         FreezeService => Freeze,

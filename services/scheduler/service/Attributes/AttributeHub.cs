@@ -69,7 +69,7 @@ internal sealed class AttributeHub(
         membership = await work.ReadMembershipAsync();
         AttributeTable after = change(before, membership);
         await work.WriteAttributesAsync(after);
-        if (!after.PlacesLike(before))
+        if (!after.PlacesLike(before, configuration.Current))
         {
             work.OnCommitted(signals.NeedSweep);
         }

@@ -18,7 +18,7 @@ internal sealed class InventoryConsumer(
     {
         await attributes.ReceiveAsync(message, cancellationToken);
         await inspections.ReceiveAsync(message, cancellationToken);
-        if (message.Inspection is not null)
+        if (message is { Inspection: not null } or { Attributes.IsAdditional: true })
         {
             return;
         }

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
@@ -23,6 +24,12 @@ internal sealed class ServiceDiagnostics(
     public async Task<PlacementView?> WhyAsync(ServiceName name, CancellationToken ct)
     {
         ClusterView cluster = await queries.ClusterAsync(ct);
+        if (CloneSummary.MembersOf(cluster.Services, name) is [_, ..] members && CloneSummary.Find(cluster.Services, name) is { } clone)
+        {
+            return await WhyAsync(CloneSummary.Deciding(members).Name, ct) is { } member
+                ? member with { Service = clone, Member = member.Service } : null;
+        }
+
         if (cluster.Services.FirstOrDefault(service => service.Name == name) is not { } view
             || await placement.WhyAsync(view, ct) is not { } why)
         {
@@ -40,6 +47,11 @@ internal sealed class ServiceDiagnostics(
     public async Task<ServiceResourcesView?> ResourcesAsync(ServiceName name, CancellationToken ct)
     {
         ClusterView cluster = await queries.ClusterAsync(ct);
+        if (CloneSummary.MembersOf(cluster.Services, name) is [_, ..] members && CloneSummary.Find(cluster.Services, name) is { } clone)
+        {
+            return new() { Service = clone, Resources = [], Members = members };
+        }
+
         if (cluster.Services.FirstOrDefault(service => service.Name == name) is not { } view)
         {
             return null;
@@ -68,6 +80,12 @@ internal sealed class ServiceDiagnostics(
     public async Task<ServiceLogsView?> LogsAsync(ServiceName name, int last, CancellationToken ct)
     {
         ClusterView cluster = await queries.ClusterAsync(ct);
+        if (CloneSummary.MembersOf(cluster.Services, name) is [_, ..] members)
+        {
+            ServiceLogsView?[] logs = await Task.WhenAll(members.Select(member => LogsAsync(member.Name, last, ct)));
+            return new() { Service = name, Runs = [.. logs.SelectMany(each => each?.Runs ?? []).OrderBy(run => run.At).TakeLast(last)] };
+        }
+
         if (cluster.Services.FirstOrDefault(service => service.Name == name) is not { } view)
         {
             return null;

@@ -6,6 +6,7 @@ using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
@@ -106,7 +107,7 @@ internal sealed class Simulation(
     /// <summary>A command for a whole clone goes to its members.</summary>
     private static IEnumerable<(CommandKind Command, ServiceName Service)> ForMembers(
         ClusterConfiguration configuration, CommandKind command, ServiceName service) =>
-        CloneCommands.Members(configuration, service, command).DefaultIfEmpty(service).Select(member => (command, member));
+        CloneCommand.Members(configuration, service, command).DefaultIfEmpty(service).Select(member => (command, member));
 
     private static string? UnknownName(
         SimulatedSituation situation, ImmutableSortedSet<NodeName> down, ImmutableArray<(CommandKind Command, ServiceName Service)> commands)

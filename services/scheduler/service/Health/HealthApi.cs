@@ -4,6 +4,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Model.Clones;
 using Quorate.Scheduler.Service.Api;
 
 namespace Quorate.Scheduler.Service.Health;
@@ -41,6 +42,11 @@ internal static class HealthApi
             return ApiInput.BadRequest($"unknown node '{node}'; use the name of a clusternode");
         }
         ServiceName serviceName = ServiceName.Parse(ApiInput.Decoded(http, name));
+        if (wanted is { } host && queries.MembersOf(serviceName).Contains(CloneMember.InstanceOf(serviceName.Name, host)))
+        {
+            serviceName = CloneMember.InstanceOf(serviceName.Name, host);
+        }
+
         if (await query.FindAsync(serviceName, DatabaseTimeout) is not { Health: { } health } service)
         {
             return TypedResults.NotFound(new ProblemDetails

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
@@ -22,7 +23,7 @@ internal sealed class HealthQuery(ClusterQueries queries, LastKnownState lastKno
     public Task<ServiceView?> FindAsync(ServiceName name, TimeSpan timeout) => ReadAsync(
         _probes,
         async () => await queries.ServiceAsync(name, CancellationToken.None) ?? Unread(name),
-        () => lastKnown.View?.Services.FirstOrDefault(service => service.Name == name) ?? Unread(name),
+        () => CloneSummary.Find(lastKnown.View?.Services ?? [], name) ?? Unread(name),
         timeout);
 
     /// <summary>All services.</summary>
@@ -36,7 +37,8 @@ internal sealed class HealthQuery(ClusterQueries queries, LastKnownState lastKno
     }
 
     /// <summary>A configured service of which this scheduler has read no row.</summary>
-    private ServiceView? Unread(ServiceName name) => configuration.Current.FindService(name) is null ? null : HealthRules.WithFreshness(
+    private ServiceView? Unread(ServiceName name) =>
+        configuration.Current.FindService(name) is null && queries.MembersOf(name).Length == 0 ? null : HealthRules.WithFreshness(
         new() { Name = name, State = ServiceState.Uninitialized, Epoch = 0, Flags = [], Restarts = 0, Since = default, Reason = "" },
         Freshness.Unknown);
 

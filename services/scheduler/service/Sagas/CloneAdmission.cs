@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
 using Quorate.Model.Clones;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Store;
@@ -10,7 +11,7 @@ using Quorate.Scheduler.Service.Store;
 namespace Quorate.Scheduler.Service.Sagas;
 
 /// <summary>Accepts a bus command for a whole clone, which has no saga of its own.</summary>
-internal sealed class CloneAdmission(SqlSchedulerStore store, ConfigurationLoader loader, TimeProvider time)
+internal sealed class CloneAdmission(SqlSchedulerStore store, ConfigurationLoader loader, CloneCommands commands, TimeProvider time)
 {
     /// <summary>False if the command names no clone. A known request id keeps its result after the clone is removed.</summary>
     public async Task<bool> TryAcceptAsync(UnitOfWork work, IServiceCommand command, CancellationToken ct)
@@ -22,7 +23,7 @@ internal sealed class CloneAdmission(SqlSchedulerStore store, ConfigurationLoade
 
         ISchedulerTransaction transaction = store.Join(work, ct);
         CommandKind kind = ServiceCommands.KindOf(ServiceCommands.NameOf(command));
-        ServiceName[] members = CloneCommands.Members(await loader.InForceAsync(work, ct), command.Service, kind);
+        ServiceName[] members = CloneCommand.Members(await loader.InForceAsync(work, ct), command.Service, kind);
         if (members.Length == 0
             && (!CommandIntake.IsUsable(command.RequestId) || await transaction.FindCommandAsync(command.RequestId) is null))
         {
@@ -31,8 +32,7 @@ internal sealed class CloneAdmission(SqlSchedulerStore store, ConfigurationLoade
 
         if (await CommandAdmission.AdmitAsync(transaction, command, work.Delivery is { IsExpired: true }, time.GetUtcNow()) is { } whole)
         {
-            Effect.Answer removed = new(whole.RequestId, ResultCode.NoService, null, ["the clone was removed"]) { IsRefused = true };
-            await (members.Length > 0 ? CloneCommands.SplitAsync(work, whole, members, ct) : transaction.AnswerAsync(whole, removed));
+            await commands.BeginAsync(work, whole.RequestId, ct);
         }
 
         return true;

@@ -3,13 +3,15 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Sagas;
+using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Sagas;
 
 /// <summary>Connects MassTransit's saga repository to <see cref="ServiceTransitions"/> for commands and reports.</summary>
-internal sealed class ServiceSagaStore(SqlSchedulerStore store, ServiceTransitions transitions, IFailureMessages failures)
-    : ISagaStore<ServiceSaga>
+internal sealed class ServiceSagaStore(
+    SqlSchedulerStore store, ServiceTransitions transitions, CloneCommands clones, IFailureMessages failures) : ISagaStore<ServiceSaga>
 {
     private bool _isLocked;
 
@@ -23,6 +25,13 @@ internal sealed class ServiceSagaStore(SqlSchedulerStore store, ServiceTransitio
         bool isExpired = work.Delivery is { IsExpired: true };
         ServiceSaga saga = await transitions.OpenAsync(store.Join(work, cancellationToken), stored, message, isExpired);
         saga.CorrelationId = correlationId;
+        if (saga.Inputs is [{ Event: ServiceEvent.CommandReceived { Kind: CommandKind.Relocate } command }]
+            && CloneCommand.MovesPrimary(saga.Situation, command.Node))
+        {
+            saga.Inputs = [];
+            await clones.BeginAsync(work, command.RequestId, cancellationToken);
+        }
+
         return saga;
     }
 

@@ -37,7 +37,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         DuringAny(
             Decide(EnableRequested), Decide(DisableRequested), Decide(StopRequested), Decide(RestartRequested), Decide(RelocateRequested),
             Decide(MigrateRequested), Decide(FreezeRequested), Decide(UnfreezeRequested), Decide(ConvalesceRequested),
-            Decide(ConfirmStoppedRequested), Decide(UnparkRequested));
+            Decide(ConfirmStoppedRequested), Decide(UnparkRequested), Decide(CommandPassedOn));
         DuringAny(Decide(PlanMade), Decide(OwnerEnded), Decide(DeadlineDue), Decide(InventoryReported));
 
         // Reports count at rest too: a probe can release a hold (rule S11). The core matches epoch and incarnation (rule S8).
@@ -113,6 +113,9 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
 
     public Event InventoryReported { get; private set; } = null!;
 
+    /// <summary>A member gets its part of a command for a whole clone.</summary>
+    public Event CommandPassedOn { get; private set; } = null!;
+
     /// <summary>Raised by the machine itself for each state that a decision enters.</summary>
     public Event StateChosen { get; private set; } = null!;
 
@@ -127,6 +130,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         return input.Event is ServiceEvent.OperationEnded ended ? context.Raise(OperationReported, ended.Report) : context.Raise(input switch
         {
             { Plan: not null } => PlanMade,
+            { Event: ServiceEvent.CommandReceived } => CommandPassedOn,
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,
             { Event: ServiceEvent.DeadlineDue } => DeadlineDue,
             { Event: ServiceEvent.InventoryReported or ServiceEvent.CopySearched or ServiceEvent.CopyReported } => InventoryReported,

@@ -17,7 +17,7 @@ namespace Quorate.Scheduler.Service.Store;
 /// <summary>Writes the records, history and messages of a batch of sagas with set-based statements (rule S12).</summary>
 internal sealed class DecisionWriter(
     TimeProvider time, AnswerWaiters waiters, MessageRaiser raiser, Instruments instruments, ILogger<DecisionWriter> logger,
-    IOperationInterceptor? interceptor = null)
+    PartResults parts, IOperationInterceptor? interceptor = null)
 {
     /// <summary>Bounds the memory and the duration of a statement, which the server cancels after 10 s.</summary>
     private const int RowsPerStatementMax = 250;
@@ -157,9 +157,9 @@ internal sealed class DecisionWriter(
         await EventStore.AppendAsync(uow, now, "operation", service, answer.Owner, describe(answered), answered, ct);
         await uow.Outbox.PublishAsync(answered, orderingKey);
         uow.OnCommitted(() => waiters.Announce(answered));
-        if (row.Parent is { } parent && await CloneCommands.ResultAsync(uow, parent, ct) is var (clone, result))
+        if (row.Parent is not null)
         {
-            await AnswerAsync(uow, clone, result, ct);
+            uow.OnCommitted(parts.Stored.Raise);
         }
     }
 

@@ -34,8 +34,17 @@ internal static class OperationStore
         uow.Connection.QuerySingleOrDefaultAsync<OperationRow>(new CommandDefinition(
             $"SELECT {Columns} FROM scheduler_operation WHERE request_id = @requestId", new { requestId }, uow.Transaction, cancellationToken: ct));
 
+    /// <summary>The oldest commands that have parts and no result.</summary>
+    public static Task<IEnumerable<string>> OpenWithPartsAsync(UnitOfWork uow, CancellationToken ct) =>
+        uow.Connection.QueryAsync<string>(new CommandDefinition(
+            """
+            SELECT request_id FROM scheduler_operation whole WHERE state = 'taken'
+                AND EXISTS (SELECT 1 FROM scheduler_operation part WHERE part.parent = whole.request_id)
+            ORDER BY requested_at LIMIT 100
+            """,
+            transaction: uow.Transaction, cancellationToken: ct));
+
     /// <summary>Locks the command for a whole clone, and then reads its parts in order.</summary>
-    /// <remarks>Of two transactions that store the last two results, the one that gets the lock second sees both.</remarks>
     public static async Task<(OperationRow? Whole, OperationRow[] Parts)> LockWithPartsAsync(
         UnitOfWork uow, string requestId, CancellationToken ct)
     {

@@ -141,6 +141,10 @@ internal static class ServiceStore
         {
             flags.Add("migration-failed");
         }
+        if (record.NoSuccessor is not null)
+        {
+            flags.Add("no-successor");
+        }
         return flags;
     }
 

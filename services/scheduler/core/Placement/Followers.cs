@@ -1,0 +1,55 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Tells on which nodes the services that follow a primary can run.</summary>
+internal static class Followers
+{
+    /// <summary>The services that run only on the role's node, directly or through each other, and are meant to run.</summary>
+    public static List<(ServiceDefinition Definition, ServiceRecord Record)> Of(Board board, ServiceDefinition role)
+    {
+        ClusterConfiguration configuration = board.Situation.Configuration;
+        return
+        [
+            .. from name in role.InClone is { IsRole: true } ? HardDependencies.Reach(role.Name, Direct, passes: null) : []
+               let pair = (Definition: configuration.FindService(name), Record: board.Find(name))
+               where pair is { Definition: not null, Record: { IsSwitchedOff: false } and not { IsFrozen: true, Owner: null } }
+               select (pair.Definition!, pair.Record!), // checked just above
+        ];
+
+        IEnumerable<ServiceName> Direct(ServiceName host) => configuration.FollowersOf(host)
+            .Where(follower => follower.InClone is null && follower.Hosts.Any(requirement => requirement.Target == host))
+            .Select(follower => follower.Name);
+    }
+
+    /// <summary>The followers that could not run if the role were on a node.</summary>
+    public static SortedSet<ServiceName> BarredOn(Board board, ServiceDefinition role, NodeName node)
+    {
+        var followers = Of(board, role);
+
+        // Failures do not age while a follower is down. One that can run nowhere would otherwise move the primary again and again.
+        DateTimeOffset time = followers.Where(follower => follower.Record.State != ServiceState.Started)
+            .Max(follower => follower.Record.FailedOn?[^1].At) ?? board.Situation.Now;
+        ServiceRecord? here = board.Find(role.Name) is { } record && record.Owner == node ? record : null;
+        return
+        [
+            .. from follower in followers
+               where IsRuledOut(board, follower.Definition, node)
+                   || (follower.Record is { IsFrozen: true } or { Hold: not null } && board.NodeOf(follower.Record) is { } held
+                       && held != node)
+                   || (NodeFailures.Has(follower.Record, node, board.Situation.Membership, time)
+                       && (here is null || (follower.Record.State == ServiceState.Stopped && follower.Record.LastOwner == node
+                           && follower.Record.Since >= here.Since)))
+               select follower.Definition.Name,
+        ];
+    }
+
+    /// <summary>True if its domain, its rule or another clone that it needs keeps a follower off a node.</summary>
+    public static bool IsRuledOut(Board board, ServiceDefinition follower, NodeName node) =>
+        !FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(follower, board.Situation.Configuration), node)
+        || NodeRequirements.BreaksRule(board, follower, node)
+        || follower.Hosts.Any(requirement => !requirement.Hosts.Contains(requirement.Target)
+            && !requirement.Hosts.Any(host => board.Situation.Configuration.FindService(host)?.InClone?.Node == node
+                && board.Find(host) is { IsSwitchedOff: false, IsDormant: false, StartFailures: 0, State: not ServiceState.Failed }));
+}

@@ -1,0 +1,43 @@
+using Quorate.Contracts;
+
+namespace Quorate.Scheduler.Core.Placement;
+
+/// <summary>Rules out the moves that a service does not need, and that would lose data or be undone at once.</summary>
+internal static class OptionalMoves
+{
+    /// <summary>The case for a failback or a preference.</summary>
+    public static Case Narrow(Case @case, NodeName owner) =>
+        Rankings.Applies(@case.Definition) ? @case.Excluding(node => ObjectionTo(@case, owner, node)) : @case;
+
+    public static string? ObjectionTo(Case @case, NodeName owner, NodeName node) =>
+        node == owner || !Rankings.Applies(@case.Definition) ? null
+        : HasFailed(@case, node) ?? Promotion.WhyNotCurrent(@case, node) ?? LosesFollower(@case, owner, node)
+        ?? (Rankings.Penalty(@case.Board, @case.Definition, node) > Rankings.Penalty(@case.Board, @case.Definition, owner)
+            ? $"move_where ranks it below {owner}" : null);
+
+    /// <summary>The filter for an operator's relocation, which another rule would undo.</summary>
+    public static string? ObjectionToRequest(Candidate candidate)
+    {
+        (Board board, NodeName node) = (candidate.Board, candidate.Node);
+        if (candidate.Record.Journey is not { Intent: Intent.Relocate, Origin: { } origin, StartsFailed: 0 }
+            || !Rankings.Applies(candidate.Definition) || !board.Situation.Membership.IsAvailable(origin))
+        {
+            return null;
+        }
+
+        // An attribute of a follower's rule may be one that only the primary has.
+        return Followers.Of(board, candidate.Definition).Select(follower => follower.Definition with { Where = null })
+            .Where(follower => Followers.IsRuledOut(board, follower, node) && !Followers.IsRuledOut(board, follower, origin))
+            .Select(follower => $"its follower {follower.Name} cannot run there").FirstOrDefault()
+            ?? (Rankings.Penalty(board, candidate.Definition, node) > Rankings.Penalty(board, candidate.Definition, origin)
+                ? $"move_where ranks it below {origin}" : null);
+    }
+
+    public static string? HasFailed(Case @case, NodeName node) =>
+        NodeFailures.Has(@case.Record, node, @case.Membership, @case.Board.Situation.Now)
+            ? $"it failed there within the last {NodeFailures.Lifetime.TotalMinutes:0} minutes" : null;
+
+    public static string? LosesFollower(Case @case, NodeName owner, NodeName node) =>
+        Followers.BarredOn(@case.Board, @case.Definition, node).Except(Followers.BarredOn(@case.Board, @case.Definition, owner))
+            .Select(follower => $"its follower {follower} cannot run there").FirstOrDefault();
+}

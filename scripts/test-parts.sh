@@ -131,6 +131,12 @@ run_part() { # PART
       [[ $LEVEL == 2 ]] || run_suite Storm
       [[ $LEVEL == 1 || -n $FILTER ]] ||
         run_check "One minute of storm" "$ROOT/tests/Storm/bin/Release/net10.0/Quorate.Tests.Storm" --minutes 1 --seed "$STORM_SEED" ;;
+    Clones)
+      if ((EUID == 0)); then
+        run_check Clones "$ROOT/tests/Clones/run" --programs "$QUORATE_TEST_PUBLISHED"
+      else
+        skip "Clones: Pacemaker needs root"
+      fi ;;
     Containers)
       if prepare_containers "$SCRATCH"; then run_suite Containers; else skip "Containers: they need root, Docker, compose and images"; fi ;;
     Installed)

@@ -10,7 +10,7 @@ from .workload import CHECK_SECONDS, MOVED, Workload
 
 # dc-deadtime only shortens the first election, which is not measured.
 # load-threshold keeps Pacemaker from slowing down because of the load average, which here is that of all nodes together.
-INITIAL_CIB = """<cib validate-with="pacemaker-3.0" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
+INITIAL_CIB = """<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
 <cluster_property_set id="cib-bootstrap-options"><nvpair id="deadtime" name="dc-deadtime" value="5s"/>
 <nvpair id="load" name="load-threshold" value="10000%"/></cluster_property_set>
 </crm_config><nodes/><resources/><constraints/></configuration><status/></cib>"""

@@ -9,6 +9,9 @@ public static class AttributeNames
     /// <summary>The newest stored write of a node's incarnation. A node without it cannot run clones.</summary>
     public const string Sequence = "#sequence";
 
+    /// <summary>Set by a node that receives <see cref="V1.NotifyInstance"/>, and may send it.</summary>
+    public const string Notices = "#notices";
+
     /// <summary>Followed by a resource's id: the state of its instance on the node.</summary>
     public const string State = "#state.";
 

@@ -67,12 +67,16 @@ class Case:
         self.expect_actions()
 
 
-def demotion_without_effect(case: Case) -> None:
+def actions_without_effect(case: Case) -> None:
     case.start()
     case.store.write("n1.demote.lie")
     case.lab.command("relocate", case.role)
     case.expect_primary("n2")
     assert (actions := case.actions())[:4] == ["stop_app n1", "demote n1", "stop n1", "promote n2"], actions
+    case.store.write("n3.promote.lie")
+    case.score(n2=2000)
+    assert case.lab.attempt("relocate", case.role, "--node", "n3").returncode == 1
+    case.expect_primary("n2")
 
 
 def drain_without_successor(case: Case) -> None:
@@ -84,7 +88,10 @@ def drain_without_successor(case: Case) -> None:
     case.expect_actions()
     case.score(n3=1000)
     case.expect_primary("n3", down="n1")
+    case.lab.command("disable", case.clone)
+    case.lab.command("enable", case.clone)
     case.lab.command("undrain", "n1")
+    case.expect_primary("n2")
 
 
 def failback_to_stale_replica(case: Case) -> None:
@@ -123,6 +130,18 @@ def switchover_by_hand(case: Case) -> None:
         case.expect_primary(new)
         assert not any(call.is_notification for call in case.store.calls())
         case.expect_actions(f"stop_app {old}", f"start_app {new}")
+
+
+def takeover_by_hand(case: Case) -> None:
+    """The old primary has crashed, and still reports that it is promoted."""
+    case.start()
+    case.lab.maintain(True)
+    case.store.write("n1.broken")
+    case.store.write("n3.role", PRIMARY)
+    case.expect("the failure", lambda: case.lab.request(f"services/{case.clone}")["health"] == "down")
+    case.lab.maintain(False)
+    case.expect_primary("n3")
+    assert (actions := [action for action in case.actions() if action.endswith("n3")]) == ["start_app n3"], actions
 
 
 def hanging_notification(case: Case) -> None:
@@ -204,8 +223,8 @@ def broken_instance(case: Case) -> None:
 
 
 CASES = {case.__name__.replace("_", "-"): case for case in (
-    demotion_without_effect, drain_without_successor, failback_to_stale_replica, follower_moves_primary, switchover_by_hand,
-    hanging_notification, source_restarts, best_uplink, second_primary, restart_of_clone, broken_instance)}
+    actions_without_effect, drain_without_successor, failback_to_stale_replica, follower_moves_primary, switchover_by_hand,
+    takeover_by_hand, hanging_notification, source_restarts, best_uplink, second_primary, restart_of_clone, broken_instance)}
 
 
 def play_case(lab: OnQuorate, name: str) -> None:

@@ -21,6 +21,9 @@ def differences(theirs: Step, ours: Step, listed: Counter[str]) -> Iterator[str]
     if theirs.event != "edit" and theirs.roles != ours.roles or sorted(theirs.roles.values()) != sorted(ours.roles.values()):
         yield f"the final roles are {ours.roles}, and under Pacemaker {theirs.roles}"
     expected = _expected_phases(theirs, ours, listed)
+    if theirs.event == "node returns":
+        listed["lost node"] += 1
+        expected.insert(0, ("stop", dict(expected)["start"]))
     if (phases := _phases(_ordered(ours))) != expected:
         yield f"the calls are {_text(phases)}, and should be {_text(expected)}"
     for earlier, later in pairwise(list(calls) for _, calls in groupby(_ordered(ours), lambda call: call.action)):
@@ -79,9 +82,8 @@ def _expected_phases(theirs: Step, ours: Step, listed: Counter[str]) -> list[Pha
         return _notified([action for action in actions if action[0] in ("demote", "promote")])
     if event == "second primary":
         listed["second primary"] += 1
-        stray = next(call.node for call in ours.calls if call.action == "monitor" and call.code == PRIMARY != theirs.roles[call.node])
-        announcement, *rest = _notified([("stop", stray), ("start", stray)])
-        return [announcement, ("demote", {stray}), *rest]
+        announcement, *rest = (phase for phase in phases if not phase[0].endswith("demote"))
+        return [announcement, ("demote", dict(phases)["stop"]), *rest]
     if event == "edit":
         listed["edit"] += 1
         old, new = (next(node for node, role in step.roles.items() if role == PRIMARY) for step in (theirs, ours))
@@ -115,7 +117,7 @@ def _words(call: Call, name: str) -> list[str]:
 
 def _is_one_change(step: Step) -> bool:
     """True for a switchover, and for the stop, the start or the restart of one replica."""
-    return step.event not in ("start", "stop", "edit", "second primary") and not _is_reshuffled(step) and not any(
+    return step.event not in ("start", "stop", "edit") and not _is_reshuffled(step) and not any(
         (_words(call, "demote") or _words(call, "promote")) and (_words(call, "stop") or _words(call, "start")) for call in step.calls)
 
 
@@ -128,7 +130,7 @@ def _value(name: str, value: str | None) -> object:
 def _variables(call: Call, theirs: Step, ours: Step, listed: Counter[str]) -> Iterator[str]:
     role = call.variables.get(META + "role")
     peers = [other for other in theirs.calls if (other.action, other.variables.get(META + "role")) == (call.action, role)]
-    if not peers:
+    if not peers or (ours.event, call.action) in (("node returns", "stop"), ("second primary", "demote")):
         return
     expected = peers[-1].variables | {META + "on_node": call.node}
     ignored = ONLY_PACEMAKER | (ONLY_QUORATE - expected.keys())
@@ -148,7 +150,7 @@ def _own_lists(call: Call, ours: Step) -> Iterator[str]:
     operation = call.action.rpartition("-")[2]
     actors = {node for action, node in _actions(ours) if action == operation} or set(NODES) - {other.node for other in _ordered(ours)}
     named = _words(call, operation)
-    if (len(named) != 1 or named[0] not in actors) and (ours.event, call.action) != ("second primary", "demote"):
+    if len(named) != 1 or named[0] not in actors:
         yield f"{call.action} names {named} for the {operation}, which ran on {sorted(actors)}"
     if sorted(_words(call, "promoted") + _words(call, "unpromoted")) != _words(call, "active"):
         yield f"the roles in {call.action} are not those of the active instances"

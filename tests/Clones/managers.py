@@ -55,6 +55,13 @@ class OnPacemaker(Pacemaker):
     def maintain(self, is_on: bool) -> None:
         self._run("crm_attribute", "--name=maintenance-mode", f"--update={is_on}")
 
+    def forget_failures(self, store: Store) -> None:
+        """Pacemaker would recover a former primary from its old failure again, after the next demotion."""
+        self._resource(store.name, "--cleanup")
+        self._run("crm_resource", "--wait")
+        wait_for("Pacemaker's probes", self.is_idle)
+        store.take()
+
     def lose(self, node: str) -> None:
         self.victim = node
         self.lose_victim()
@@ -123,6 +130,9 @@ class OnQuorate(Quorate):
     def maintain(self, is_on: bool) -> None:
         self.command("maintenance", "on" if is_on else "off")
         wait_for("the nodes", lambda: all((node["onLeaseLoss"] == "maintenance") == is_on for node in self.request("cluster")["nodes"]))
+
+    def forget_failures(self, _: Store) -> None:
+        """A recovered failure has no further effect."""
 
     def lose(self, node: str) -> None:
         run(ROOT / "lab", "kill", node, "--dir", self.lab, env=self._environment)

@@ -160,3 +160,5 @@ class Sequence:
         self._steps.append(Step(event, store.take(), store.roles()))
         self._primary = store.primary() or self._primary
         self._rank()
+        if any(word in event for word in ("crashes", "breaks", "hangs", "fails", "second")):
+            self._manager.forget_failures(store)

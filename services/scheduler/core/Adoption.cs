@@ -11,6 +11,7 @@ internal static class Adoption
     public static void Begin(Draft draft, NodeName node, Incarnation incarnation)
     {
         draft.BeginStart(node, incarnation, $"it already runs on {node}; adopting it there", adopts: true);
+        Flapping.Reset(draft);
 
         // Within its failover domain it stays, as after a relocation. Outside, the domain's members count as newly available.
         if (draft.Situation.Definition is { } definition

@@ -194,7 +194,7 @@ internal sealed class Draft(ServiceSituation situation)
             NotStarted = null,
             IsRemoved = false,
             IsDormant = false,
-            ElectedWith = Plan?.ElectedWith,
+            ElectedWith = Plan?.ElectedWith ?? Next.ElectedWith,
             RunsBy = situation.Configuration.Digest,
             RunsByVersion = situation.Configuration.Version,
             PrunedFor = null,

@@ -11,8 +11,7 @@ internal sealed class CloneFaults(SimulatedCluster cluster, Operator @operator, 
 {
     private const int FaultMax = 8_000;
 
-    private static readonly AgentFault[] OfPromotion = [AgentFault.Fail, AgentFault.Hang, AgentFault.Linger];
-    private static readonly AgentFault[] OfDemotion = [.. OfPromotion, AgentFault.Lie];
+    private static readonly AgentFault[] Kinds = [AgentFault.Fail, AgentFault.Hang, AgentFault.Linger, AgentFault.Lie];
 
     private readonly World _world = cluster.World;
 
@@ -31,8 +30,8 @@ internal sealed class CloneFaults(SimulatedCluster cluster, Operator @operator, 
         ServiceName role = CloneMember.RoleOf(CloneConfiguration.Promotable);
         switch (_world.Chance.Below(8))
         {
-            case 0: machine.CloneAgent.Promotions = _world.Chance.OneOf(OfPromotion); HealLater(machine); break;
-            case 1: machine.CloneAgent.Demotions = _world.Chance.OneOf(OfDemotion); HealLater(machine); break;
+            case 0: machine.CloneAgent.Promotions = _world.Chance.OneOf(Kinds); HealLater(machine); break;
+            case 1: machine.CloneAgent.Demotions = _world.Chance.OneOf(Kinds); HealLater(machine); break;
             case 2: machine.CloneAgent.Lags = true; HealLater(machine); break;
             case 3: machine.Crash(CloneMember.InstanceOf(CloneConfiguration.Promotable, machine.Name)); break;
             case 4: @operator.Command(); break;

@@ -62,6 +62,44 @@ public sealed class When_a_primary_may_move
     }
 
     [Fact]
+    public void Neither_a_follower_nor_a_drain_promotes_a_replica_that_is_far_behind()
+    {
+        ClonedCluster cluster = Running("<service name='ip' depend='primary:db' where='port ne 0'/>").Scores("1001", "10", "10");
+
+        cluster.Set("a", "port", "0").Settle().Cluster.Drained.Add("a");
+
+        Assert.Equal("a", cluster.Settle(Cluster.Down("a"))[Role]);
+        Assert.Equal("b", cluster.Set("b", "master-pg", "990").Settle()["ip"]);
+    }
+
+    [Theory]
+    [InlineData("ip", "its follower service:ip is frozen")]
+    [InlineData("clone:db@b", "its instance is frozen")]
+    public void A_switchover_does_not_touch_what_is_frozen(string frozen, string objection)
+    {
+        Cluster cluster = Running().Cluster;
+
+        cluster.Command(frozen, CommandKind.Freeze);
+
+        Assert.Equal($"b cannot take it: {objection}; it stays on a", cluster.Command(Role, CommandKind.Relocate, "b").Reason);
+    }
+
+    [Fact]
+    public void It_fails_back_after_a_restart_of_the_preferred_instance()
+    {
+        ClonedCluster cluster = new ClonedCluster(
+            "<failoverdomains><failoverdomain name='home'><failoverdomainnode name='a'/></failoverdomain></failoverdomains>"
+            + ClonedCluster.Database.Replace("promotable", "primary_domain='home' promotable", StringComparison.Ordinal));
+        cluster.Scores("5", "5", "1").Start().OnOperation = _ => cluster.Cluster.Now += TimeSpan.FromSeconds(1);
+
+        cluster.Cluster.Command("clone:db@a", CommandKind.Restart);
+
+        Assert.Equal("b", cluster.Settle()[Role]);
+        cluster.Cluster.Now += TimeSpan.FromMinutes(1);
+        Assert.Equal("a", cluster.Settle()[Role]);
+    }
+
+    [Fact]
     public void It_moves_for_the_follower_of_a_follower()
     {
         ClonedCluster cluster = Running(Address + "<service name='web' where='port ne 0'/>"

@@ -99,7 +99,13 @@ public static class AgentMeaning
             AgentEnd.Missing => "could not run: no such agent here",
             _ => "could not be started",
         };
-        string line = $"{invocation.Action} of {invocation.Resource} {end}";
+        string action = (invocation.InClone, invocation.Action) switch
+        {
+            ({ IsRole: true }, "start") => "promote",
+            ({ IsRole: true }, "stop") => "demote",
+            _ => invocation.Action,
+        };
+        string line = $"{action} of {invocation.Resource} {end}";
         string separator = result.SystemState is SystemState.Present or SystemState.Unknown ? ", but" : ":";
         return result.Reason.Length > 0 ? $"{line}{separator} {result.Reason}" : line;
     }

@@ -16,7 +16,8 @@ internal sealed record CloneChange(NodeName? Demote = null, NodeName? Stop = nul
             && node.State is NodeState.Online or NodeState.Lost) == false
         let change = new CloneChange(Demote: attribute.Value == InstanceStates.Started ? null : attribute.Node, Stop: attribute.Node)
         from operation in (string[])(change.Demote is null ? ["stop"] : ["demote", "stop"])
-        select change.Describe(after, attribute.Name[AttributeNames.State.Length..]).For("post", operation);
+        let notice = change.Describe(after, attribute.Name[AttributeNames.State.Length..]).For("post", operation)
+        select operation == "stop" ? notice with { Variables = notice.Variables.SetItem("key_operation", "stonith") } : notice;
 
     /// <summary>The lists that agents get throughout the change. As under Pacemaker, they show the roles at its beginning.</summary>
     public Notice Describe(LocalAttributes attributes, string id)

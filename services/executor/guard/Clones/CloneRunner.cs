@@ -105,6 +105,11 @@ internal sealed class CloneRunner(IResourceAgents agents, NodeName node, string 
 
         instance.MayBePromoting = true;
         AgentResult result = await act("promote");
+        if (result.IsSuccess && CloneRuns.IsUnpromoted(await act(Monitor)))
+        {
+            result = CloneRuns.Failure("the agent reported success, but the instance is not promoted");
+        }
+
         instance.MayBePromoting = !result.IsSuccess;
         return result;
     }

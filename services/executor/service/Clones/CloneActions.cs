@@ -21,7 +21,7 @@ internal sealed class CloneActions(
     /// <summary>How long a healthy primary waits for the stop of a second one, which would otherwise get the role.</summary>
     private static readonly TimeSpan SecondPrimaryWaitMax = TimeSpan.FromSeconds(30);
 
-    private readonly CloneMonitors _monitors = new(exchange, instances, notices);
+    private readonly CloneMonitors _monitors = new(exchange, instances, notices, notices.Queue);
 
     /// <summary>By resource: the check that has just shown a demotion. It is the verification of the role's stop.</summary>
     private readonly ConcurrentDictionary<string, AgentResult> _demoted = new();

@@ -6,7 +6,7 @@ using Quorate.Executor.Core.Clones;
 namespace Quorate.Executor.Service.Clones;
 
 /// <summary>Decides what the one monitor of an agent means for its instance and for the role.</summary>
-internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances instances, CloneNotices notices)
+internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances instances, CloneNotices notices, NoticeQueue queue)
 {
     /// <summary>The resources whose role is being stopped.</summary>
     public ConcurrentDictionary<string, bool> Demoting { get; } = new();
@@ -21,18 +21,22 @@ internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances i
 
     private string? StateOf(CloneStep step) => exchange.View.StateOf(exchange.View.Node, step.Id);
 
-    /// <summary>An instance that was promoted by hand has failed if there is another primary. Otherwise it gets the role.</summary>
+    /// <summary>True if the role's checks and actions replace the instance's check. A demotion may repair a failed instance.</summary>
+    private bool IsCovered(CloneStep step) => Demoting.ContainsKey(step.Id)
+        || (instances.RoleOf(step.InClone) is { IsStarted: true } && !exchange.View.HasFailed(exchange.View.Node, step.Id));
+
+    /// <summary>An instance that was promoted by hand has failed if another primary works. Otherwise it gets the role.</summary>
     private async Task<AgentResult> CheckInstanceAsync(CloneStep step)
     {
-        // The role's checks cover its instance, and its demotion may repair it.
-        if (CloneRuns.IsPeriodic(step.Run) && (Demoting.ContainsKey(step.Id)
-            || (instances.RoleOf(step.InClone) is { IsStarted: true } && !exchange.View.HasFailed(exchange.View.Node, step.Id))))
+        await (CloneRuns.IsPeriodic(step.Run) ? queue.AwaitQuietAsync(step.Id, step.Cancellation) : Task.CompletedTask);
+        if (CloneRuns.IsPeriodic(step.Run) && IsCovered(step))
         {
-            return CloneRuns.Exit(OcfExitCode.RunningPromoted);
+            return CloneRuns.Exit(OcfExitCode.Success);
         }
 
         AgentResult result = await instances.CheckAsync(step);
-        bool IsSecond() => StateOf(step) == AttributeNames.FoundPromoted && exchange.View.OtherPrimaries(step.Id).Any();
+        bool IsSecond() => StateOf(step) == AttributeNames.FoundPromoted
+            && exchange.View.OtherPrimaries(step.Id).Any(node => !exchange.View.HasFailed(node, step.Id));
         if (!IsSecond() || instances.InstanceOf(step.InClone) is not { IsStarted: true })
         {
             return result;

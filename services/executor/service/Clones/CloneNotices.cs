@@ -20,6 +20,8 @@ internal sealed class CloneNotices(AttributeExchange exchange, NoticeQueue queue
         Background.RunAsync(() => queue.RunAsync(cancellation)), Background.RunAsync(() => _attributes.RunAsync(cancellation)),
         Background.RunAsync(() => _messages.RunAsync(incarnation, cancellation)));
 
+    public NoticeQueue Queue => queue;
+
     /// <summary>Has the other instances checked. Afterwards the attributes show their states.</summary>
     public Task CheckOthersAsync(CloneStep step) => SendAsync(step, Notice.Check(step.Id));
 

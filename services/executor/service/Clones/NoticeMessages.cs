@@ -12,9 +12,6 @@ namespace Quorate.Executor.Service.Clones;
 /// <remarks>Each message names a version of the attributes, and its receiver waits for it. Agents thus see each other's writes.</remarks>
 internal sealed class NoticeMessages(AttributeExchange exchange, NoticeQueue queue, IExecutorBus bus, BootClock clock)
 {
-    /// <summary>The attribute of a node that receives these messages and may send them.</summary>
-    private const string Connected = "#notices";
-
     private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SnapshotWaitMax = TimeSpan.FromSeconds(5);
 
@@ -24,7 +21,7 @@ internal sealed class NoticeMessages(AttributeExchange exchange, NoticeQueue que
     private long _sequence;
 
     public bool Reaches(IEnumerable<NodeName> peers) =>
-        peers.Append(exchange.View.Node).All(node => exchange.View.ValueOf(node, Connected) is not null);
+        peers.Append(exchange.View.Node).All(node => exchange.View.ValueOf(node, AttributeNames.Notices) is not null);
 
     /// <summary>The queue is connected only when a clone runs on some node.</summary>
     public async Task RunAsync(Incarnation incarnation, CancellationToken cancellation)
@@ -36,7 +33,7 @@ internal sealed class NoticeMessages(AttributeExchange exchange, NoticeQueue que
 
         await using IAsyncDisposable connection =
             await bus.ConnectClonesAsync(exchange.View.Node, incarnation, message => Take(message, cancellation), Take, cancellation);
-        exchange.Update(attributes => attributes.WriteOwn(Connected, "1"));
+        exchange.Update(attributes => attributes.WriteOwn(AttributeNames.Notices, "1"));
         await new Signal().Task.WaitAsync(cancellation);
 
         bool HasInstances() => exchange.View.All.Any(each => each.Name.StartsWith(AttributeNames.State, StringComparison.Ordinal));

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Service.Guard;
@@ -7,11 +8,25 @@ using Quorate.Hosting.Timing;
 namespace Quorate.Executor.Service.Clones;
 
 /// <summary>Passes notices to this node's agents, in order for each resource.</summary>
-internal sealed class NoticeQueue(AttributeExchange exchange, LocalInstances instances, ILogger logger)
+internal sealed class NoticeQueue(AttributeExchange exchange, LocalInstances instances, BootClock clock, ILogger logger)
 {
+    private const long QuietMilliseconds = 2_500;
+    private const long QuietWaitMaxMilliseconds = 10_000;
+
+    private readonly ConcurrentDictionary<string, long> _switchingUntil = new();
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Task> _newest = [];
     private LocalAttributes _seen = exchange.View;
+
+    /// <summary>Holds a periodic check back while a promotion is near, whose actions would have to wait for it.</summary>
+    public async Task AwaitQuietAsync(string id, CancellationToken cancellation)
+    {
+        long limit = clock.Now + QuietWaitMaxMilliseconds;
+        while (clock.Until(Math.Min(limit, _switchingUntil.GetValueOrDefault(id))) is var left && left > TimeSpan.Zero)
+        {
+            await clock.DelayAsync(left, cancellation);
+        }
+    }
 
     /// <summary>Notifies the agents of the instances that have ended with their nodes.</summary>
     public async Task RunAsync(CancellationToken cancellation)
@@ -60,6 +75,11 @@ internal sealed class NoticeQueue(AttributeExchange exchange, LocalInstances ins
 
     private void Add(Notice notice, CancellationToken cancellation)
     {
+        if (notice.Name is "pre-demote" or "post-demote" or "pre-promote")
+        {
+            _switchingUntil[notice.Id] = clock.Now + QuietMilliseconds;
+        }
+
         Task earlier = _newest.GetValueOrDefault(notice.Id, Task.CompletedTask);
         _newest[notice.Id] = Background.RunAsync(async () =>
         {
@@ -99,8 +119,9 @@ internal sealed class NoticeQueue(AttributeExchange exchange, LocalInstances ins
     /// <summary>Only news is reported. Two promoted instances would otherwise ask each other for checks without a pause.</summary>
     private async Task CheckAsync(CloneStep step, string state)
     {
+        bool hadFailed = exchange.View.HasFailed(exchange.View.Node, step.Id);
         await instances.CheckAsync(step);
-        if (exchange.View is var view && (view.StateOf(view.Node, step.Id) != state || view.HasFailed(view.Node, step.Id)))
+        if (exchange.View is var view && (view.StateOf(view.Node, step.Id), view.HasFailed(view.Node, step.Id)) != (state, hadFailed))
         {
             instances.ReportTrouble(step);
         }

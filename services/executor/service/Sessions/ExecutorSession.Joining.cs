@@ -43,7 +43,7 @@ internal sealed partial class ExecutorSession
         LocalAttributes empty = LocalAttributes.Empty(_greeting.Node, _greeting.Incarnation);
         AttributeExchange exchange = new(_parts.Disk, file, empty, () => _heartbeats.SendAttributes(), _parts.Clock, _logger);
         LocalInstances instances = new(exchange, _actors, _parts.Guard);
-        CloneNotices notices = new(exchange, new(exchange, instances, _logger), _parts.Bus, _parts.Clock, _logger);
+        CloneNotices notices = new(exchange, new(exchange, instances, _parts.Clock, _logger), _parts.Bus, _parts.Clock, _logger);
         return new(exchange, instances, notices, service => _store.Find(service)?.Order);
     }
 

@@ -58,12 +58,22 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ServiceRecord? role = RoleOf(situation.Configuration, Service) is { } name ? board.Find(name) : null;
         ServiceRecord[] running =
             [.. members.Select(board.Find).OfType<ServiceRecord>().Where(record => IsRolling && record.Owner is not null)];
-        if (results.Length == 0 && running.Length == 0)
+        if (results.Length == 0 && RefusalOf(board, members) is { } refusal)
         {
-            return (members, members.Length > 0
-                ? null : new(RequestId, ResultCode.NoService, null, ["the clone was removed"]) { IsRefused = true });
+            return ([], refusal with { IsRefused = true });
         }
 
+        if (results.Length == 0 && running.Length == 0)
+        {
+            return (members, null);
+        }
+
+        // An instance that is not meant to run does not fail the command of those that are.
+        bool IsAbsent(CommandAnswered result) => Kind is CommandKind.Enable or CommandKind.Restart && result.Service is { } member
+            && (result.Result == ResultCode.Domain || board.Find(member) is { IsDormant: true }
+                || (Kind == CommandKind.Restart && board.Find(member) is { IsSwitchedOff: true }));
+        results = results.All(HasFailed) ? results
+            : [.. results.Select(result => IsAbsent(result) ? result with { Result = ResultCode.AlreadyRunning } : result)];
         if (results.Any(HasFailed))
         {
             return ([], Combine(results));
@@ -72,7 +82,10 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ILookup<bool, ServiceRecord> isDone = running.ToLookup(record => results.Any(result => result.Service == record.Name));
         if (isDone[false].OrderBy(record => record.Owner == role?.Owner).FirstOrDefault() is { } next)
         {
-            return (isDone[true].Any(record => ClonePlanner.IsCatchingUp(board, record)) ? [] : [next.Name], null);
+            return isDone[true].Any(record => ClonePlanner.IsCatchingUp(board, record)) ? ([], null)
+                : next.Owner != role?.Owner || HasSuccessor(board, isDone[true]) ? ([next.Name], null)
+                : ([], new(RequestId, ResultCode.Fail, next.Owner,
+                    [$"{next.Name} was not restarted, because no replica is ready to be promoted; see quorate why {role?.Name}"]));
         }
 
         ServiceRecord? awaited = Service.Type != CloneMember.CloneType ? board.Find(Service)
@@ -98,6 +111,17 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
                 && waited.Duration() < (awaited.IsIdle ? ElectionTimeMax : OperationTimeouts.ActionMax) ? null
             : result with { Result = ResultCode.Fail, IsRefused = false };
     }
+
+    private Effect.Answer? RefusalOf(Board board, ServiceName[] members) =>
+        members.Length == 0 ? new(RequestId, ResultCode.NoService, null, ["the clone was removed"])
+        : Kind == CommandKind.Restart && Members(board.Situation.Configuration, Service).Select(board.Find)
+            .FirstOrDefault(member => member is { IsFrozen: true }) is { } frozen
+            ? new(RequestId, ResultCode.Frozen, null, [$"{frozen.Name} is frozen; unfreeze it first"])
+        : null;
+
+    private bool HasSuccessor(Board board, IEnumerable<ServiceRecord> replicas) =>
+        board.Situation.Configuration.FindService(CloneMember.RoleOf(Service.Name)) is { } role && replicas.Any(replica =>
+            replica.Owner is { } node && Promotion.ScoreOf(board, role, node) >= 0 && Promotion.WhyBehind(board, role, node) is null);
 
     /// <summary>The first failure among the members' results, or else a success, with the reasons of all.</summary>
     private Effect.Answer Combine(CommandAnswered[] results)

@@ -30,7 +30,7 @@ internal static class CloneSummary
         bool serves = instances.Any(Works) && (role is null or { Health: ServiceHealth.Off } || Works(role));
         ServiceView shown = !serves ? deciding : members.First(Works);
         string reason = $"{instances.Count(Works)} of {instances.Length} instances run"
-            + (role is null ? "" : Works(role) ? $", and the primary is on {role.Owner}" : ", and none is the primary");
+            + (role is null ? "" : Works(role) ? $", and the primary is on {role.Owner}" : ", and the cluster has no working primary");
         return shown with
         {
             Name = name,

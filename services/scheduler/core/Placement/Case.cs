@@ -104,7 +104,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     }
 
     /// <summary>The nodes that were not weighed when it was placed, in name order. Under new rules these are all nodes.</summary>
-    public ImmutableArray<NodeName> Newcomers => HasNewRules ? AvailableNodes : Arrivals;
+    public ImmutableArray<NodeName> Newcomers => HasNewRules ? AvailableNodes
+        : Definition.InClone is null ? Arrivals : [.. Arrivals.Union(ClonePlanner.Returned(this)).Order()];
 
     /// <summary>The nodes that came up since it was placed, in name order: now, or while it was busy.</summary>
     private ImmutableArray<NodeName> Arrivals => Cause switch

@@ -32,6 +32,13 @@ internal static class ClonePlanner
         return first is null || first.Name == @case.Record.Name ? null : $"the configuration changed; {first.Name} restarts first";
     }
 
+    /// <summary>For a primary: the nodes whose instances have started as planned since its promotion. It may fail back to them.</summary>
+    public static IEnumerable<NodeName> Returned(Case @case) =>
+        @case is not { Definition: { InClone: { IsRole: true } role, Domain: not null }, Record.State: ServiceState.Started } ? []
+        : Instances(@case.Board, role)
+            .Where(other => other is { State: ServiceState.Started, Restarts: 0 } && other.Since > @case.Record.Since)
+            .Select(other => other.Owner).OfType<NodeName>();
+
     /// <summary>True if a change stops or starts some of a service's resources.</summary>
     public static bool Interrupts(ServiceChange? change) =>
         change is { Kind: ServiceChangeKind.Replace } or ({ Kind: ServiceChangeKind.Adjust } and not { Down: [], Up: [] });

@@ -20,15 +20,19 @@ internal static class OptionalMoves
     {
         (Board board, NodeName node) = (candidate.Board, candidate.Node);
         if (candidate.Record.Journey is not { Intent: Intent.Relocate, Origin: { } origin, StartsFailed: 0 }
-            || !Rankings.Applies(candidate.Definition) || !board.Situation.Membership.IsAvailable(origin))
+            || node == origin || !Rankings.Applies(candidate.Definition) || !board.Situation.Membership.IsAvailable(origin))
         {
             return null;
         }
 
-        // An attribute of a follower's rule may be one that only the primary has.
-        return Followers.Of(board, candidate.Definition).Select(follower => follower.Definition with { Where = null })
-            .Where(follower => Followers.IsRuledOut(board, follower, node) && !Followers.IsRuledOut(board, follower, origin))
-            .Select(follower => $"its follower {follower.Name} cannot run there").FirstOrDefault()
+        // An attribute that is named after the clone's resource may change with the role.
+        bool IsOfClone(string attribute) =>
+            candidate.Definition.CloneAgents.Any(resource => attribute.Split('-', '_').Contains(resource.Name));
+        return Followers.Of(board, candidate.Definition).Select(follower =>
+                follower.Record.IsFrozen ? $"its follower {follower.Record.Name} is frozen"
+                : follower.Definition.Where?.Names.Any(IsOfClone) != true && Followers.IsRuledOut(board, follower.Definition, node)
+                    && !Followers.IsRuledOut(board, follower.Definition, origin) ? $"its follower {follower.Record.Name} cannot run there"
+                : null).FirstOrDefault(objection => objection is not null)
             ?? (Rankings.Penalty(board, candidate.Definition, node) > Rankings.Penalty(board, candidate.Definition, origin)
                 ? $"move_where ranks it below {origin}" : null);
     }

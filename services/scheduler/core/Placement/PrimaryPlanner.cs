@@ -7,14 +7,15 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Decides when a primary that runs must give up its role. It keeps the role while no other instance can take it.</summary>
 internal static class PrimaryPlanner
 {
+    /// <summary>An operator clears a failed role by disabling and enabling it. That must not end a primary which it will adopt.</summary>
+    private static readonly TimeSpan EnableTimeMax = TimeSpan.FromMinutes(5);
+
     /// <summary>Null for any other service, and if the usual rules apply.</summary>
     public static ServicePlan? Plan(Case @case, NodeName owner) => @case.Definition.InClone switch
     {
         null => null,
         { IsRole: false } member => PlanInstance(@case, member, owner),
-        _ when @case.Membership.IsDrained(owner) =>
-            MigrationRetry.MayRestart(owner, @case.Membership) || @case.Choose(Score.Illegal) is not null ? null
-                : Stays(@case, $"{owner} is drained"),
+        _ when @case.Membership.IsDrained(owner) => MigrationRetry.MayRestart(owner, @case.Membership) ? null : Drained(@case, owner),
         _ => Withdrawn(@case, owner) ?? ForFollowers(@case, owner),
     };
 
@@ -52,11 +53,17 @@ internal static class PrimaryPlanner
         return Promotion.IsFoundPromoted(board, @case.Definition, owner)
             && board.Situation.Configuration.FindService(CloneMember.RoleOf(member.Name)) is { } role
             && board.Find(role.Name) is { IsFrozen: false, Owner: null, LastOwner: not null } record
-            && (record.IsSwitchedOff || NodeRequirements.BreaksRule(board, role, owner)
+            && ((record.IsSwitchedOff && (board.Situation.Now - record.Since).Duration() > EnableTimeMax)
+                || NodeRequirements.BreaksRule(board, role, owner)
                 || !FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(role, board.Situation.Configuration), owner))
             ? @case.With(PlacementAction.Replace, null, $"it is promoted, but {role.Name} may not run on {owner}; restarting it")
             : null;
     }
+
+    /// <summary>With a successor, the primary leaves like any service.</summary>
+    private static ServicePlan? Drained(Case @case, NodeName owner) =>
+        @case.Excluding(node => Promotion.WhyFarBehind(@case, node)) is var others && others.Choose(Score.Illegal) is null
+            ? Stays(others, $"{owner} is drained") : null;
 
     /// <summary>An adopted primary may never have had a score, and one that has failed is recovered.</summary>
     private static ServicePlan? Withdrawn(Case @case, NodeName owner)
@@ -78,7 +85,7 @@ internal static class PrimaryPlanner
     {
         SortedSet<ServiceName> barred = Followers.BarredOn(@case.Board, @case.Definition, owner);
         return barred.Count > 0 && Others(@case, owner, node => OptionalMoves.HasFailed(@case, node)
-                ?? (Followers.BarredOn(@case.Board, @case.Definition, node).IsProperSubsetOf(barred)
+                ?? Promotion.WhyFarBehind(@case, node) ?? (Followers.BarredOn(@case.Board, @case.Definition, node).IsProperSubsetOf(barred)
                     ? null : "no more followers can run there"))
             .Choose(Score.Illegal, isLastResort: false) is { } successor
             ? @case.Moved(successor, $"its follower {string.Join(", ", barred)} cannot run on {owner}; moving to {successor}")

@@ -32,6 +32,7 @@ internal static class Promotion
         NodeName[] current = NodesWith(
             board, role, resource => AttributeNames.UpToDate + resource.Attributes.GetValueOrDefault("drbd_resource"), "1");
         return current.Length > 0 && !current.Contains(node) ? $"its disk is outdated: only {current[0]} has the current data"
+            : board.Find(CloneMember.InstanceOf(role.Name.Name, node)) is { IsFrozen: true } ? "its instance is frozen"
             : HasFailed(board, role, node) && board.Attribute(node, AttributeNames.State + IdOf(role.Tree.Children[0])) is null
                 ? "its instance has stopped"
             : ScoreOf(board, role, node) switch
@@ -55,19 +56,21 @@ internal static class Promotion
     /// </remarks>
     public static string? WhyBehind(Board board, ServiceDefinition role, NodeName node)
     {
-        if (role.InClone is not { IsRole: true } member || ScoreOf(board, role, node) is not { } score)
+        if (role.InClone is not { IsRole: true } || ScoreOf(board, role, node) is not { } score)
         {
             return null;
         }
 
         ServiceRecord? record = board.Find(role.Name);
-        int? best = board.Situation.Configuration.InstancesOf(member.Name).Select(instance => board.Find(instance.Name))
-            .Select(other => other is { State: ServiceState.Started } ? board.NodeOf(other) : null).OfType<NodeName>()
-            .Where(other => other != record?.Owner).Max(other => ScoreOf(board, role, other));
+        int? best = BestScore(board, role, except: record?.Owner);
         int? usual = record?.Owner is { } owner ? new[] { record.ElectedWith, ScoreOf(board, role, owner) }.Min() : null;
-        return score < best || score < usual / 2
-            ? string.Create(CultureInfo.InvariantCulture, $"its promotion score of {score} ranks it as behind") : null;
+        return score < best || score < usual / 2 ? Behind(score) : null;
     }
+
+    /// <summary>As above, for a move that is needed. Agents also rank replicas that are equally current.</summary>
+    public static string? WhyFarBehind(Case @case, NodeName node) =>
+        ScoreOf(@case.Board, @case.Definition, node) is { } score && score < @case.Record.ElectedWith / 2
+        && WhyBehind(@case.Board, @case.Definition, node) is not null ? Behind(score) : null;
 
     /// <summary>As above, for a move that can wait. A score may be left from before the start, until the agents have checked.</summary>
     public static string? WhyNotCurrent(Case @case, NodeName node) => WhyBehind(@case.Board, @case.Definition, node)
@@ -82,12 +85,15 @@ internal static class Promotion
         (Board board, ServiceDefinition role) = (@case.Board, @case.Definition);
         return role.InClone is not { IsRole: true } || plan.Node is not { } node ? plan : plan with
         {
-            ElectedWith = ScoreOf(board, role, node),
+            // Some agents keep a bonus for a former primary, so a score counts only as far as another has reached it.
+            ElectedWith = ScoreOf(board, role, node) is { } score
+                ? Math.Min(score, Math.Max(@case.Record.ElectedWith ?? score, BestScore(board, role, except: node) ?? 0)) : null,
             AreInstancesChecked =
                 @case.Record is { Owner: null, LastOwner: { } last, Journey: { Intent: not Intent.Start, StartsFailed: 0 } }
                 && @case.Membership.IsOnline(last) && (board.Situation.Now - @case.Record.Since).Duration() < CheckLifetime
                 && role.CloneAgents.All(resource => resource.InClone is { Notifies: true })
-                && !board.Nodes.Any(other => HasFailed(board, role, other.Name) || IsFoundPromoted(board, role, other.Name)),
+                && !board.Nodes.Any(other => HasFailed(board, role, other.Name) || IsFoundPromoted(board, role, other.Name)
+                    || (@case.Membership.IsOnline(other.Name) && board.Attribute(other.Name, AttributeNames.Notices) is null)),
         };
     }
 
@@ -108,8 +114,16 @@ internal static class Promotion
     public static bool IsFoundPromoted(Board board, ServiceDefinition member, NodeName node) =>
         member.CloneAgents.Any(resource => board.Attribute(node, AttributeNames.State + IdOf(resource)) == AttributeNames.FoundPromoted);
 
-    private static NodeName[] FoundPromoted(Board board, ServiceDefinition role) =>
+    public static NodeName[] FoundPromoted(Board board, ServiceDefinition role) =>
         [.. board.Nodes.Select(node => node.Name).Where(node => IsFoundPromoted(board, role, node))];
+
+    private static int? BestScore(Board board, ServiceDefinition role, NodeName? except) => board.Situation.Configuration
+        .InstancesOf(role.Name.Name).Select(instance => board.Find(instance.Name))
+        .Select(other => other is { State: ServiceState.Started } ? board.NodeOf(other) : null).OfType<NodeName>()
+        .Where(other => other != except).Max(other => ScoreOf(board, role, other));
+
+    private static string Behind(int score) =>
+        string.Create(CultureInfo.InvariantCulture, $"its promotion score of {score} ranks it as behind");
 
     private static string IdOf(ResourceNode resource) => ResourceId.Of(resource.Name);
 

@@ -18,7 +18,8 @@ internal static class RestingServicePlanner
         return record switch
         {
             { IsRetryingStop: true } => @case.LeaveAlone("its stop timed out and is being repeated"),
-            { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest => @case.LeaveAlone(Flapping.Reason(record)),
+            { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest
+                && Promotion.FoundPromoted(@case.Board, @case.Definition).Length == 0 => @case.LeaveAlone(Flapping.Reason(record)),
             { State: ServiceState.Failed } => @case.LeaveAlone("the service has failed; disable it to clear the failure"),
             { State: ServiceState.Disabled, Journey: null, IsRemoved: false } => @case.LeaveAlone("it is disabled"),
             { Journey: null } when (!record.WasEvaluated || record.IsRemoved) && !@case.Definition.IsAutostart =>

@@ -230,6 +230,12 @@ internal static class StartWorkflow
                 ServiceState.Stopped,
                 service.Journey is { StartsFailed: > 0, Reasons: [.., var cause] } ? $"{cause}; no node can take it" : plan.Reason);
         }
+        else if (draft.Situation.Definition?.InClone is { IsRole: false } && plan.Result is ResultCode.Domain or ResultCode.Depend)
+        {
+            // An instance stays enabled, so that it starts when its node can take it.
+            draft.Next = service with { WasEvaluated = true, AwaitsOperator = false, AwaitsTransition = false };
+            draft.Become(ServiceState.Stopped, plan.Reason);
+        }
 
         if (service.FailedOn is not null)
         {

@@ -45,13 +45,20 @@ internal sealed class AttributeHub(
         }
     }
 
+    /// <summary>Lets the nodes notify their agents of a fenced instance now, and not after their next inventory.</summary>
+    public async Task AnnounceMembershipAsync(CancellationToken ct)
+    {
+        if (configuration.Current.UsesAttributes)
+        {
+            await SendToAllAsync(await ChangeAsync(static (table, _) => table, ct), ct);
+        }
+    }
+
     /// <summary>Applies a pure change in one transaction. A change that returns its argument takes no lock.</summary>
     public async Task<Outcome> ChangeAsync(Func<AttributeTable, MembershipView, AttributeTable> change, CancellationToken ct)
     {
         Outcome outcome = await store.RunAsync(work => StoreAsync(work, change), ct);
-        await Task.WhenAll(outcome.Membership.Nodes
-            .Where(node => outcome.IsChanged && outcome.Table.ValueOf(node.Name, AttributeNames.Sequence, outcome.Membership) is not null)
-            .Select(node => SendAsync(outcome, node.Name, ct)));
+        await (outcome.IsChanged ? SendToAllAsync(outcome, ct) : Task.CompletedTask);
         return outcome;
     }
 
@@ -76,6 +83,10 @@ internal sealed class AttributeHub(
 
         return new(after, membership, IsChanged: true);
     }
+
+    private Task SendToAllAsync(Outcome outcome, CancellationToken ct) => Task.WhenAll(outcome.Membership.Nodes
+        .Where(node => outcome.Table.ValueOf(node.Name, AttributeNames.Sequence, outcome.Membership) is not null)
+        .Select(node => SendAsync(outcome, node.Name, ct)));
 
     private Task SendAsync(Outcome outcome, NodeName node, CancellationToken ct) =>
         outcome.Membership.OnlineIncarnation(node) is not { } incarnation ? Task.CompletedTask : bus.AskAsync(

@@ -5,6 +5,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Events;
@@ -15,20 +16,24 @@ namespace Quorate.Scheduler.Service.Consumers;
 /// <summary>Keeps the newest membership and asks for its evaluation.</summary>
 /// <remarks>The generation identifies an older or repeated one, which therefore needs no inbox row and writes nothing.</remarks>
 internal sealed class MembershipConsumer(
-    UnitOfWork unit, EvaluationSignals signals, DatabaseOrigin origin, TimeProvider time, ILogger<MembershipConsumer> logger)
-    : IMessageHandler<MembershipChanged>
+    UnitOfWork unit, EvaluationSignals signals, DatabaseOrigin origin, AttributeHub attributes, TimeProvider time,
+    ILogger<MembershipConsumer> logger) : IMessageHandler<MembershipChanged>
 {
-    public Task HandleAsync(MembershipChanged message, Delivery delivery, CancellationToken cancellationToken)
+    public async Task HandleAsync(MembershipChanged message, Delivery delivery, CancellationToken cancellationToken)
     {
         unit.MessageType = nameof(MembershipChanged);
-        return unit.RunAsync((work, token) => StoreAsync(message, work, token), cancellationToken);
+        if (await unit.RunAsync((work, token) => StoreAsync(message, work, token), cancellationToken))
+        {
+            await attributes.AnnounceMembershipAsync(cancellationToken);
+        }
     }
 
-    private async Task StoreAsync(MembershipChanged message, UnitOfWork work, CancellationToken cancellationToken)
+    /// <summary>True if the membership is new.</summary>
+    private async Task<bool> StoreAsync(MembershipChanged message, UnitOfWork work, CancellationToken cancellationToken)
     {
         if (!await origin.IsOwnAsync(work, message.DatabaseCreatedAt))
         {
-            return;
+            return false;
         }
         // Read before it is stored: one that no decision can be made from would stop every evaluation, after each restart again.
         _ = MembershipView.From(message);
@@ -41,7 +46,7 @@ internal sealed class MembershipConsumer(
             {
                 await MembershipStore.CompleteAsync(work, message, cancellationToken);
             }
-            return;
+            return false;
         }
         if (behind is { } own)
         {
@@ -54,6 +59,7 @@ internal sealed class MembershipConsumer(
         string nodes = string.Join(", ", message.Nodes.Select(node => $"{node.Name} {node.State.ToString().ToLowerInvariant()}"));
         logger.MembershipStored(message.Generation, message.IsQuorate ? "quorate" : "not quorate", nodes);
         work.OnCommitted(signals.MembershipChanged);
+        return true;
     }
 
     /// <summary>

@@ -1,107 +1,23 @@
 """Clones with Debian's unchanged agents, judged by their clients."""
 
-import json
-import time
+import statistics
 import urllib.request
 from collections.abc import Callable
+from dataclasses import dataclass
 from functools import partial
 
 import clone_setup
+import fencing
 import network
-import pacemaker
-from databases import Database, Load, Postgres, Redis
+from clone_clusters import Cluster, PacemakerCluster
+from clone_setup import DATABASES, LEDGER, Pgsql, Replicated
+from databases import Load
 from layout import ADDRESSES, NAMES
 from machine import Machine
 from shell import Failure, say
 from testbed import Testbed
 
-WAIT_SECONDS_MAX = 240
-
-
-class Cluster:
-    def __init__(self, bed: Testbed) -> None:
-        self.machines = bed.machines
-        self.asked = NAMES[0]
-
-    def quorate(self, arguments: str) -> str:
-        return self.machines[self.asked].run(f"quorate {arguments}")
-
-    def owners(self) -> dict[str, str | None]:
-        """The node of each service that is started; empty while the status is unavailable."""
-        result = self.machines[self.asked].attempt("quorate status --json")
-        services = json.loads(result.stdout)["services"] if result.stdout.startswith("{") else []
-        return {service["name"]: service.get("owner") if service["state"] == "started" else None for service in services}
-
-    def report(self) -> str:
-        return self.machines[self.asked].attempt("quorate status").stdout
-
-    def switch_over(self, clone: str, node: str) -> None:
-        self.quorate(f"relocate clone:{clone} --node {node}")
-
-    def scored(self, resource: str) -> set[str]:
-        """The nodes with a positive promotion score."""
-        rows = json.loads(self.quorate("attributes --json"))
-        return {row["node"] for row in rows if row["name"] == f"master-{resource}" and int(row["value"]) > 0}
-
-    def admit(self, node: str) -> None:
-        """Lets a fenced node rejoin, which Quorate does by itself."""
-
-    def owner(self, service: str) -> str:
-        self.wait(f"{service} runs", lambda: bool(self.owners().get(service)))
-        return str(self.owners()[service])
-
-    def wait(self, goal: str, is_met: Callable[[], bool]) -> None:
-        deadline = time.monotonic() + WAIT_SECONDS_MAX
-        while not _holds(is_met):
-            if time.monotonic() > deadline:
-                raise Failure(f"not within {WAIT_SECONDS_MAX} s: {goal}\n{self.report()}")
-            time.sleep(0.5)
-
-    def wait_for_doctor(self) -> None:
-        try:
-            self.wait("doctor finds nothing", lambda: self.machines[self.asked].attempt("quorate doctor").returncode == 0)
-        except Failure as failure:
-            raise Failure(f"{failure}{self.machines[self.asked].attempt('quorate doctor').stdout}") from None
-
-    def wait_until_complete(self) -> None:
-        self.wait("every service runs", lambda: bool(owners := self.owners()) and all(owners.values()))
-
-
-class PacemakerCluster(Cluster):
-    """The same machines under Pacemaker, which does not start at boot."""
-
-    def form(self, *parts: tuple[str, str]) -> None:
-        members = list(self.machines.values())
-        for machine in members:
-            pacemaker.prepare(machine, members)
-            self.admit(machine.name)
-        self.wait("Pacemaker's nodes are online", lambda: pacemaker.online(members[0]) == set(self.machines))
-        pacemaker.configure(members[0], members, *parts)
-
-    def owners(self) -> dict[str, str | None]:
-        return pacemaker.owners(self.machines[self.asked])
-
-    def report(self) -> str:
-        return self.machines[self.asked].attempt("crm_mon --one-shot --inactive --show-node-attributes").stdout
-
-    def switch_over(self, clone: str, node: str) -> None:
-        resource = f"crm_resource --resource {clone}"
-        self.machines[self.asked].run(f"{resource} --move --promoted --node {node}; crm_resource --wait; {resource} --clear")
-
-    def scored(self, resource: str) -> set[str]:
-        nodes = pacemaker.status(self.machines[self.asked]).iterfind("node_attributes/node")
-        return {node.attrib["name"] for node in nodes
-                for score in node.iterfind(f"attribute[@name='master-{resource}']") if int(score.attrib["value"]) > 0}
-
-    def admit(self, node: str) -> None:
-        self.machines[node].run("systemctl start pacemaker")
-
-
-def _holds(condition: Callable[[], bool]) -> bool:
-    try:
-        return condition()
-    except OSError:
-        return False
+Fault = Callable[[Cluster, Replicated, str], None]
 
 
 def responds() -> bool:
@@ -133,33 +49,37 @@ def service_follows_ping(cluster: Cluster) -> None:
         old.run(f"ip rule delete {rule}")
 
 
-def switchover(cluster: Cluster, database: Database, old: str) -> None:
-    cluster.switch_over(database.clone, next(name for name in NAMES if name != old))
+def switchover(cluster: Cluster, database: Replicated, old: str) -> None:
+    cluster.switch_over(database.client.clone, min(cluster.scored(database.resource) - {old}))
 
 
-def kill(cluster: Cluster, database: Database, old: str) -> None:
-    pid_file = f"{clone_setup.DATA}/postmaster.pid" if isinstance(database, Postgres) else "/run/redis/redis-server.pid"
-    cluster.machines[old].run(f"pid=$(head -n 1 {pid_file}); kill -KILL $pid $(pgrep --parent $pid)")
+def kill(cluster: Cluster, database: Replicated, old: str, signal: str = "KILL") -> None:
+    cluster.machines[old].run(f"""pid=$(head -n 1 {database.pid_file}); kill -STOP $pid
+        pkill -{signal} --parent $pid || true; kill -{signal} $pid""")
 
 
-def partition(cluster: Cluster, database: Database, old: str) -> None:
-    """The clients still reach the old primary until it is fenced. A PostgreSQL primary that crashed must be copied again."""
-    has_ledger = cluster.owner("primary:ledger") == old
-    peers = [name for name in NAMES if name != old]
-    cluster.asked = peers[0]
-    for peer in peers:
+def hang(cluster: Cluster, database: Replicated, old: str) -> None:
+    """Most agents cannot stop such a process, so its machine is fenced."""
+    kill(cluster, database, old, "STOP")
+
+
+def partition(cluster: Cluster, database: Replicated, old: str) -> None:
+    """The clients still reach the old primary until it is fenced."""
+    boots = cluster.machines[old].boots
+    for peer in set(NAMES) - {old}:
         network.drop_between(old, peer)
     try:
-        cluster.wait("another instance is promoted", lambda: cluster.owners().get(f"primary:{database.clone}") in peers)
+        cluster.wait(f"{old} is fenced", lambda: cluster.machines[old].boots > boots)
     finally:
         network.heal()
-    cluster.wait(f"{old} is switched on", lambda: cluster.machines[old].attempt("true").returncode == 0)
-    cluster.machines[old].await_boot()
-    cluster.wait("PostgreSQL has a primary", lambda: cluster.owners().get("service:ledger-ip") in peers)
-    if has_ledger or isinstance(cluster, PacemakerCluster):
-        say(f"  copying the ledger to {old}")
-        clone_setup.copy_database(cluster.machines[old], Postgres.address)
-    cluster.admit(old)
+
+
+def shutdown(cluster: Cluster, database: Replicated, _: str) -> None:
+    """All machines shut down at once, and boot."""
+    cluster.bed.on_each(Machine.shut_down)
+    cluster.bed.on_each(Machine.restore_power)
+    cluster.bed.on_each(Machine.await_boot)
+    _prepare(cluster, DATABASES)
 
 
 def standby_loses_power(cluster: Cluster) -> None:
@@ -175,25 +95,56 @@ def standby_loses_power(cluster: Cluster) -> None:
         raise Failure(f"{victim.name} rebooted itself")
 
 
-def under_load(fault: Callable[[Cluster, Database, str], None], database: Database, cluster: Cluster) -> None:
-    old, load = cluster.owner(f"primary:{database.clone}"), Load(database)
+def under_load(fault: Fault, databases: tuple[Replicated, ...], cluster: Cluster) -> float:
+    """Returns the longest pause between two acknowledged writes."""
+    old = cluster.owner(f"primary:{databases[0].client.clone}")
+    cluster.asked = next(name for name in NAMES if name != old)
+    if fault in (hang, partition):
+        cluster.wait_for_doctor()
+    loads = {database: Load(database.client) for database in databases}
     try:
-        _await_writes(cluster, load)
-        _await_replicas(cluster, database, load)
-        cluster.wait("each instance has a score", lambda: cluster.scored("pg" if isinstance(database, Postgres) else "redis") == set(NAMES))
-        fault(cluster, database, old)
-        _await_writes(cluster, load)
+        for database, load in loads.items():
+            _await_replicas(cluster, database, load)
+        fault(cluster, databases[0], old)
+        for load in loads.values():
+            _await_writes(cluster, load)
+        if fault is not shutdown:
+            _readmit(cluster, databases[0], cluster.machines[old], fault)
         cluster.wait_until_complete()
-        _await_writes(cluster, load)
-        _await_replicas(cluster, database, load)
+        for database, load in loads.items():
+            _await_replicas(cluster, database, load)
     finally:
-        load.stop()
-    lost, primaries = set(load.acknowledged) - database.numbers(database.address), load.primaries()
-    say(f"  longest pause {load.longest_pause():.1f} s; {len(load.acknowledged)} writes, {len(lost)} lost; primaries: {primaries}")
-    if len(primaries) > 2 or (fault is not kill and len(primaries) < 2):
+        for load in loads.values():
+            load.stop()
+    return max(_judge(fault, database, load) for database, load in loads.items())
+
+
+def _judge(fault: Fault, database: Replicated, load: Load) -> float:
+    lost, primaries = set(load.acknowledged) - database.client.numbers(database.client.address), load.primaries()
+    say(f"  {database.agent}: longest pause {load.longest_pause():.1f} s; {len(load.acknowledged)} writes, {len(lost)} lost; "
+        f"primaries: {primaries}")
+    if load.has_overlap() or (len(primaries) > 2 and fault is not shutdown) or (len(primaries) < 2 and fault in (switchover, partition)):
         raise Failure(f"writable in this order: {primaries}")
-    if lost and (isinstance(database, Postgres) or fault is not partition):  # Redis replicates asynchronously
+    if lost and (database.is_synchronous or fault not in (partition, hang)):
         raise Failure(f"{len(lost)} acknowledged writes are lost")
+    return load.longest_pause()
+
+
+def _readmit(cluster: Cluster, database: Replicated, old: Machine, fault: Fault) -> None:
+    """Does what the database asks of its operator after the primary was replaced."""
+    cluster.wait(f"{old.name} is switched on", partial(_responds, old))
+    old.await_boot()
+    cluster.await_node(old.name)
+    is_replaced = cluster.owner(f"primary:{database.client.clone}") != old.name
+    if is_replaced and fault.__name__ in database.copied_after:
+        cluster.command_instance("disable", database.client.clone, old.name)
+        database.copy(old, database.client.address)
+        cluster.command_instance("enable", database.client.clone, old.name)
+    cluster.admit(old.name)
+
+
+def _responds(machine: Machine) -> bool:
+    return machine.attempt("true").returncode == 0
 
 
 def _await_writes(cluster: Cluster, load: Load) -> None:
@@ -201,42 +152,62 @@ def _await_writes(cluster: Cluster, load: Load) -> None:
     cluster.wait("writes are acknowledged", lambda: len(load.acknowledged) >= wanted)
 
 
-def _await_replicas(cluster: Cluster, database: Database, load: Load) -> None:
-    newest = max(load.acknowledged.copy())
-    cluster.wait("all instances have the data", lambda: all(newest in database.numbers(address) for address in ADDRESSES.values()))
+def _await_replicas(cluster: Cluster, database: Replicated, load: Load) -> None:
+    _await_writes(cluster, load)
+    newest, candidates = max(load.acknowledged.copy()), 2 if database.agent == "pgsql" else len(NAMES)
+    cluster.wait("all instances have the data", lambda: all(newest in database.client.numbers(host) for host in ADDRESSES.values()))
+    cluster.wait("the replicas have scores", lambda: len(cluster.scored(database.resource)) >= candidates)
 
 
-STORIES: dict[str, Callable[[Cluster], None]] = {
-    "nginx": address_follows_nginx,
-    "ping": service_follows_ping,
-    **{
-        f"{name}-{fault.__name__}": partial(under_load, fault, database)
-        for fault in (switchover, kill, partition) for name, database in (("postgres", Postgres()), ("redis", Redis()))
-    },
-    "standby-power": standby_loses_power,
+def _prepare(cluster: Cluster, databases: tuple[Replicated, ...]) -> None:
+    for database in databases:
+        if cluster.bed.servers[0].attempt(f"test -e {database.data}").returncode != 0:
+            database.create(*cluster.bed.servers)
+        if isinstance(database, Pgsql):
+            cluster.bed.on_each(database.unlock)
+
+
+@dataclass(frozen=True)
+class Story:
+    databases: tuple[Replicated, ...]
+    play: Callable[[Cluster], float | None]
+    timeout: int = 60  # of the agent's actions, in seconds; as in pacemaker.configure
+
+
+STORIES = {
+    "nginx": Story((), address_follows_nginx),
+    "ping": Story((), service_follows_ping),
+    "standby-power": Story((LEDGER,), standby_loses_power),
+    **{f"{database.agent}-{fault.__name__}": Story((database,), partial(under_load, fault, (database,)), 15 if fault is hang else 60)
+       for database in DATABASES for fault in list[Fault]([switchover, kill, hang, partition])},
+    "shutdown": Story(DATABASES, partial(under_load, shutdown, DATABASES)),
 }
+COMPARED = [f"{agent}-{fault}" for agent in ("pgsqlms", "redis") for fault in ("switchover", "kill", "partition")]
 
 
-def play(bed: Testbed, names: list[str]) -> None:
-    clone_setup.set_up(bed)
-    cluster = Cluster(bed)
-    _play(cluster, names)
-    cluster.wait_for_doctor()
-    say(f"{len(names)} stories passed")
+def play(bed: Testbed, names: list[str], runs: int) -> None:
+    fencing.set_fence_devices(bed.servers[0], True)
+    _play(Cluster(bed), names or list(STORIES), runs)
 
 
-def play_with_pacemaker(bed: Testbed, names: list[str]) -> None:
-    """The stories of the databases, to compare the pauses."""
-    cluster = PacemakerCluster(bed)
+def play_with_pacemaker(bed: Testbed, names: list[str], runs: int) -> None:
+    if others := set(names) - set(COMPARED):
+        raise Failure(f"not played under Pacemaker: {', '.join(sorted(others))}")
     bed.on_each(Machine.await_boot)
-    if not cluster.owners():
-        clone_setup.create_databases(*bed.servers)
-        cluster.form(pacemaker.LEDGER, pacemaker.CACHE)
-    _play(cluster, [name for name in names if name.startswith(("postgres", "redis"))])
+    _play(PacemakerCluster(bed), names or COMPARED, runs)
 
 
-def _play(cluster: Cluster, names: list[str]) -> None:
+def _play(cluster: Cluster, names: list[str], runs: int) -> None:
+    deployed = None
     for name in names:
+        story = STORIES[name]
+        if (story.databases, story.timeout) != deployed:
+            _prepare(cluster, story.databases)
+            cluster.deploy(*(deployed := (story.databases, story.timeout)))
+            cluster.owner(f"primary:{story.databases[-1].client.clone}" if story.databases else "service:site")
         cluster.wait_until_complete()
         say(f"story {name}")
-        STORIES[name](cluster)
+        if pauses := [pause for _ in range(runs) if (pause := story.play(cluster)) is not None]:
+            say(f"  median {statistics.median(pauses):.1f} s, slowest {max(pauses):.1f} s")
+    cluster.wait_for_doctor()
+    say(f"{len(names)} stories passed")

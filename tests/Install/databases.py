@@ -57,6 +57,42 @@ class Postgres(Database):
             return rows
 
 
+class SecondPostgres(Postgres):
+    clone, address, port = "orders", f"{SUBNET}.53", 5441
+
+
+class MariaDb(Database):
+    clone, address, port = "shop", f"{SUBNET}.54", 3306
+
+    def write(self, number: int) -> None:
+        self._query(self.address, f"INSERT INTO shop.numbers VALUES ({number})")
+
+    def is_writable(self, host: str) -> bool:
+        return self._query(host, "SELECT @@read_only") == ["0"]
+
+    def numbers(self, host: str) -> set[int]:
+        return {int(row) for row in self._query(host, "SELECT number FROM shop.numbers")}
+
+    def _query(self, host: str, text: str) -> list[str]:
+        """For at most one column, as a user without a password."""
+        with socket.create_connection((host, self.port), TIMEOUT_SECONDS) as connection, connection.makefile("rb") as reader:
+            def receive() -> bytes:
+                if (body := reader.read(int.from_bytes(reader.read(4)[:3], "little")))[:1] in (b"", b"\xff"):
+                    raise OSError(body.decode(errors="replace"))
+                return body
+
+            receive()
+            for sequence, body in (1, struct.pack("<IIB23x", 0x8201, 1 << 20, 33) + b"client\0\0"), (0, b"\3" + text.encode()):
+                connection.sendall(struct.pack("<I", len(body) | sequence << 24) + body)
+                has_rows = receive()[0] != 0
+            rows, ends = [], 0
+            while has_rows and ends < 2:
+                is_end = (packet := receive())[0] == 0xFE
+                rows += [packet[1:].decode()] if ends and not is_end else []
+                ends += is_end
+            return rows
+
+
 class Redis(Database):
     clone, address, port = "cache", f"{SUBNET}.52", 6379
 
@@ -101,6 +137,11 @@ class Load:
     def primaries(self) -> list[str]:
         """The writable machines in the order of time. Two at once would alternate."""
         return [name for name, _ in groupby(name for _, name in sorted(self._writable))]
+
+    def has_overlap(self) -> bool:
+        """True if a machine was writable again within a second after another had been."""
+        runs = [list(group) for _, group in groupby(sorted(self._writable), lambda seen: seen[1])]
+        return any(before[0][1] == after[0][1] and after[0][0] - before[-1][0] < 1 for before, after in zip(runs, runs[2:], strict=False))
 
     def _write(self) -> None:
         numbers = count(time.time_ns() // 1_000_000)

@@ -65,8 +65,9 @@ def parse_arguments() -> argparse.Namespace:
     changing.add_argument("--keep", action="store_true", help="leave the machines running")
     changing.add_argument("--from", dest="step", choices=layout_changes.STEPS, help="continue on kept machines, and keep them")
     changing.set_defaults(takeover_seconds=120, repair_seconds=300, first_start_seconds=None, pause_seconds=None, seed=0, role=None)
-    cloning = actions.add_parser("clones", parents=[common], help="run nginx, ping, PostgreSQL and Redis as clones")
+    cloning = actions.add_parser("clones", parents=[common], help="run nginx, ping, PostgreSQL, Redis and MariaDB as clones")
     cloning.add_argument("stories", nargs="*", metavar="STORY", help=f"{', '.join(clone_stories.STORIES)} (default: all)")
+    cloning.add_argument("--runs", type=int, default=1, help="play each story this often, and print the median pause")
     cloning.add_argument("--keep", action="store_true", help="leave the machines running")
     cloning.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     cloning.add_argument("--pacemaker", action="store_true", help="play the stories of the databases under Pacemaker instead")
@@ -203,7 +204,7 @@ def run_clones(options: argparse.Namespace) -> None:
         if package:
             installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
         play = clone_stories.play_with_pacemaker if options.pacemaker else clone_stories.play
-        play(bed, options.stories or list(clone_stories.STORIES))
+        play(bed, options.stories, options.runs)
 
 
 def run_migration(options: argparse.Namespace) -> None:

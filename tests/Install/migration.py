@@ -11,7 +11,8 @@ from pathlib import Path
 import clone_setup
 import installation
 import pacemaker
-from clone_stories import Cluster, PacemakerCluster, responds
+from clone_clusters import Cluster, PacemakerCluster
+from clone_stories import responds
 from databases import INTERVAL_SECONDS, Postgres
 from installation import operate
 from machine import Machine
@@ -22,7 +23,7 @@ from testbed import Testbed
 WATCH_SECONDS = 20
 # Longer than a service waits for a new clone that it needs.
 SLOW_JOIN_SECONDS = 130
-PID_FILES = f"/run/nginx.pid {clone_setup.DATA}/postmaster.pid"
+PID_FILES = f"/run/nginx.pid {clone_setup.LEDGER.pid_file}"
 
 
 class Clients:
@@ -57,8 +58,8 @@ def play(bed: Testbed, package: Path) -> None:
     bed.on_each(Machine.await_boot)
     bed.on_each(lambda machine: installation.install_package(machine, path))
     old, new = PacemakerCluster(bed), Cluster(bed)
-    clone_setup.create_databases(*reversed(bed.servers))  # the primary is on the machine that joins
-    old.form(pacemaker.SITE, pacemaker.LEDGER)
+    clone_setup.LEDGER.create(*reversed(bed.servers))  # the primary is on the machine that joins
+    old.form(pacemaker.SITE, pacemaker.replicated(clone_setup.LEDGER))
     old.wait_until_complete()
     old.wait("the standby has a score", lambda: len(old.scored("pg")) == 2)
     _without_outage("to Quorate", bed, lambda: _to_quorate(bed, new))

@@ -3,12 +3,9 @@
 from collections.abc import Sequence
 from xml.etree import ElementTree
 
-from clone_setup import BIN, DATA, SITE_ADDRESS, UPLINK_ADDRESS
-from databases import Postgres, Redis
+from clone_setup import INTERVALS, SITE_ADDRESS, UPLINK_ADDRESS, Replicated
 from layout import FENCE_ADDRESS, FENCE_PORT
 from machine import Machine
-
-CHECKS = (("5s", "Unpromoted"), ("2s", "Promoted"))  # as in clone_setup.RM
 
 
 def pairs(kind: str, owner: str, values: dict[str, object]) -> str:
@@ -31,8 +28,11 @@ def address(name: str, value: str) -> str:
     return primitive(name, "ocf:heartbeat:IPaddr2", {"ip": value, "cidr_netmask": 24})
 
 
-def replicated(name: str, instance: str, floating: str, *, stops_last: bool) -> tuple[str, str]:
+def replicated(database: Replicated) -> tuple[str, str]:
     """The resources and the constraints of a promotable clone with an address on its primary."""
+    name, floating, stops_last = database.client.clone, database.client.address, database.replicates_through_address
+    checks = [(interval, role) for role, interval in INTERVALS.items()]
+    instance = primitive(database.resource, f"ocf:heartbeat:{database.agent}", database.parameters, checks)
     order = f'<rsc_order first="{name}" then="{name}-ip" symmetrical="{str(not stops_last).lower()}"'
     return (
         f'<clone id="{name}">{pairs("meta_attributes", name, {"promotable": "true", "notify": "true"})}{instance}</clone>'
@@ -43,12 +43,6 @@ def replicated(name: str, instance: str, floating: str, *, stops_last: bool) -> 
     )
 
 
-LEDGER = replicated(
-    "ledger", primitive("pg", "ocf:heartbeat:pgsqlms", {"bindir": BIN, "pgdata": DATA, "pghost": "/tmp", "pgport": Postgres.port}, CHECKS),
-    Postgres.address, stops_last=True,
-)
-CACHE = replicated("cache", primitive("redis", "ocf:heartbeat:redis", {"config": "/etc/redis-clone.conf"}, CHECKS), Redis.address,
-                   stops_last=False)
 SITE = (
     '<clone id="uplink">' + primitive("ping", "ocf:pacemaker:ping", {"host_list": UPLINK_ADDRESS, "attempts": 1}) + "</clone>"
     + '<group id="site">' + address("site-ip", SITE_ADDRESS) + primitive("nginx", "ocf:heartbeat:nginx", {}) + "</group>"

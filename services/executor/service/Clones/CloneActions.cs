@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Clones;
+using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Timing;
 using Quorate.Model.Resources;
 
@@ -23,8 +24,11 @@ internal sealed class CloneActions(
 
     private readonly CloneMonitors _monitors = new(exchange, instances, notices, notices.Queue);
 
-    /// <summary>By resource: the check that has just shown a demotion. It is the verification of the role's stop.</summary>
-    private readonly ConcurrentDictionary<string, AgentResult> _demoted = new();
+    /// <summary>
+    /// By resource: the last check of the role's stop, which also serves as its verification. One that timed out is not repeated at once,
+    /// because each repetition would delay the fence by that timeout.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, (AgentResult Result, int Uses)> _verdicts = new();
 
     /// <summary>By resource: the stop to which a demotion has escalated. The instance's recovery does not repeat it.</summary>
     private readonly ConcurrentDictionary<string, AgentResult> _stopped = new();
@@ -40,13 +44,13 @@ internal sealed class CloneActions(
     {
         // The file may still be that of an earlier incarnation.
         exchange.Update(static attributes => attributes);
-        AgentResult? demoted = step.InClone.IsRole && _demoted.TryRemove(step.Id, out AgentResult? check) ? check : null;
+        AgentResult? verdict = step.InClone.IsRole ? TakeVerdict(step) : null;
         CloneTransition transition = orderOf(step.Service)?.Transition ?? new();
         return step.Run.Action switch
         {
             "start" => step.InClone.IsRole ? PromoteAsync(step, transition) : StartAsync(step, transition),
             "stop" => step.InClone.IsRole ? EndRoleAsync(step, transition) : StopAsync(step, transition),
-            CloneRuns.Monitor => demoted is null ? _monitors.RunAsync(step) : Task.FromResult(demoted),
+            CloneRuns.Monitor => verdict is null ? _monitors.RunAsync(step) : Task.FromResult(verdict),
             _ => instances.RunAsync(step, step.Run),
         };
     }
@@ -102,7 +106,7 @@ internal sealed class CloneActions(
         try
         {
             AgentResult result = await CheckAndDemoteAsync(step, transition);
-            await (_demoted.ContainsKey(step.Id) ? Task.CompletedTask : VerifyAsync(step));
+            await (_verdicts.ContainsKey(step.Id) ? Task.CompletedTask : VerifyAsync(step));
             instances.ReportTrouble(step);
             await exchange.FlushAsync(step.Cancellation);
             return result;
@@ -141,13 +145,28 @@ internal sealed class CloneActions(
             return result;
         }
 
+        _verdicts.TryRemove(step.Id, out _);
         AgentInvocation stop = CloneRuns.As(step.Run, "stop") with { InClone = step.InClone with { IsRole = false } };
         result = await ChangeAsync(Direct(step with { Run = stop }), "stop", new(Stop: Self, Start: Self), stateAfter: null);
         return result.IsSuccess ? _stopped[step.Id] = result : result;
     }
 
-    private async Task<bool> VerifyAsync(CloneStep step) =>
-        await instances.CheckAsync(step) is var check && CloneRuns.IsStopped(check) && _demoted.TryAdd(step.Id, check);
+    private async Task<bool> VerifyAsync(CloneStep step)
+    {
+        AgentResult check = await instances.CheckAsync(step);
+        _verdicts[step.Id] = (check, check.End == AgentEnd.TimedOut ? StopVerification.RoundsMin : 1);
+        return CloneRuns.IsStopped(check);
+    }
+
+    private AgentResult? TakeVerdict(CloneStep step)
+    {
+        if (_verdicts.TryRemove(step.Id, out (AgentResult Result, int Uses) last) && last.Uses > 1 && step.Run.Action == CloneRuns.Monitor)
+        {
+            _verdicts[step.Id] = last with { Uses = last.Uses - 1 };
+        }
+
+        return last.Result;
+    }
 
     private static CloneStep Direct(CloneStep step) => step with { Run = step.Run with { IsDirect = true } };
 

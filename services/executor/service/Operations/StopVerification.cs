@@ -12,7 +12,7 @@ internal sealed class StopVerification(
     ServiceName service, Func<AgentInvocation, Task<AgentResult>> run, StopProgress? progress, BootClock clock, ILogger logger)
 {
     /// <summary>Even a failed stop is checked this often.</summary>
-    private const int RoundsMin = 3;
+    public const int RoundsMin = 3;
     private const int PauseMilliseconds = 300;
     private const int PauseMaxMilliseconds = 1_000;
 

@@ -2,6 +2,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Timing;
+using Quorate.Model.Clones;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -13,6 +14,9 @@ internal sealed partial class ExecutorSession
 {
     /// <summary>Nobody will move what is left when no order came for so long, or for a quarter of a lease where that is longer.</summary>
     private static readonly TimeSpan QuietMin = TimeSpan.FromSeconds(2);
+
+    /// <summary>The same with an instance of a clone. If the guard stops it before the primary, it misses the last writes.</summary>
+    private static readonly TimeSpan CloneQuietMin = TimeSpan.FromSeconds(10);
 
     /// <summary>An order came, or one is done.</summary>
     private readonly ChangeSignal _worked = new();
@@ -44,6 +48,7 @@ internal sealed partial class ExecutorSession
         for (Task worked = _worked.Next; !MayRun.IsEmpty && _lease.Current.IsValidAt(_parts.Clock.Now); worked = _worked.Next)
         {
             TimeSpan quiet = _lease.Current.Ttl / 4;
+            quiet = quiet < CloneQuietMin && MayRun.Any(service => service.Type == CloneMember.CloneType) ? CloneQuietMin : quiet;
             bool isBusy = _store.All.Any(taken => taken.IsBusy || IsArriving(taken) || taken.Order.AnnouncesStop);
             if (!await _parts.Clock.WaitAsync(worked, isBusy ? Timeout.InfiniteTimeSpan : quiet > QuietMin ? quiet : QuietMin, cancellation))
             {

@@ -64,12 +64,12 @@ def hang(cluster: Cluster, database: Replicated, old: str) -> None:
 
 
 def partition(cluster: Cluster, database: Replicated, old: str) -> None:
-    """The clients still reach the old primary until it is fenced."""
-    boots = cluster.machines[old].boots
+    """The clients still reach the old primary until it is fenced. It boots after the failover, whose processors it would share."""
+    cluster.machines[old].delay_next_boot()
     for peer in set(NAMES) - {old}:
         network.drop_between(old, peer)
     try:
-        cluster.wait(f"{old} is fenced", lambda: cluster.machines[old].boots > boots)
+        cluster.wait(f"{old} is fenced", lambda: not cluster.machines[old].is_running)
     finally:
         network.heal()
 
@@ -132,6 +132,8 @@ def _judge(fault: Fault, database: Replicated, load: Load) -> float:
 
 def _readmit(cluster: Cluster, database: Replicated, old: Machine, fault: Fault) -> None:
     """Does what the database asks of its operator after the primary was replaced."""
+    if fault is partition:
+        old.restore_power()
     cluster.wait(f"{old.name} is switched on", partial(_responds, old))
     old.await_boot()
     cluster.await_node(old.name)

@@ -115,6 +115,10 @@ class Machine:
             self._is_down = True
             self.switch_off()
 
+    def delay_next_boot(self) -> None:
+        """Once it is off, it stays off until `restore_power`."""
+        self._is_down = True
+
     def restore_power(self) -> None:
         with self._lock:
             self._is_down = False

@@ -20,7 +20,10 @@ COPY hosting/*.csproj hosting/
 COPY hosting/messaging/*.csproj hosting/messaging/
 COPY hosting/platform/*.csproj hosting/platform/
 COPY model/*.csproj model/
+COPY services/machine/core/*.csproj services/machine/core/
+COPY services/machine/service/*.csproj services/machine/service/
 COPY services/quorum/core/*.csproj services/quorum/core/
+COPY services/quorum/drivers/*.csproj services/quorum/drivers/
 COPY services/quorum/service/*.csproj services/quorum/service/
 COPY services/scheduler/core/*.csproj services/scheduler/core/
 COPY services/scheduler/dashboard/*.csproj services/scheduler/dashboard/

@@ -3,6 +3,11 @@ using System.Runtime.CompilerServices;
 // Programs compiled against 0.1.0 look for these types in this assembly.
 [assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.AccessToken))]
 [assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.ApiRole))]
+[assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.BusGrant))]
+[assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.BusParty))]
+[assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.BusPermissions))]
+[assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.BusRoute))]
+[assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.BusTraffic))]
 [assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.ConnectionFailure))]
 [assembly: TypeForwardedTo(typeof(Quorate.Hosting.Access.TokenTable))]
 [assembly: TypeForwardedTo(typeof(Quorate.Hosting.Bus.BusConnection))]

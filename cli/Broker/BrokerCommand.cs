@@ -1,5 +1,8 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Host;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
@@ -83,7 +86,17 @@ internal static class BrokerCommand
         }
         else
         {
-            await ControlImport.RunAsync(parsed.GetValue(options.Control) ?? BrokerOptions.ControlDefault, parsed.GetValue(options.ControlNode), definitions, cancellation);
+            string control = parsed.GetValue(options.Control) ?? BrokerOptions.ControlDefault;
+            string[] command =
+                RabbitCluster.ImportCommand(parsed.GetValue(options.ControlNode) is { } node ? [control, "-n", node] : [control]);
+            try
+            {
+                await SystemProgram.RunAsync(command, cancellation, TimeSpan.FromMinutes(1), definitions);
+            }
+            catch (SetupException failure)
+            {
+                throw failure.IsTransient ? new IOException(failure.Message) : new NoAnswerException(failure.Message);
+            }
         }
     }
 

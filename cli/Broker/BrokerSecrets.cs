@@ -1,4 +1,5 @@
 using System.Text;
+using Quorate.Machine.Service.Engines.Broker;
 
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;

@@ -3,7 +3,8 @@ using System.Text;
 using System.Xml;
 using Quorate.Cli.Import.Cib;
 using Quorate.Cli.Import.Verification;
-using Quorate.Cli.Setup;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
 using Quorate.Model;
 using Quorate.Model.Configuration;
 

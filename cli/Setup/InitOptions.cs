@@ -3,6 +3,8 @@ using Npgsql;
 using Quorate.Cli.Files;
 using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -13,7 +15,7 @@ internal sealed class InitOptions
 {
     private readonly Option<string?> _nodes = Text("--nodes", "A,B,C", "All node names, for a new cluster.conf. Default: this machine.");
     private readonly Option<string?> _name = Text("--name", "NAME", "The cluster's name, for a new cluster.conf. Default: quorate.");
-    private readonly Option<string?> _config = Text("--config", "FILE", $"An existing cluster.conf. Default: {MachineStore.ClusterConf}.");
+    private readonly Option<string?> _config = Text("--config", "FILE", $"An existing cluster.conf. Default: {MachinePaths.ClusterConf}.");
     private readonly Option<string?> _node = Text("--node", "NAME", "This machine's node name. Default: its host name.");
     private readonly Option<string?> _servers =
         Text("--servers", "1|3", "How many machines run the control plane. Default: 3, or both of two nodes.")
@@ -103,7 +105,7 @@ internal sealed class InitOptions
     private static void CheckBroker(string? broker, string? management, string? nodes)
     {
         Uri? url = Url(broker, "amqp");
-        Preflight.Require(
+        SetupException.ThrowIfAny(
         [
             broker is null && (management ?? nodes) is not null ? "--management and --broker-nodes need --broker" : null,
             broker is not null && url is not { Segments.Length: <= 2 } ? "--broker takes a URL such as amqps://HOST:5671/VHOST" : null,
@@ -135,7 +137,7 @@ internal sealed class InitOptions
         string name = parsed.GetValue(_name) ?? "quorate";
         string created = name.Any(char.IsControl) ? throw new SetupException("--name has a control character")
             : NodeList.Create(name, nodes);
-        string? file = parsed.GetValue(_config) ?? (File.Exists(MachineStore.ClusterConf) ? MachineStore.ClusterConf : null);
+        string? file = parsed.GetValue(_config) ?? (File.Exists(MachinePaths.ClusterConf) ? MachinePaths.ClusterConf : null);
         string text = file is null ? created
             : ConfigurationFile.ReadText(file, Console.Error) ?? throw new SetupException($"cannot read {file}; nothing was changed");
         if (text != created && (parsed.GetValue(_nodes) ?? parsed.GetValue(_name)) is not null)
@@ -145,7 +147,7 @@ internal sealed class InitOptions
 
         ConfigurationResult result =
             UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), active: null);
-        Preflight.Require(result.Problems.Where(problem => problem.Severity == ConfigSeverity.Error)
+        SetupException.ThrowIfAny(result.Problems.Where(problem => problem.Severity == ConfigSeverity.Error)
             .Select(problem => ConfigurationFile.Format(file ?? "cluster.conf", problem)));
         return (text, result.Configuration ?? throw new SetupException($"{file} defines no cluster"));
     }

@@ -1,11 +1,10 @@
 using System.CommandLine;
-using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Display;
-using Quorate.Cli.Pair;
-using Quorate.Cli.Repair;
-using Quorate.Cli.Survival;
+using Quorate.Cli.Fence;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Joining;
+using Quorate.Machine.Service.Repair;
 
 namespace Quorate.Cli.Setup;
 
@@ -15,25 +14,12 @@ internal static class NodeCommand
     public const int TokenSecondsDefault = 3600;
 
     private const int TokenSecondsMax = 7 * 24 * 3600;
-    private const string RepairLink = "/etc/systemd/system/multi-user.target.wants/quorate-repair.service";
 
-    public static Command Create() =>
-        new("node", "Manage the machines of a cluster that quorate init created.")
-        {
-            Token(), Remove(), Pair(), Refresh(), Serve(), Maintain(), Repair(), WatchPeer(), BeforeStop(), WriteEngineSettings(),
-            StartAloneCommand.Create(), TermCheck.Create(), Departure.Create(),
-        };
-
-    public static JoinToken IssueToken(int seconds)
+    public static Command Create() => new("node", "Manage the machines of a cluster that quorate init created.")
     {
-        Secrets secrets = MachineStore.Cluster().RequireSecrets();
-        MachineState machine = MachineStore.State();
-        using X509Certificate2 certificate = MachineStore.Certificate();
-        Preflight.Require([MachineStore.Cluster().IsServer(machine.Node) ? null : "a witness issues no tokens; run this on a server"]);
-        return machine.IsComplete
-            ? JoinToken.Issue(secrets, machine.Node, Certificates.Fingerprint(certificate), DateTimeOffset.UtcNow.AddSeconds(seconds))
-            : throw new SetupException("the setup of this machine is incomplete; repeat quorate init or quorate join first");
-    }
+        Token(), Remove(), Pair(), Refresh(), WriteEngineSettings(), ContinueAlone(),
+        OfUnit("repair"), OfUnit("watch-peer"), OfUnit("serve"), OfUnit("maintain"), OfUnit("hand-over"),
+    };
 
     private static Command Token()
     {
@@ -43,10 +29,11 @@ internal static class NodeCommand
         };
         Option<bool> json = JsonOutput.Option();
         Command command = new("token", "Print a token for quorate join. Run it on a server.") { ttl, json };
-        command.SetAction((parsed, _) => SetupSteps.ReportAsync(() => parsed.GetValue(ttl) is >= 1 and <= TokenSecondsMax and var seconds
+        static string Issue(int seconds) => Enrollment.IssueToken(seconds, new(SetupCommand.Host, default)).ToString();
+        command.SetAction((parsed, _) => SetupCommand.ReportAsync(() => parsed.GetValue(ttl) is >= 1 and <= TokenSecondsMax and var seconds
             ? Console.Out.WriteLineAsync(parsed.GetValue(json)
-                ? JsonOutput.Text(new JsonObject { ["token"] = IssueToken(seconds).ToString(), ["ttlSeconds"] = seconds })
-                : IssueToken(seconds).ToString())
+                ? JsonOutput.Text(new JsonObject { ["token"] = Issue(seconds), ["ttlSeconds"] = seconds })
+                : Issue(seconds))
             : throw new SetupException($"--ttl must be 1 to {TokenSecondsMax} seconds")));
         return command;
     }
@@ -67,18 +54,18 @@ internal static class NodeCommand
                 result.AddError("--keep-services needs --force");
             }
         });
-        return SetupSteps.Define(
+        return SetupCommand.Define(
             command,
-            (parsed, steps, cancellation) =>
+            (parsed, steps, machine) =>
             {
-                NodeRemoval removal = new(parsed.GetRequiredValue(node), cancellation);
+                NodeRemoval removal = new(parsed.GetRequiredValue(node), machine);
                 return parsed.GetValue(force) ? removal.ForceAsync(steps, parsed.GetValue(keep)) : removal.RunAsync(steps);
             });
     }
 
-    private static Command Pair() => SetupSteps.Define(
+    private static Command Pair() => SetupCommand.Define(
         new("pair", "Let two servers that remain of three survive the loss of either. This relocates services. Run it on a server."),
-        (_, steps, cancellation) => new LayoutChange(MachineStore.State().Node, steps, cancellation).PairAsync());
+        (_, steps, machine) => new LayoutChange(steps, machine).PairAsync());
 
     private static Command Refresh()
     {
@@ -87,77 +74,32 @@ internal static class NodeCommand
             Description = "Also restart Quorate's daemons here, and engines that were updated. This moves the node's services.",
         };
         Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart };
-        return SetupSteps.Define(command, async (parsed, steps, cancellation) =>
-        {
-            if (parsed.GetValue(restart))
-            {
-                await Daemons.CheckRestartAsync(cancellation);
-            }
-
-            await steps.RunAsync("update settings and credentials", async () =>
-            {
-                await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
-                await UpdateServerAsync(await new ServerPeers(cancellation).RefreshAsync(), cancellation);
-            });
-            // A broker that cannot join the others yet gets the permissions when it does.
-            if (MachineStore.Cluster() is var cluster && cluster.IsServer(MachineStore.State().Node) && !EngineUnit.Broker.IsSuspended)
-            {
-                await steps.RunAsync("update the broker's permissions", () => BrokerAccounts.ImportAsync(cluster, cancellation));
-            }
-
-            if (parsed.GetValue(restart))
-            {
-                await new EngineRestart(MachineStore.State().Node, steps, cancellation).RunAsync();
-                await steps.RunAsync("restart the daemons", () => Daemons.RestartAsync(cancellation));
-            }
-        });
+        return SetupCommand.Define(command, (parsed, steps, machine) => MachineRefresh.RunAsync(parsed.GetValue(restart), steps, machine));
     }
 
-    /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>
-    private static async Task UpdateServerAsync(ClusterRecord cluster, CancellationToken cancellation)
+    /// <summary>An operator's copy of a unit from release 0.3.0 starts the machine service by this name.</summary>
+    private static Command OfUnit(string name)
     {
-        MachineState machine = MachineStore.State();
-        if (cluster.IsServer(machine.Node) && machine.IsComplete && !File.Exists(RepairLink))
-        {
-            await SystemProgram.EnableAsync(["quorate-repair"], cancellation);
-        }
-
-        // Completes a change of the layout that this server missed.
-        if (cluster.IsServer(machine.Node) && machine.IsComplete && machine.Layout != ServerLayout.Of(cluster))
-        {
-            await new ServerLayout(machine.Node, cancellation).ApplyAsync();
-        }
-
-        if (cluster.RunsBroker(machine.Node))
-        {
-            await OperatorDefinitions.SaveAsync(cancellation);
-        }
-    }
-
-    private static Command Repair()
-    {
-        Command command = new("repair", "For quorate-repair.service: check and repair this server's engines.") { Hidden = true };
-        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => RepairService.RunAsync(cancellation)));
+        Argument<string[]> words = new("ARGUMENT");
+        Command command = new(name, $"The same as quorate-machine {name}.") { Arguments = { words }, Hidden = true };
+        command.SetAction(parsed => Companion.Execute([name, .. parsed.GetValue(words) ?? []], "quorate-machine"));
         return command;
     }
 
-    private static Command WatchPeer()
+    private static Command ContinueAlone()
     {
-        Command command = new("watch-peer", "For quorate-pair.service: take over from the other server.") { Hidden = true };
-        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(() => PairService.RunAsync(cancellation)));
-        return command;
-    }
-
-    private static Command BeforeStop()
-    {
-        EngineUnit[] units = [EngineUnit.Etcd, EngineUnit.Database, EngineUnit.Broker];
-        Argument<string> kind = new Argument<string>("ENGINE").AcceptOnlyFromAmong([.. units.Select(unit => unit.Kind)]);
-        Command command = new("hand-over", "For the engines' units: prepare for a stop.") { kind };
+        Argument<string[]> nodes = new("NODE") { Arity = ArgumentArity.OneOrMore };
+        Command command = new(SurvivorStart.Subcommand, "For quorate fence ack: continue without these machines.") { nodes };
         command.Hidden = true;
-        // Quorate suspends a unit that it stops itself. It has then handed over already, or the engine does not work.
-        command.SetAction((parsed, cancellation) => SetupSteps.ReportAsync(() =>
-            units.Single(unit => unit.Kind == parsed.GetValue(kind)) is { IsSuspended: false } stopping
-                ? new HandOver(MachineStore.State().Node, cancellation).BeforeStopAsync(stopping) : Task.CompletedTask));
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            // Standard output is for the caller's result.
+            Console.SetOut(Console.Error);
+            (string[] named, bool isNeeded) = (parsed.GetRequiredValue(nodes), true);
+            int code = await SetupCommand.ReportAsync(async () =>
+                isNeeded = await StartAlone.RunAsync(named, SurvivorStart.Warning(named), new(SetupCommand.Host, cancellation)));
+            return isNeeded ? code : SurvivorStart.NotNeeded;
+        });
         return command;
     }
 
@@ -168,7 +110,7 @@ internal static class NodeCommand
         Option<int?> ttl = new("--ttl") { Description = "Overrides the file's lease.", HelpName = "MS" };
         Command command = new("engine-settings", "Write the engine settings that suit a lease.") { configuration, directory, ttl };
         command.Hidden = true;
-        command.SetAction((parsed, cancellation) => SetupSteps.ReportAsync(async () =>
+        command.SetAction((parsed, cancellation) => SetupCommand.ReportAsync(async () =>
         {
             EngineSettings settings = new(parsed.GetValue(ttl) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds)
                 : EngineSettings.LeaseOf(await File.ReadAllTextAsync(parsed.GetRequiredValue(configuration), cancellation), ""));
@@ -176,42 +118,6 @@ internal static class NodeCommand
             {
                 await File.WriteAllTextAsync(Path.Combine(parsed.GetRequiredValue(directory), name), text, cancellation);
             }
-        }));
-        return command;
-    }
-
-    private static Command Serve()
-    {
-        Command command = new("serve", "For quorate-setup@.service: handle the connection on standard input.") { Hidden = true };
-        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
-        {
-            using X509Certificate2 certificate = MachineStore.Certificate();
-            using Socket connection = new(new SafeSocketHandle(0, ownsHandle: false));
-            await SetupChannel.ServeAsync(connection, certificate, request => SetupServer.HandleAsync(request, cancellation), cancellation);
-        }));
-        return command;
-    }
-
-    private static Command Maintain()
-    {
-        Command command = new("maintain", "For quorate-refresh.service: fetch missed changes, and renew if due.") { Hidden = true };
-        command.SetAction((_, cancellation) => SetupSteps.ReportAsync(async () =>
-        {
-            await HostsFile.RefreshAsync(MachineStore.Cluster(), cancellation);
-            ServerPeers peers = new(cancellation);
-            ClusterRecord? newest = (await peers.FetchAsync()).Newest;
-            if (newest is null && MachineStore.Cluster().Secrets is not null)
-            {
-                // A server that was removed while it was down still has the passwords, and could become the primary database.
-                await MachineCleanup.StopAsync(cancellation);
-            }
-
-            if ((await peers.StoreAsync(newest)).Secrets is not null && CertificateRenewal.IsDue())
-            {
-                await CertificateRenewal.RenewLocalAsync(cancellation);
-            }
-
-            await UpdateServerAsync(MachineStore.Cluster(), cancellation);
         }));
         return command;
     }

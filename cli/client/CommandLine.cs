@@ -146,7 +146,7 @@ internal static class CommandLine
         catch (NoAnswerException silence)
         {
             await Console.Error.WriteLineAsync($"quorate: {silence.Message}");
-            if (InstalledCluster.IsSelected() && PairStatus.Read()?.Notice is { } notice)
+            if (InstalledCluster.IsSelected() && Local.LocalSurvey.ReadPair()?.Notice is { } notice)
             {
                 await Console.Error.WriteLineAsync($"quorate: {notice}");
             }

@@ -5,12 +5,10 @@ namespace Quorate.Cli;
 /// <summary>The managed program beside the native client, which has the <see cref="AdminCommands"/>.</summary>
 internal static partial class Companion
 {
-    private const string Name = "quorate-admin";
-
     /// <summary>Replaces this process, which keeps its id, terminal and environment. Returns only on failure.</summary>
-    public static int Execute(string[] args)
+    public static int Execute(string[] args, string name = "quorate-admin")
     {
-        string program = Path.Combine(AppContext.BaseDirectory, Name);
+        string program = Path.Combine(AppContext.BaseDirectory, name);
         _ = Execv(program, [program, .. args, null]);
         string reason = Marshal.GetLastPInvokeErrorMessage();
         Console.Error.WriteLine($"quorate: cannot run {program}: {reason}. Install all programs of Quorate in one directory");

@@ -81,7 +81,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         _paused.Clear();
         cluster.StartReplicas();
 
-        foreach (Machine machine in cluster.Machines)
+        foreach (NodeMachine machine in cluster.Machines)
         {
             machine.CloneAgent.Heal();
             machine.SwitchOn();
@@ -91,7 +91,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         }
     }
 
-    private Machine AnyMachine() => Chance.OneOf(cluster.Machines);
+    private NodeMachine AnyMachine() => Chance.OneOf(cluster.Machines);
 
     public void KillExecutor()
     {
@@ -112,7 +112,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
     private void PowerLoss()
     {
-        Machine machine = AnyMachine();
+        NodeMachine machine = AnyMachine();
         machine.SwitchOff("power loss");
         cluster.SwitchOnLater(machine);
         _world.After(Chance.Between(2_000, 6_000), null, @operator.Acknowledge);
@@ -130,7 +130,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     }
 
     /// <summary>Once it has left: whoever starts it before finds it there.</summary>
-    private void ComeBack(Machine machine, GuardProcess left)
+    private void ComeBack(NodeMachine machine, GuardProcess left)
     {
         if (machine.Guard == left && left.Life.IsDead)
         {
@@ -145,7 +145,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     /// <summary>A node comes back with an empty state directory: it can prove nothing about its earlier lives.</summary>
     private void LoseDisk()
     {
-        Machine machine = AnyMachine();
+        NodeMachine machine = AnyMachine();
         machine.SwitchOff("its disk is lost");
         machine.LoseDisk();
         cluster.SwitchOnLater(machine);
@@ -158,12 +158,12 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
         if (AnyMachine() is { IsOn: true, Second: null or { Guard: null or { Life.IsDead: true } } } machine)
         {
             _world.Tell($"{machine.Name}: somebody starts a second executor of this name");
-            (machine.Second ?? new Machine(machine)).StartGuard();
+            (machine.Second ?? new NodeMachine(machine)).StartGuard();
             _world.After(Chance.Between(1_000, LongestCut), machine.Life, () => EndSecond(machine));
         }
     }
 
-    private static void EndSecond(Machine machine)
+    private static void EndSecond(NodeMachine machine)
     {
         if (machine is { IsOn: true, Second.Guard: { Life.IsDead: false } guard })
         {
@@ -347,7 +347,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
     private void BreakService()
     {
-        Machine machine = AnyMachine();
+        NodeMachine machine = AnyMachine();
         if (machine.Running.Count > 0 && Chance.PerThousand(700))
         {
             machine.Crash(Chance.OneOf([.. machine.Running.Keys]));
@@ -361,7 +361,7 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
     /// <summary>Network and disk at once: who runs there runs on until it is destroyed.</summary>
     private void LoseAndHang()
     {
-        Machine machine = cluster.Machines.FirstOrDefault(busy => busy.Running.Count > 0 && Chance.PerThousand(500)) ?? AnyMachine();
+        NodeMachine machine = cluster.Machines.FirstOrDefault(busy => busy.Running.Count > 0 && Chance.PerThousand(500)) ?? AnyMachine();
         int duration = Chance.Between(3_500, LongestCut);
         _world.Tell($"{machine.Name}: cut off, and its stops hang, for {duration} ms");
         foreach (Host other in cluster.Hosts)
@@ -374,17 +374,17 @@ internal sealed class Faults(SimulatedCluster cluster, Operator @operator)
 
     private void HangStops()
     {
-        Machine machine = AnyMachine();
+        NodeMachine machine = AnyMachine();
         int duration = Chance.Between(500, LongestPause);
         _world.Tell($"{machine.Name}: stops hang for {duration} ms");
         Hang(machine, duration);
     }
 
-    public void Hang(Machine machine, int duration) => cluster.Services.ToList().ForEach(service => machine.Hang(service, duration));
+    public void Hang(NodeMachine machine, int duration) => cluster.Services.ToList().ForEach(service => machine.Hang(service, duration));
 
     private void BreakDevice()
     {
-        Machine machine = AnyMachine();
+        NodeMachine machine = AnyMachine();
         int method = Chance.Below(2);
         _world.Tell($"{machine.Name}: fence method {method} does not work");
         cluster.Break(machine.Name, method);

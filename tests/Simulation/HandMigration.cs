@@ -23,11 +23,11 @@ internal sealed class HandMigration(SimulatedCluster cluster)
 
     private void Move()
     {
-        Machine target = cluster.World.Chance.OneOf(cluster.Machines);
+        NodeMachine target = cluster.World.Chance.OneOf(cluster.Machines);
         foreach (ServiceName guest in cluster.Services.Where(RandomConfiguration.IsGuest))
         {
             ServiceRecord? record = cluster.Store.Peek<ServiceRow>(ServiceRow.KeyOf(guest))?.Record;
-            Machine? source = cluster.Machines.FirstOrDefault(machine => machine.Name == record?.Owner);
+            NodeMachine? source = cluster.Machines.FirstOrDefault(machine => machine.Name == record?.Owner);
             if (record is { State: ServiceState.Started, Pending: null } && source is not null && source != target
                 && source.Running.ContainsKey(guest) && target.LeasedIncarnation is not null)
             {

@@ -43,7 +43,7 @@ internal sealed class Judge
             }
         }
 
-        foreach (Machine machine in _cluster.AllMachines.Where(machine => machine.Running.Count > 0))
+        foreach (NodeMachine machine in _cluster.AllMachines.Where(machine => machine.Running.Count > 0))
         {
             CheckEnded(machine, _cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(machine.Name)));
         }
@@ -178,7 +178,7 @@ internal sealed class Judge
 
         if (next.Current is { } current)
         {
-            foreach (Machine machine in _cluster.AllMachines.Where(machine => machine.Name == current.Node))
+            foreach (NodeMachine machine in _cluster.AllMachines.Where(machine => machine.Name == current.Node))
             {
                 CheckEnded(machine, next);
             }
@@ -194,7 +194,7 @@ internal sealed class Judge
     }
 
     /// <summary>An incarnation that is stored as ended runs nothing, and may begin nothing (rules S5, S7, S9).</summary>
-    private void CheckEnded(Machine machine, NodeLeases? leases)
+    private void CheckEnded(NodeMachine machine, NodeLeases? leases)
     {
         if (machine.LeasedIncarnation is { } leased && leases?.Find(leased) is { HasEnded: true } over)
         {

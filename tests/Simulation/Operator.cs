@@ -79,7 +79,7 @@ internal sealed class Operator(SimulatedCluster cluster)
     /// </summary>
     public void SwitchOn()
     {
-        foreach (Machine machine in cluster.Machines.Where(machine => !machine.IsOn && _world.Now - machine.OffSince > StaysOffFor))
+        foreach (NodeMachine machine in cluster.Machines.Where(machine => !machine.IsOn && _world.Now - machine.OffSince > StaysOffFor))
         {
             machine.SwitchOn();
         }
@@ -124,7 +124,7 @@ internal sealed class Operator(SimulatedCluster cluster)
         }
     }
 
-    private bool RunsUnknown(Machine machine) => !cluster.TimeFences
+    private bool RunsUnknown(NodeMachine machine) => !cluster.TimeFences
         && machine.Running.Values.Any(life => cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(machine.Name))?.Find(life) is null);
 
     /// <summary>Wants every service to run: takes failed ones out of their state and enables what is off.</summary>

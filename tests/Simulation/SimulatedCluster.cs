@@ -51,7 +51,7 @@ internal sealed class SimulatedCluster
         FailsafeJudge = new FailsafeJudge(this);
         CloneJudge = new CloneJudge(this);
         Store.Committing += (_, _, before, after) => CloneJudge.OnCommitting(before, after);
-        Machines = [.. Configuration.Nodes.Select((_, index) => new Machine(this, index))];
+        Machines = [.. Configuration.Nodes.Select((_, index) => new NodeMachine(this, index))];
         foreach (ServiceName service in Services)
         {
             Store.Plant(ServiceRow.KeyOf(service), new ServiceRow(Scheduler.Core.ServiceRecord.New(service, Epoch), 1));
@@ -103,10 +103,11 @@ internal sealed class SimulatedCluster
     /// <summary>The lease length that replicas start with, in milliseconds.</summary>
     public int Ttl => _ttl;
 
-    public ImmutableArray<Machine> Machines { get; }
+    public ImmutableArray<NodeMachine> Machines { get; }
 
     /// <summary>Second executors of a name among them.</summary>
-    public IEnumerable<Machine> AllMachines => Machines.SelectMany(machine => machine.Second is { } second ? new[] { machine, second } : [machine]);
+    public IEnumerable<NodeMachine> AllMachines =>
+        Machines.SelectMany(machine => machine.Second is { } second ? new[] { machine, second } : [machine]);
 
     /// <summary>True when guards destroy what they cannot stop.</summary>
     public bool IsSelfFencing { get; }
@@ -130,7 +131,7 @@ internal sealed class SimulatedCluster
     {
         StartReplicas();
 
-        foreach (Machine machine in Machines)
+        foreach (NodeMachine machine in Machines)
         {
             World.After(World.Chance.Between(0, 500), null, machine.SwitchOn);
         }
@@ -178,7 +179,7 @@ internal sealed class SimulatedCluster
         World.Tell($"version {version} of the configuration");
     }
 
-    public Machine MachineOf(NodeName node) => Machines.Single(machine => machine.Name == node);
+    public NodeMachine MachineOf(NodeName node) => Machines.Single(machine => machine.Name == node);
 
     /// <summary>Where a replica of quorum or of the scheduler hears how far the arbiter was seen to count.</summary>
     public static string SeenQueueOf(Host host) => $"arbiter/{host}";
@@ -219,7 +220,7 @@ internal sealed class SimulatedCluster
 
     public void RepairDevices() => _brokenDevices.Clear();
 
-    public void SwitchOnLater(Machine machine) => World.After(World.Chance.Between(300, 5_000), null, machine.SwitchOn);
+    public void SwitchOnLater(NodeMachine machine) => World.After(World.Chance.Between(300, 5_000), null, machine.SwitchOn);
 
     /// <summary>Sends what was committed, in order; whoever dies in between leaves it to be sent again.</summary>
     public async Task SendOutboxAsync(Life sender)

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Xml.Linq;
 using Quorate.Cli.Import.Cib;
-using Quorate.Cli.Setup;
+using Quorate.Machine.Service.Host;
 
 namespace Quorate.Cli.Import.Verification;
 

@@ -1,22 +1,19 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Hosting.Settings;
+using Quorate.Machine.Core.Layout;
 
 namespace Quorate.Cli.Api;
 
 /// <summary>The cluster that this machine belongs to through <c>quorate init</c> or <c>quorate join</c>.</summary>
 internal static class InstalledCluster
 {
-    public const string AddressFile = "/etc/quorate/api";
-    public const string TokenFile = "/etc/quorate/token.operator";
-    public const string AuthorityFile = "/etc/quorate/trust/ca.pem";
-
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>True if the machine has a cluster, and neither QUORATE_API nor a lab names another.</summary>
     public static bool IsSelected()
     {
-        if (!string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(ApiAddress.Variable)) || !File.Exists(AddressFile))
+        if (!string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable(ApiAddress.Variable)) || !File.Exists(MachinePaths.AddressFile))
         {
             return false;
         }
@@ -36,10 +33,11 @@ internal static class InstalledCluster
     {
         try
         {
-            Uri[] addresses = [.. SecretFile.Read(AddressFile).Split(',').Select(address => new Uri(address))];
-            token ??= SecretFile.Read(TokenFile);
+            Uri[] addresses = [.. SecretFile.Read(MachinePaths.AddressFile).Split(',').Select(address => new Uri(address))];
+            token ??= SecretFile.Read(MachinePaths.TokenFile);
             SocketsHttpHandler handler = new() { ConnectTimeout = ConnectTimeout, UseProxy = false };
-            handler.SslOptions.CertificateChainPolicy = TrustOnly(File.ReadAllText(AuthorityFile));
+            handler.SslOptions.CertificateChainPolicy =
+                HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(File.ReadAllText(MachinePaths.AuthorityFile)));
             return new ClusterApi(addresses, handler, token);
         }
         catch (Exception failure) when (
@@ -49,7 +47,4 @@ internal static class InstalledCluster
             throw new AccessRefusedException($"cannot connect to this machine's cluster: {failure.Message} {remedy}", failure);
         }
     }
-
-    /// <summary>Trusts one certificate authority, given in PEM, instead of the system's.</summary>
-    public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(authority));
 }

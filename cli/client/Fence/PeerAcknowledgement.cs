@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Quorate.Cli.Api;
 using Quorate.Contracts;
+using Quorate.Machine.Core.Pair;
 
 namespace Quorate.Cli.Fence;
 
@@ -15,7 +16,8 @@ internal static class PeerAcknowledgement
 
     /// <summary>The status, if this machine waits for that node.</summary>
     public static PairStatus? Find(NodeName node) =>
-        InstalledCluster.IsSelected() && PairStatus.Read() is { AwaitsPeer: true } status && status.Peer == node.Value ? status : null;
+        InstalledCluster.IsSelected() && Local.LocalSurvey.ReadPair() is { AwaitsPeer: true } status && status.Peer == node.Value
+            ? status : null;
 
     /// <summary>Acknowledges any node. A server that has just booted needs a lease time to find that its peer is silent.</summary>
     /// <param name="node">The node that is off.</param>
@@ -76,7 +78,7 @@ internal static class PeerAcknowledgement
         {
             try
             {
-                if (PairStatus.Read() is { AwaitsPeer: false })
+                if (Local.LocalSurvey.ReadPair() is { AwaitsPeer: false })
                 {
                     CommandReply reply = await acknowledge();
                     if (reply.Result != ResultCode.Invalid || refused.Elapsed > LossTimeMax)

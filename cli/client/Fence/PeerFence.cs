@@ -1,15 +1,13 @@
 using System.Diagnostics;
 using Quorate.Cli.Api;
 using Quorate.Contracts;
+using Quorate.Machine.Core.Pair;
 
 namespace Quorate.Cli.Fence;
 
 /// <summary><c>quorate fence</c> on a server of a pair whose database is down, because the fencing of its peer waits.</summary>
 internal static class PeerFence
 {
-    /// <summary>Not the confirmation file, in which release 0.3.0 would take any word to mean that the peer is off.</summary>
-    public const string RequestFile = $"{PairStatus.Directory}/fence-request";
-
     private static readonly TimeSpan FenceTimeMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -25,12 +23,12 @@ internal static class PeerFence
             throw new AccessRefusedException("the database is down, so this command must be run as root");
         }
 
-        await File.WriteAllTextAsync(RequestFile, "", cancellation);
+        await File.WriteAllTextAsync(PairStatus.RequestFile, "", cancellation);
         try
         {
             for (Stopwatch waited = Stopwatch.StartNew(); waited.Elapsed < FenceTimeMax; await Task.Delay(Pause, cancellation))
             {
-                if (PairStatus.Read() is { IsAlone: true })
+                if (Local.LocalSurvey.ReadPair() is { IsAlone: true })
                 {
                     return SurvivorStart.Reply(ResultCode.Success, $"{status.Peer} was fenced");
                 }
@@ -40,7 +38,7 @@ internal static class PeerFence
         }
         finally
         {
-            File.Delete(RequestFile);
+            File.Delete(PairStatus.RequestFile);
         }
     }
 }

@@ -6,6 +6,9 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Cli.Api;
 using Quorate.Cli.Fence;
+using Quorate.Machine.Core;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Pair;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Cli.Local;
@@ -13,11 +16,6 @@ namespace Quorate.Cli.Local;
 /// <summary>Collects a <see cref="LocalView"/> from files, systemd and connection attempts. It needs none of Quorate's daemons.</summary>
 internal static class LocalSurvey
 {
-    public const string SetupDirectory = "/etc/quorate/setup";
-    public const string ReportFile = "/run/quorate-repair/report.json";
-    public const int SchedulerPort = 8080;
-    public const int QuorumPort = 8081;
-
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReportAgeMax = TimeSpan.FromSeconds(30);
     private static readonly string[] Units = ["etcd", "postgresql", "rabbitmq", "pair", "repair", "quorum", "scheduler", "node"];
@@ -25,16 +23,17 @@ internal static class LocalSurvey
     /// <summary>Null unless commands go to this machine's cluster, and the user may read its files.</summary>
     public static async Task<LocalView?> ReadAsync(CancellationToken cancellation)
     {
-        if (!InstalledCluster.IsSelected() || Read($"{SetupDirectory}/machine.json", LocalJson.Default.StoredMachine) is not { } machine
-            || Read($"{SetupDirectory}/cluster.json", LocalJson.Default.StoredCluster) is not { } cluster)
+        if (!InstalledCluster.IsSelected() || Read(MachinePaths.StateFile, MachineJson.Default.MachineState) is not { } machine
+            || Read(MachinePaths.RecordFile, MachineJson.Default.ClusterRecord) is not { } cluster)
         {
             return null;
         }
 
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(TimeMax);
-        Task<(string, Reach)[]> servers = Task.WhenAll(cluster.Joined().Select(server => ProbeAsync(server, SchedulerPort, limit.Token)));
-        Task<(string, Reach)>? witness = cluster.Witness is null ? null : ProbeAsync(cluster.Witness, QuorumPort, limit.Token);
+        Task<(string, Reach)[]> servers =
+        Task.WhenAll(cluster.KnownServers().Select(server => ProbeAsync(server, Ports.Scheduler, limit.Token)));
+        Task<(string, Reach)>? witness = cluster.Witness is null ? null : ProbeAsync(cluster.Witness, Ports.Quorum, limit.Token);
         string units = await ShowUnitsAsync(limit.Token);
 
         // This machine runs, even if its own address is down.
@@ -45,13 +44,18 @@ internal static class LocalSurvey
             Witness = witness is null ? null : Correct(await witness),
             UsesExistingDatabase = cluster.UsesExistingDatabase,
             Units = ParseUnits(units),
-            Problems = DateTime.UtcNow - File.GetLastWriteTimeUtc(ReportFile) < ReportAgeMax
-                ? Read(ReportFile, LocalJson.Default.ServerReport)?.Problems : null,
-            PairNotice = PairStatus.Read()?.Notice,
+            Problems = DateTime.UtcNow - File.GetLastWriteTimeUtc(MachinePaths.ReportFile) < ReportAgeMax
+                ? Read(MachinePaths.ReportFile, LocalJson.Default.ServerReport)?.Problems : null,
+            PairNotice = ReadPair()?.Notice,
         };
         cancellation.ThrowIfCancellationRequested();
         return view;
     }
+
+    /// <summary>Null unless quorate-pair runs on this machine.</summary>
+    public static PairStatus? ReadPair() =>
+        Read(PairStatus.Path, MachineJson.Default.PairStatus) is { } status
+        && DateTime.UtcNow - File.GetLastWriteTimeUtc(PairStatus.Path) < PairStatus.AgeMax ? status : null;
 
     /// <summary>Reads the output of <c>systemctl show</c>, and omits the units that this machine does not use.</summary>
     public static (string Name, string State)[] ParseUnits(string text) =>
@@ -63,7 +67,7 @@ internal static class LocalSurvey
     ];
 
     /// <summary>A machine that has not responded when the token is cancelled is silent.</summary>
-    public static async Task<(string, Reach)> ProbeAsync(string host, int port, CancellationToken limit)
+    private static async Task<(string, Reach)> ProbeAsync(string host, int port, CancellationToken limit)
     {
         try
         {
@@ -111,19 +115,6 @@ internal static class LocalSurvey
     }
 }
 
-internal sealed record StoredMachine(string Node);
-
-internal sealed record StoredMember(string Name);
-
-/// <summary>The part of the cluster record that names the machines.</summary>
-internal sealed record StoredCluster(string[] Servers, StoredMember[] Members, string? Witness = null, bool UsesExistingDatabase = false)
-{
-    /// <summary>All servers on a plain node, whose copy lists no other member.</summary>
-    public string[] Joined() => Servers.Intersect(Members.Select(member => member.Name)).ToArray() is [_, ..] joined ? joined : Servers;
-}
-
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
-[JsonSerializable(typeof(StoredMachine))]
-[JsonSerializable(typeof(StoredCluster))]
 [JsonSerializable(typeof(ServerReport))]
 internal sealed partial class LocalJson : JsonSerializerContext;

@@ -9,6 +9,7 @@ using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Failsafe;
 using Quorate.Quorum.Service.Fencing;

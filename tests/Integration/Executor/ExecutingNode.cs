@@ -13,6 +13,7 @@ using Quorate.Hosting;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Metrics;
+using Quorate.Quorum.Drivers;
 using Quorate.Tests.Integration.Scheduler;
 using Quorate.Tests.Integration.Support;
 using Quorate.Tests.Integration.Telemetry;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Fencing;
 
 namespace Quorate.Tests.Integration.Quorum;

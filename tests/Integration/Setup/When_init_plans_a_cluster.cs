@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Quorate.Cli.Setup;
+using Quorate.Machine.Core.Layout;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 

@@ -3,8 +3,10 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using Quorate.Cli.Setup;
 using Quorate.Hosting.Access;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
+using Quorate.Machine.Service.Joining;
 
 namespace Quorate.Tests.Integration.Setup;
 
@@ -36,7 +38,7 @@ public sealed class When_machines_join
         ClusterRecord three = Admit(witnessed.Without("w"), "c");
 
         ClusterRecord[] all = [one, pair, witnessed, three, three.Without("a"), three.Without("a").AsPair()];
-        Assert.Equal([null, "a b", "a b w", null, null, "b c"], all.Select(ServerLayout.Of));
+        Assert.Equal([null, "a b", "a b w", null, null, "b c"], all.Select(each => new MachineLayout(each, "b").Key));
         Assert.Throws<SetupException>(() => one.Promote("b", SecretOf("other"), "a"));
         Assert.Throws<SetupException>(() => Admit(witnessed, "c"));
         Assert.Throws<SetupException>(() => three.Admit("w", SecretOf("w"), "a", isWitness: true));
@@ -147,10 +149,10 @@ public sealed class When_machines_join
         JoinToken token = new("a", 0, Certificates.Fingerprint(certificate), "");
 
         Assert.True(await ArrivesAsync(certificate, SetupChannel.Trusting(token)));
-        Assert.True(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster, "a")));
+        Assert.True(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster.Authority, "a")));
         Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(token with { Fingerprint = "other" })));
-        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster, "b")));
-        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(Cluster("a"), "a")));
+        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(cluster.Authority, "b")));
+        Assert.False(await ArrivesAsync(certificate, SetupChannel.Trusting(Cluster("a").Authority, "a")));
     }
 
     private static async Task<bool> ArrivesAsync(X509Certificate2 certificate, SslClientAuthenticationOptions trust)

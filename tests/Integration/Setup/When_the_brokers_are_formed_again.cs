@@ -1,6 +1,8 @@
 using Dapper;
 using Npgsql;
-using Quorate.Cli.Repair;
+using Quorate.Cli.Setup;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Setup;
@@ -14,7 +16,7 @@ public sealed class When_the_brokers_are_formed_again(RealEngines engines) : ICl
     [Fact]
     public async Task One_server_cannot_decide_and_concurrent_requests_give_one_formation()
     {
-        BrokerFormations stored = new(await engines.NewPostgresDatabaseAsync(), default);
+        BrokerFormations stored = new(await engines.NewPostgresDatabaseAsync(), new(SetupCommand.Host, default));
 
         BrokerFormation alone = await stored.RequestAsync(First, "c", 3, Servers);
         BrokerFormation[] together = await Task.WhenAll(Servers.Select(server => stored.RequestAsync(First, server, 3, Servers)));
@@ -29,7 +31,7 @@ public sealed class When_the_brokers_are_formed_again(RealEngines engines) : ICl
     public async Task An_old_request_or_one_of_a_removed_server_does_not_count()
     {
         string database = await engines.NewPostgresDatabaseAsync();
-        BrokerFormations stored = new(database, default);
+        BrokerFormations stored = new(database, new(SetupCommand.Host, default));
         await stored.RequestAsync(First, "a", 3, Servers);
         await using NpgsqlConnection connection = new(database);
         await connection.ExecuteAsync("UPDATE setup_broker_request SET requested_at = now() - interval '1 minute'");
@@ -41,7 +43,7 @@ public sealed class When_the_brokers_are_formed_again(RealEngines engines) : ICl
     [Fact]
     public async Task A_formation_that_a_restore_has_lost_is_stored_again()
     {
-        BrokerFormations stored = new(await engines.NewPostgresDatabaseAsync(), default);
+        BrokerFormations stored = new(await engines.NewPostgresDatabaseAsync(), new(SetupCommand.Host, default));
 
         await stored.ReadAsync(own: 3);
 

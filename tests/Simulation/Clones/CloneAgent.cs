@@ -10,7 +10,7 @@ namespace Quorate.Tests.Simulation.Clones;
 
 /// <summary>The agent of the clones on one machine. It sets promotion scores through the shipped <c>crm_master</c>.</summary>
 /// <remarks>An instance is promoted while <see cref="Machine.Running"/> has the role. Its score never falls while it runs.</remarks>
-internal sealed class CloneAgent(Machine machine)
+internal sealed class CloneAgent(NodeMachine machine)
 {
     private const int Success = (int)OcfExitCode.Success;
     private const int Error = (int)OcfExitCode.GenericError;

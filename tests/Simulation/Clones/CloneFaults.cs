@@ -26,7 +26,7 @@ internal sealed class CloneFaults(SimulatedCluster cluster, Operator @operator, 
             return;
         }
 
-        Machine machine = _world.Chance.OneOf(cluster.Machines);
+        NodeMachine machine = _world.Chance.OneOf(cluster.Machines);
         ServiceName role = CloneMember.RoleOf(CloneConfiguration.Promotable);
         switch (_world.Chance.Below(8))
         {
@@ -40,5 +40,5 @@ internal sealed class CloneFaults(SimulatedCluster cluster, Operator @operator, 
         }
     }
 
-    private void HealLater(Machine machine) => _world.After(_world.Chance.Between(500, FaultMax), null, machine.CloneAgent.Heal);
+    private void HealLater(NodeMachine machine) => _world.After(_world.Chance.Between(500, FaultMax), null, machine.CloneAgent.Heal);
 }

@@ -12,7 +12,7 @@ namespace Quorate.Tests.Simulation.Clones;
 internal sealed class CloneJudge(SimulatedCluster cluster)
 {
     private readonly HashSet<(Incarnation, ServiceName)> _hasRun = [];
-    private readonly HashSet<(Machine, ServiceName)> _crashed = [];
+    private readonly HashSet<(NodeMachine, ServiceName)> _crashed = [];
     private readonly HashSet<ServiceName> _unordered = [];
 
     private IEnumerable<(ServiceName Name, HostRequirement Needs)> Followers =>
@@ -22,7 +22,7 @@ internal sealed class CloneJudge(SimulatedCluster cluster)
         select (service.Name, requirement);
 
     /// <summary>A follower starts beside its host, unless the cluster has yet to notice the host's end, or the follower is soft.</summary>
-    public void Begins(Machine machine, ServiceName service, Incarnation incarnation)
+    public void Begins(NodeMachine machine, ServiceName service, Incarnation incarnation)
     {
         _hasRun.Add((incarnation, service));
         _crashed.Remove((machine, service));
@@ -37,7 +37,7 @@ internal sealed class CloneJudge(SimulatedCluster cluster)
         }
     }
 
-    public void Crashes(Machine machine, ServiceName service) => _crashed.Add((machine, service));
+    public void Crashes(NodeMachine machine, ServiceName service) => _crashed.Add((machine, service));
 
     /// <summary>Until its next start, no order applies to a service that was frozen or whose stop has failed.</summary>
     public void OnCommitting(object? before, object after)
@@ -52,7 +52,7 @@ internal sealed class CloneJudge(SimulatedCluster cluster)
     }
 
     /// <summary>A hard follower has stopped by now.</summary>
-    public void IsAskedToEnd(Machine machine, ServiceName host)
+    public void IsAskedToEnd(NodeMachine machine, ServiceName host)
     {
         foreach ((ServiceName follower, HostRequirement needs) in Followers)
         {
@@ -65,7 +65,7 @@ internal sealed class CloneJudge(SimulatedCluster cluster)
         }
     }
 
-    public void IsAskedToPromote(Machine machine)
+    public void IsAskedToPromote(NodeMachine machine)
     {
         if (machine.CloneAgent.Score is null or < 0)
         {
@@ -86,9 +86,9 @@ internal sealed class CloneJudge(SimulatedCluster cluster)
         needs.StopsFirst || (cluster.World.Breaks(Mutation.FollowerStopsLast) && needs.Target.Type == CloneMember.RoleType);
 
     /// <summary>The scheduler awaits no follower on a lost node, and a guard that ends an incarnation only while it has time.</summary>
-    private bool KeepsOrder(Machine machine) => machine.Guard is { Life.IsDead: false, IsServing: true }
+    private bool KeepsOrder(NodeMachine machine) => machine.Guard is { Life.IsDead: false, IsServing: true }
         && cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(machine.Name))?.Find(machine.Incarnation)?.State == LeaseState.Live;
 
-    private static bool IsJournaled(Machine machine, ServiceName host) =>
+    private static bool IsJournaled(NodeMachine machine, ServiceName host) =>
         machine.Journal.GetValueOrDefault(host) is { IsStopProven: false };
 }

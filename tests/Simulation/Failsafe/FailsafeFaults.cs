@@ -146,7 +146,7 @@ internal sealed class FailsafeFaults(SimulatedCluster cluster, Faults faults, Op
     /// <summary>One replica alone reaches the database, and one node receives responses only from the others.</summary>
     private void Split(int duration)
     {
-        (Host alone, Machine machine) = (AnyReplica(), Chance.OneOf(cluster.Machines));
+        (Host alone, NodeMachine machine) = (AnyReplica(), Chance.OneOf(cluster.Machines));
         _world.Tell($"{alone} alone reaches the database, and not {machine.Name}, for up to {duration} ms");
         faults.Cut(machine.Host, alone, Chance.Below(2), Chance.OneOf([duration, 2 * cluster.Ttl]));
         faults.Cut(machine.Host, Host.Broker, way: 0, duration);
@@ -195,7 +195,7 @@ internal sealed class FailsafeFaults(SimulatedCluster cluster, Faults faults, Op
     private void SplitOffFirstReplica(int way)
     {
         cluster.QuorumHosts.Skip(1).ToList().ForEach(host => faults.Cut(host, Host.Database, way: 0, 2 * OutageMax));
-        foreach (Machine machine in cluster.Machines)
+        foreach (NodeMachine machine in cluster.Machines)
         {
             faults.Cut(machine.Host, Host.Q1, way, 2 * OutageMax);
             faults.Cut(machine.Host, Host.Broker, way: 0, 2 * OutageMax);

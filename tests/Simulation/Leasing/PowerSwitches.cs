@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Nodes;
@@ -36,7 +37,7 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
         return (outcome, "");
     }
 
-    private FenceOutcome Act(Machine machine, FenceAction action)
+    private FenceOutcome Act(NodeMachine machine, FenceAction action)
     {
         bool lies = _world.Breaks(Mutation.FencingSkipped);
         switch (action)

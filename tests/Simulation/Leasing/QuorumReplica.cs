@@ -2,6 +2,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Failsafe;

@@ -14,7 +14,7 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Nodes;
 
 /// <summary>One guard's access to its machine's disk. Queued writes are lost with the process.</summary>
-internal sealed class GuardDisk(Machine machine, Life life) : IGuardDisk, IDiskWriter, IStopDeadlineFile
+internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, IDiskWriter, IStopDeadlineFile
 {
     private const int WriteMax = 20;
 
@@ -85,7 +85,7 @@ internal sealed class GuardDisk(Machine machine, Life life) : IGuardDisk, IDiskW
 }
 
 /// <summary>One executor's access to its machine's disk.</summary>
-internal sealed class ExecutorDisk(Machine machine, Life life, LeaseJudge judge) : IExecutorDisk, IOperationFiles, IFailsafeFile
+internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge judge) : IExecutorDisk, IOperationFiles, IFailsafeFile
 {
     private const int WriteMax = 30;
 

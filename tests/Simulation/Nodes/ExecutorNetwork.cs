@@ -8,7 +8,7 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Nodes;
 
 /// <summary>An executor's two paths: the bus, and HTTP to each quorum replica.</summary>
-internal sealed class ExecutorNetwork(Machine machine, Life life, LeaseJudge judge) : IExecutorBus, IQuorumEndpoints
+internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge judge) : IExecutorBus, IQuorumEndpoints
 {
     private const int LagMax = 900;
 

@@ -23,11 +23,11 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
 
     private static readonly Instruments Instruments = new(new Meters(), "executor");
 
-    private readonly Machine _machine;
+    private readonly NodeMachine _machine;
     private readonly World _world;
     private Action? _stop;
 
-    public ExecutorProcess(Machine machine, Life guard)
+    public ExecutorProcess(NodeMachine machine, Life guard)
     {
         (_machine, _world) = (machine, machine.Cluster.World);
         Life = _world.NewProcess($"executor of {machine.Name}", machine.Host, machine.Life);

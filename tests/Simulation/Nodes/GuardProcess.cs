@@ -13,11 +13,11 @@ internal sealed class GuardProcess : IGuardSystem
 {
     private const int AlarmLateMax = 3;
 
-    private readonly Machine _machine;
+    private readonly NodeMachine _machine;
     private readonly World _world;
     private Guard? _guard;
 
-    public GuardProcess(Machine machine)
+    public GuardProcess(NodeMachine machine)
     {
         (_machine, _world) = (machine, machine.Cluster.World);
         Life = _world.NewProcess($"guard of {machine.Name}", machine.Host, machine.Life);
@@ -108,7 +108,7 @@ internal sealed class GuardProcess : IGuardSystem
     }
 }
 
-internal sealed class ProcessClock(Machine machine, Life life) : BootClock
+internal sealed class ProcessClock(NodeMachine machine, Life life) : BootClock
 {
     private readonly SimulatedTime _time =
         new(machine.Cluster.World, life, () => machine.Cluster.WallOf(machine.Host), () => machine.Clock, machine.Rate);

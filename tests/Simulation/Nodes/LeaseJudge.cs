@@ -7,7 +7,7 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Nodes;
 
 /// <summary>Checks an executor's lease against the responses that were really sent to it (rules S2 and S15).</summary>
-internal sealed class LeaseJudge(Machine machine, Life life, Func<ExecutorSession?> session)
+internal sealed class LeaseJudge(NodeMachine machine, Life life, Func<ExecutorSession?> session)
 {
     private Incarnation _incarnation;
     private long _grantedUntil;

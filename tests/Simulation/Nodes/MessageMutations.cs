@@ -7,7 +7,7 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Nodes;
 
 /// <summary>Makes an executor break a rule by altering its messages. Without a mutation they pass unchanged.</summary>
-internal sealed class MessageMutations(Machine machine, LeaseJudge judge)
+internal sealed class MessageMutations(NodeMachine machine, LeaseJudge judge)
 {
     private readonly World _world = machine.Cluster.World;
     private readonly Dictionary<ServiceName, (long Newest, long Offset)> _epochs = [];

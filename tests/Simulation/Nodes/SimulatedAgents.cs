@@ -10,7 +10,7 @@ using Quorate.Tests.Simulation.Engine;
 namespace Quorate.Tests.Simulation.Nodes;
 
 /// <summary>One guard's agents. They outlive it. Like an address, a resource survives the death of every process.</summary>
-internal sealed class SimulatedAgents(Machine machine, Life guard, BootClock clock) : IResourceAgents, IContainment
+internal sealed class SimulatedAgents(NodeMachine machine, Life guard, BootClock clock) : IResourceAgents, IContainment
 {
     private const int Success = (int)OcfExitCode.Success;
     private const int Error = (int)OcfExitCode.GenericError;

@@ -1,6 +1,6 @@
-using Quorate.Quorum.Core.Pair;
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Service.Pair;
 using Quorate.Quorum.Core.Peers;
-using Quorate.Quorum.Service.Pair;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 

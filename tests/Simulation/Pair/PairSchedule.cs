@@ -1,4 +1,4 @@
-using Quorate.Quorum.Core.Pair;
+using Quorate.Machine.Core.Pair;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Pair;

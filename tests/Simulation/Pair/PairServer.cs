@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Service.Pair;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Fencing;
-using Quorate.Quorum.Service.Pair;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Sites;

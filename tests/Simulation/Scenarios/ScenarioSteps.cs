@@ -97,7 +97,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
 
     private void CheckLeases()
     {
-        foreach (Machine machine in cluster.Machines.Where(machine => machine.LeasedIncarnation?.Value != $"{machine.Name}-1"))
+        foreach (NodeMachine machine in cluster.Machines.Where(machine => machine.LeasedIncarnation?.Value != $"{machine.Name}-1"))
         {
             _world.Violate($"{machine.Name} has lost its lease");
         }
@@ -105,7 +105,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
 
     private void CheckRows()
     {
-        foreach (Machine machine in cluster.Machines)
+        foreach (NodeMachine machine in cluster.Machines)
         {
             if (cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(machine.Name))?.Current?.State is LeaseState.Lost or LeaseState.Fenced)
             {
@@ -128,7 +128,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
         cluster.Network.Cut(other, host, isCut: false);
     });
 
-    private Machine MachineOf(string node) => cluster.MachineOf(new NodeName(node));
+    private NodeMachine MachineOf(string node) => cluster.MachineOf(new NodeName(node));
 
     private Life LifeOf(string host) => cluster.Machines.Select(machine => machine.Life)
         .Concat(cluster.QuorumReplicas.Select(replica => replica.Life)).Concat(cluster.Schedulers.Select(replica => replica.Life))

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Tests.Simulation.Engine;
 

@@ -1,7 +1,8 @@
 using Quorate.Contracts;
+using Quorate.Machine.Core.Pair;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service;
 using Quorate.Quorum.Service.Pair;
 using Quorate.Tests.Simulation.Engine;

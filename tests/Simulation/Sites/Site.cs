@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Machine.Core.Pair;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Pair;

@@ -1,9 +1,11 @@
 using Quorate.Contracts;
 using Quorate.Hosting.Settings;
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Service.Host;
 using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
@@ -51,7 +53,7 @@ internal sealed class SiteMachine
     public NodeName Name { get; }
 
     /// <summary>Null on the witness.</summary>
-    public Machine? Node { get; }
+    public NodeMachine? Node { get; }
 
     public PairServer? Pair { get; }
 

@@ -1,7 +1,7 @@
 using Quorate.Contracts;
+using Quorate.Machine.Core.Pair;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Maintenance;
-using Quorate.Quorum.Core.Pair;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
 

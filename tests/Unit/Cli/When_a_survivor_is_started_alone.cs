@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Fence;
-using Quorate.Cli.Setup;
-using Quorate.Cli.Survival;
 using Quorate.Contracts;
+using Quorate.Machine.Core;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Tests.Unit.Cli;
 
@@ -84,7 +85,7 @@ public sealed class When_a_survivor_is_started_alone
     public void A_machine_is_outdated_unless_it_has_followed_or_joined_later()
     {
         ClusterRecord received = JsonSerializer.Deserialize<ClusterRecord>(
-            JsonSerializer.Serialize(Forced.Without("c").Admit("d", "4", "a"), MachineStore.Json), MachineStore.Json)!;
+            JsonSerializer.Serialize(Forced.Without("c").Admit("d", "4", "a"), MachineJson.Default.Options), MachineJson.Default.Options)!;
 
         Assert.NotNull(new TermStanding(received, new("b", "2"), false).Obstacle);
         Assert.Null(new TermStanding(received, new("b", "2") { Term = Forced.Term }, false).Obstacle);
@@ -104,9 +105,9 @@ public sealed class When_a_survivor_is_started_alone
     [Fact]
     public void Only_the_writer_gets_a_new_password()
     {
-        Assert.Contains(Three.RequireSecrets().For("quorate_writer"), PatroniCluster.WriterConnection(Three), StringComparison.Ordinal);
-        Assert.NotEqual(PatroniCluster.WriterConnection(Three), PatroniCluster.WriterConnection(Forced));
-        Assert.Equal(PatroniCluster.SuperuserConnection(Three, "a"), PatroniCluster.SuperuserConnection(Forced, "a"));
+        Assert.Contains(Three.RequireSecrets().For("quorate_writer"), DatabaseAccess.WriterConnection(Three), StringComparison.Ordinal);
+        Assert.NotEqual(DatabaseAccess.WriterConnection(Three), DatabaseAccess.WriterConnection(Forced));
+        Assert.Equal(DatabaseAccess.SuperuserConnection(Three, "a"), DatabaseAccess.SuperuserConnection(Forced, "a"));
     }
 
     [Fact]

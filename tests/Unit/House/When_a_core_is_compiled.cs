@@ -68,6 +68,12 @@ public sealed partial class When_a_core_is_compiled
     }
 
     [Fact]
+    public void The_machine_core_takes_only_names_and_hashes_from_the_platform() => Assert.All(
+        MembersCalled(Path.Combine(AppContext.BaseDirectory, "Quorate.Machine.Core.dll"))
+            .Where(member => member.StartsWith("Quorate.Hosting.", StringComparison.Ordinal)),
+        member => Assert.Matches(@"\.Access\.(Bus\w+\.|AccessToken\.(\.ctor|HashOf|get_Line))", member));
+
+    [Fact]
     public void No_core_silences_the_ban()
     {
         var silenced = Repository.Files(".cs").Select(Repository.Relative)

@@ -20,7 +20,11 @@ public sealed class When_projects_reference_each_other
         "DistributedLock.Postgres", "OpenTelemetry.Exporter.Prometheus.AspNetCore",
     ];
 
-    private static readonly string[] ServiceNames = ["Quorum", "Scheduler", "Executor", "Rmtab"];
+    private static readonly string[] ServiceNames = ["Quorum", "Scheduler", "Executor", "Rmtab", "Machine"];
+
+    /// <summary>ADR 0040: a pair fences by the quorum service's policy, with its agents and its etcd client.</summary>
+    private static readonly (string, string)[] SharedFencing =
+        [("Quorate.Machine.Core", "Quorate.Quorum.Core"), ("Quorate.Machine.Service", "Quorate.Quorum.Drivers")];
 
     // Tests and measurements may reach everything; they are not part of what runs.
     private static readonly string[] UnboundFolders = ["tests", "bench"];
@@ -65,7 +69,7 @@ public sealed class When_projects_reference_each_other
             .Where(project => ServiceOf(Path.GetFileNameWithoutExtension(project)) is not null)
             .SelectMany(project => References(project, "ProjectReference")
                 .Select(reference => (From: Path.GetFileNameWithoutExtension(project), To: Path.GetFileNameWithoutExtension(reference))))
-            .Where(edge => ServiceOf(edge.To) is { } other && other != ServiceOf(edge.From))
+            .Where(edge => ServiceOf(edge.To) is { } other && other != ServiceOf(edge.From) && !SharedFencing.Contains(edge))
             .Select(edge => $"{edge.From} references {edge.To}");
 
         Findings.AssertNone("Services meet on the bus only.", meetings);
@@ -105,6 +109,9 @@ public sealed class When_projects_reference_each_other
             ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))], ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
+        "Quorate.Machine.Core" or "Quorate.Quorum.Drivers" => (["Quorate.Quorum.Core", "Quorate.Hosting.Platform"], []),
+        "Quorate.Machine.Service" => (["Quorate.Machine.Core", "Quorate.Quorum.Drivers", "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),
+        "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", "Quorate.Quorum.Drivers", "Quorate.Hosting"], []),
         "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
             ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], []),

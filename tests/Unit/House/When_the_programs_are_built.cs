@@ -36,6 +36,7 @@ public sealed class When_the_programs_are_built
     [Theory]
     [InlineData("quorate-client")]
     [InlineData("quorate-guard")]
+    [InlineData("quorate-machine")]
     public void A_native_program_is_tested_without_reflection_in_JSON_and_without_the_web_framework(string program)
     {
         JsonNode? options = Read($"{program}.runtimeconfig.json")["runtimeOptions"];

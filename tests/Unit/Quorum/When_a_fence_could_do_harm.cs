@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
+using Quorate.Machine.Core.Pair;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
-using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Tests.Unit.Quorum;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Quorate.Machine.Core.Pair;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Core.Pair;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Tests.Unit.Quorum;

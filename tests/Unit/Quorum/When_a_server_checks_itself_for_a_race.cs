@@ -1,5 +1,6 @@
 using System.Net;
-using Quorate.Cli.Pair;
+using Quorate.Cli.Setup;
+using Quorate.Machine.Service.Pair;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Tests.Unit.Quorum;
@@ -27,5 +28,6 @@ public sealed class When_a_server_checks_itself_for_a_race
     public async Task A_heuristic_that_hangs_fails() => Assert.True(await FailsAsync(1, TimeSpan.FromMilliseconds(100), ["sleep 600"]));
 
     private static Task<bool> FailsAsync(int minScore, TimeSpan timeout, string[] programs) => RaceChecks.FailsHeuristicsAsync(
-        new(1, 1, minScore, [.. programs.Select(program => new Heuristic(program, 1, timeout, 1, timeout))]), CancellationToken.None);
+        new(1, 1, minScore, [.. programs.Select(program => new Heuristic(program, 1, timeout, 1, timeout))]),
+        new(SetupCommand.Host, default));
 }

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Quorate.Cli.Survival;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Service.Pair;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Tests.Unit.Quorum;

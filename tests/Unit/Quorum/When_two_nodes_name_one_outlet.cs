@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
+using Quorate.Machine.Core.Pair;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 using Quorate.Quorum.Core.Fencing;
-using Quorate.Quorum.Core.Pair;
 
 namespace Quorate.Tests.Unit.Quorum;
 

@@ -1,4 +1,4 @@
-using Quorate.Cli.Repair;
+using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Tests.Unit.Repair;
 

@@ -1,5 +1,6 @@
-using Quorate.Cli.Repair;
-using Quorate.Cli.Setup;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
+using Quorate.Machine.Service.Repair;
 
 namespace Quorate.Tests.Unit.Repair;
 
@@ -15,8 +16,8 @@ public sealed class When_a_server_is_checked
     {
         Assert.Equal(
             "The disk of gamma is almost full: 30 MB are free in /var/lib/quorate-etcd",
-            MachineChecks.OfDisk("gamma", "/var/lib/quorate-etcd", 30 * MachineChecks.Megabyte)?.Text);
-        Assert.Null(MachineChecks.OfDisk("gamma", "/var/lib/quorate-etcd", 600 * MachineChecks.Megabyte));
+            MachineChecks.OfDisk("gamma", "/var/lib/quorate-etcd", 30 * EngineUnit.Megabyte)?.Text);
+        Assert.Null(MachineChecks.OfDisk("gamma", "/var/lib/quorate-etcd", 600 * EngineUnit.Megabyte));
     }
 
     [Fact]

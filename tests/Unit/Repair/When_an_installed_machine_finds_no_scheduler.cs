@@ -1,7 +1,7 @@
-using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Local;
-using Quorate.Cli.Setup;
+using Quorate.Machine.Core;
+using Quorate.Machine.Core.Layout;
 
 namespace Quorate.Tests.Unit.Repair;
 
@@ -48,13 +48,12 @@ public sealed class When_an_installed_machine_finds_no_scheduler
     {
         ClusterRecord record = new() { Name = "x", Authority = "", RmtabPassword = "", Servers = ["a", "b"], ServersWanted = 2 };
 
-        StoredCluster? read = JsonSerializer.Deserialize(
-            JsonSerializer.Serialize(record with { Witness = "w" }, MachineStore.Json), LocalJson.Default.StoredCluster);
+        ClusterRecord? read = MachineJson.Read<ClusterRecord>(MachineJson.Write(record with { Witness = "w" }));
 
         Assert.NotNull(read);
         Assert.Equal("w", read.Witness);
-        Assert.Equal(["a", "b"], read.Joined());
-        Assert.Equal(["a"], (read with { Members = [new("a"), new("w")] }).Joined());
+        Assert.Equal(["a", "b"], read.KnownServers());
+        Assert.Equal(["a"], (read with { Members = [new("a", "", null, false), new("w", "", null, false)] }).KnownServers());
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using Quorate.Cli.Repair;
-using static Quorate.Cli.Repair.BrokerState;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines.Broker;
+using static Quorate.Machine.Core.Repair.BrokerState;
 
 namespace Quorate.Tests.Unit.Repair;
 

@@ -1,10 +1,11 @@
-using Quorate.Cli.Repair;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Tests.Unit.Repair;
 
 public sealed class When_the_database_is_checked
 {
-    private const long Megabyte = MachineChecks.Megabyte;
+    private const long Megabyte = EngineUnit.Megabyte;
 
     private static readonly DatabaseProbe Primary =
         new(PostgresState.Primary) { IsManaged = true, IsLeader = true, Position = 1500 * Megabyte, Version = 15 };
@@ -26,7 +27,7 @@ public sealed class When_the_database_is_checked
     [Fact]
     public void A_copy_in_progress_is_reported_and_left_alone()
     {
-        Diagnosis diagnosis = DatabaseRepair.Diagnose(Stale, Primary, 15, hasSpace: true, isAdvancing: true);
+        Diagnosis diagnosis = EngineDiagnosis.OfDatabase(Stale, Primary, 15, hasSpace: true, isAdvancing: true);
 
         Assert.Equal(("is catching up with the primary", Remedy.None), (diagnosis.Problem, diagnosis.First));
     }
@@ -36,7 +37,7 @@ public sealed class When_the_database_is_checked
     {
         DatabaseProbe unmanaged = Stale with { State = PostgresState.Streaming, IsManaged = false };
 
-        Assert.Equal(Remedy.Restart, DatabaseRepair.Diagnose(unmanaged, Primary, 15, hasSpace: true, isAdvancing: true).First);
+        Assert.Equal(Remedy.Restart, EngineDiagnosis.OfDatabase(unmanaged, Primary, 15, hasSpace: true, isAdvancing: true).First);
     }
 
     [Fact]
@@ -70,7 +71,7 @@ public sealed class When_the_database_is_checked
                 Diagnose(local, null),
                 Diagnose(local with { IsSynchronous = true }, primary),
                 Diagnose(local, primary with { IsPaused = true }),
-                DatabaseRepair.Diagnose(local, primary, 15, hasSpace: false, isAdvancing: false),
+                EngineDiagnosis.OfDatabase(local, primary, 15, hasSpace: false, isAdvancing: false),
             }
             select diagnosis;
 
@@ -80,13 +81,13 @@ public sealed class When_the_database_is_checked
     [Fact]
     public void An_etcd_member_is_replaced_only_while_another_has_a_majority()
     {
-        Assert.Equal(Remedy.Rebuild, EtcdRepair.Diagnose(responds: false, isVoter: true, hasSpace: true).Second);
-        Assert.Equal(Remedy.Rebuild, EtcdRepair.Diagnose(responds: true, isVoter: false, hasSpace: true).First);
-        Assert.Equal(Remedy.None, EtcdRepair.Diagnose(responds: true, isVoter: null, hasSpace: true).First);
-        Assert.Null(EtcdRepair.Diagnose(responds: false, isVoter: null, hasSpace: true).Second);
-        Assert.Null(EtcdRepair.Diagnose(responds: false, isVoter: true, hasSpace: false).Second);
+        Assert.Equal(Remedy.Rebuild, EngineDiagnosis.OfEtcd(responds: false, isVoter: true, hasSpace: true).Second);
+        Assert.Equal(Remedy.Rebuild, EngineDiagnosis.OfEtcd(responds: true, isVoter: false, hasSpace: true).First);
+        Assert.Equal(Remedy.None, EngineDiagnosis.OfEtcd(responds: true, isVoter: null, hasSpace: true).First);
+        Assert.Null(EngineDiagnosis.OfEtcd(responds: false, isVoter: null, hasSpace: true).Second);
+        Assert.Null(EngineDiagnosis.OfEtcd(responds: false, isVoter: true, hasSpace: false).Second);
     }
 
     private static Diagnosis Diagnose(DatabaseProbe local, DatabaseProbe? primary) =>
-        DatabaseRepair.Diagnose(local, primary, 15, hasSpace: true, isAdvancing: false);
+        EngineDiagnosis.OfDatabase(local, primary, 15, hasSpace: true, isAdvancing: false);
 }

@@ -1,4 +1,5 @@
-using Quorate.Cli.Repair;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Host;
 
 namespace Quorate.Tests.Unit.Repair;
 

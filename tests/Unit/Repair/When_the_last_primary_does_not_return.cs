@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Quorate.Cli.Repair;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Repair;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Tests.Unit.Repair;
@@ -80,8 +80,8 @@ public sealed class When_the_last_primary_does_not_return
         DatabaseProbe streaming = Standby with { State = PostgresState.Streaming, IsSynchronous = true };
         DatabaseProbe primary = Standby with { State = PostgresState.Primary, IsLeader = true };
 
-        Assert.Equal(Remedy.Rebuild, DatabaseRepair.Diagnose(streaming, primary, 15, true, false, isSuperseded: true).First);
-        Assert.Equal(Remedy.None, DatabaseRepair.Diagnose(Standby, null, 15, true, false, isSuperseded: true).First);
+        Assert.Equal(Remedy.Rebuild, EngineDiagnosis.OfDatabase(streaming, primary, 15, true, false, isSuperseded: true).First);
+        Assert.Equal(Remedy.None, EngineDiagnosis.OfDatabase(Standby, null, 15, true, false, isSuperseded: true).First);
     }
 
     private static Succession? Decide(PatroniKeys keys, DatabaseProbe other) =>

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorate.Cli.Repair;
+using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Tests.Unit.Repair;
 
@@ -42,7 +42,7 @@ public sealed class When_the_primary_is_handed_over
 
     /// <summary>The members are a, b and c, each as ROLE:STATE. The decision is a's.</summary>
     private static (PrimaryMove Move, string? Candidate) Decide(string members, JsonObject? settings = null, params string[] avoided) =>
-        PrimaryHandOver.Decide(
+        PrimaryMoves.Decide(
             "a",
             [.. members.Split(' ').Select(member => member.Split(':')).Select((fields, index) =>
                 new JsonObject { ["name"] = "abc"[index].ToString(), ["role"] = fields[0], ["state"] = fields[1] })],

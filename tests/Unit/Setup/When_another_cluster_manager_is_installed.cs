@@ -1,4 +1,4 @@
-using Quorate.Cli.Setup;
+using Quorate.Machine.Service.Host;
 
 namespace Quorate.Tests.Unit.Setup;
 

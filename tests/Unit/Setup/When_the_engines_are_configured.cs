@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Quorate.Cli.Setup;
+using Quorate.Machine.Core.Layout;
 using Quorate.Tests.Unit.House;
 
 namespace Quorate.Tests.Unit.Setup;

@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Fencing;

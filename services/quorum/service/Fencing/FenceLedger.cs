@@ -2,6 +2,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service.Fencing;

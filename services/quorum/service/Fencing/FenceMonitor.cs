@@ -9,6 +9,7 @@ using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Configuration;
 
 namespace Quorate.Quorum.Service.Fencing;

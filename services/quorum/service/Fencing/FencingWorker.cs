@@ -7,6 +7,7 @@ using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Drivers;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Store;
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Fencing;
+using Quorate.Quorum.Drivers;
 
 namespace Quorate.Quorum.Service.Fencing;
 

@@ -6,7 +6,7 @@ using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
-using Quorate.Quorum.Core.Pair;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Store;
 

@@ -1,10 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Quorate.Hosting.Access;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
+using Quorate.Quorum.Drivers;
 
 namespace Quorate.Quorum.Service.Peers;
 
@@ -14,13 +12,13 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
     private const int ResponseBytesMax = 4 * 1024 * 1024;
 
     private readonly IReadOnlyList<Uri> _members;
-    private readonly PatroniKeyJson _json;
+    private readonly string _scope;
     private readonly HttpClient _client;
     private int _member;
 
     public EtcdPatroniStore(QuorateOptions options, int servers)
     {
-        (_members, _json, Servers) = (options.EtcdAddresses(), new(options.PatroniScope), servers);
+        (_members, _scope, Servers) = (options.EtcdAddresses(), options.PatroniScope, servers);
         SocketsHttpHandler handler = new() { UseProxy = false };
         if (options.CertificateFile.Length > 0)
         {
@@ -35,25 +33,22 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
 
     /// <remarks>The member's own copy, which it returns during an election too. A release compares what it depends on.</remarks>
     public Task<PatroniKeys> ReadAsync(TimeSpan timeout, CancellationToken cancellation) =>
-        CallAsync("kv/range", _json.Range(isLocal: true), _json.Parse, timeout, cancellation);
+        CallAsync(etcd => etcd.ReadAsync(isLocal: true), timeout, cancellation);
 
-    public async Task<bool> ApplyAsync(LeaderRelease release, TimeSpan timeout, CancellationToken cancellation)
-    {
-        string lease = await CallAsync(
-            "lease/grant", new() { ["TTL"] = (long)LeaderRelease.Interval.TotalSeconds }, static granted => $"{granted["ID"]}",
-            timeout, cancellation);
-        JsonObject transaction = _json.Transaction(
+    public Task<bool> ApplyAsync(LeaderRelease release, TimeSpan timeout, CancellationToken cancellation) => CallAsync(
+        async etcd => await etcd.TryCommitAsync(
             release.Unchanged.Select(pair => (pair.Key, pair.Value)),
-            _json.Delete(PatroniKeys.LeaderKey), _json.Put(PatroniKeys.SyncKey, release.Sync),
-            _json.Put(PatroniKeys.ReleasedKey, "{}", lease));
-        return await CallAsync("kv/txn", transaction, static response => (bool?)response["succeeded"] == true, timeout, cancellation);
-    }
+            etcd.Delete(PatroniKeys.LeaderKey),
+            etcd.Put(PatroniKeys.SyncKey, release.Sync),
+            etcd.Put(PatroniKeys.ReleasedKey, "{}", await etcd.GrantLeaseAsync(LeaderRelease.Interval))),
+        timeout, cancellation);
 
     /// <summary>Reads the keys, and asks every voter but the target whether it runs.</summary>
     public async Task<ServerFacts> SurveyAsync(string target, TimeSpan timeout, CancellationToken cancellation)
     {
         PatroniKeys keys = await ReadAsync(timeout, cancellation);
-        (string Name, string? Url)[] voters = await CallAsync("cluster/member/list", [], VotersOf, timeout, cancellation);
+        (string Name, string? Url)[] voters = [.. (await CallAsync(etcd => etcd.ListAsync(), timeout, cancellation))
+            .Where(member => !member.IsLearner).Select(member => (member.Name ?? member.Id, member.ClientUrl))];
         string?[] silent = await Task.WhenAll(voters.Where(voter => voter.Name != target)
             .Select(async voter => await RespondsAsync(voter.Url, timeout, cancellation) ? null : voter.Name));
         return new(keys, [.. voters.Select(voter => voter.Name)], [.. silent.OfType<string>()]);
@@ -61,19 +56,12 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>A member has no name and no client URL until it has started.</summary>
-    private static (string Name, string? Url)[] VotersOf(JsonNode list) =>
-    [
-        .. list["members"]?.AsArray().OfType<JsonNode>().Where(member => (bool?)member["isLearner"] != true)
-            .Select(member => ($"{member["name"] ?? member["ID"]}", (string?)member["clientURLs"]?.AsArray().FirstOrDefault())) ?? [],
-    ];
-
     private async Task<bool> RespondsAsync(string? url, TimeSpan timeout, CancellationToken cancellation)
     {
         try
         {
             return Uri.TryCreate(url, UriKind.Absolute, out Uri? member)
-                && await CallAsync("maintenance/status", [], static status => status["leader"] is not null, timeout, cancellation, member);
+                && await CallAsync(etcd => etcd.HasLeaderAsync(), timeout, cancellation, member);
         }
         catch (IOException)
         {
@@ -81,25 +69,16 @@ internal sealed class EtcdPatroniStore : IPatroniStore, IDisposable
         }
     }
 
-    private async Task<T> CallAsync<T>(
-        string method, JsonObject request, Func<JsonNode, T> read, TimeSpan timeout, CancellationToken cancellation, Uri? member = null)
+    private async Task<T> CallAsync<T>(Func<EtcdClient, Task<T>> call, TimeSpan timeout, CancellationToken cancellation, Uri? member = null)
     {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(timeout);
         try
         {
-            using StringContent body = new(request.ToJsonString());
-            using HttpResponseMessage response = await _client.PostAsync(
-                new Uri(member ?? _members[_member], $"/v3/{method}"), body, limit.Token);
-            string text = await response.EnsureSuccessStatusCode().Content.ReadAsStringAsync(limit.Token);
-            return read(JsonNode.Parse(text) ?? new JsonObject());
+            return await call(new(_client, member ?? _members[_member], timeout, TimeProvider.System, cancellation) { Scope = _scope });
         }
-        catch (Exception failure) when (!cancellation.IsCancellationRequested && failure
-            is HttpRequestException or OperationCanceledException or JsonException or FormatException or InvalidOperationException)
+        catch (IOException) when (member is null)
         {
-            _member = (_member + (member is null ? 1 : 0)) % _members.Count;
-            string reason = failure is OperationCanceledException ? "no response in time" : ConnectionFailure.TextOf(failure);
-            throw new IOException($"etcd: {reason}", failure);
+            _member = (_member + 1) % _members.Count;
+            throw;
         }
     }
 }

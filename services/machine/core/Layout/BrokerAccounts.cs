@@ -1,0 +1,47 @@
+using Quorate.Contracts;
+using Quorate.Hosting.Access;
+
+namespace Quorate.Machine.Core.Layout;
+
+/// <summary>The broker users of an installation. With credentials in the URL of an existing broker, all processes share those.</summary>
+internal static class BrokerAccounts
+{
+    private const int PrefixDigits = 8;
+
+    /// <summary>The value of <c>Quorate:Bus</c> for one process.</summary>
+    public static string Url(ClusterRecord cluster, BusParty party, string node)
+    {
+        UriBuilder url = new(cluster.Broker ?? $"amqps://{Nearest(cluster, node)}:{Ports.Amqp}/");
+        if (url.UserName.Length == 0)
+        {
+            (url.UserName, url.Password) = (Grant(cluster, party, node).User, Password(cluster, party, node));
+        }
+
+        return url.Uri.AbsoluteUri;
+    }
+
+    /// <summary>The value of <c>Quorate:BusNodes</c>. It selects the queue type, so it is set from the start if brokers may join.</summary>
+    public static string OtherBrokers(ClusterRecord cluster, string node) => cluster.Broker is not null || cluster.ServersWanted == 1
+        ? cluster.BrokerNodes ?? ""
+        : string.Join(',', cluster.Servers.Except([Nearest(cluster, node)]).DefaultIfEmpty(node).Select(host => $"{host}:{Ports.Amqp}"));
+
+    public static string VirtualHost(ClusterRecord cluster) =>
+        cluster.Broker is { } url && new Uri(url).AbsolutePath is { Length: > 1 } path ? Uri.UnescapeDataString(path[1..]) : "/";
+
+    private static string Nearest(ClusterRecord cluster, string node) => cluster.IsServer(node) ? node : cluster.Servers[0];
+
+    // Users are global in a broker. On an existing one, a prefix unique to this installation keeps an import from replacing any.
+    public static BusGrant Grant(ClusterRecord cluster, BusParty party, string node)
+    {
+        BusGrant grant = BusPermissions.Of(party, "", party == BusParty.Executor ? new NodeName(node) : null);
+        return cluster.Broker is null ? grant
+            : grant with { User = $"quorate-{Secrets.Derive(cluster.Authority, "user prefix")[..PrefixDigits]}.{grant.User}" };
+    }
+
+    public static string Password(ClusterRecord cluster, BusParty party, string node) => party switch
+    {
+        BusParty.Executor => cluster.Get(node).BrokerPassword(),
+        BusParty.Rmtab => cluster.RmtabPassword,
+        _ => cluster.RequireSecrets().For($"broker {party}"),
+    };
+}

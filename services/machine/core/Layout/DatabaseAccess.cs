@@ -1,0 +1,27 @@
+namespace Quorate.Machine.Core.Layout;
+
+/// <summary>The connection strings and passwords of the cluster database.</summary>
+internal static class DatabaseAccess
+{
+    public const string Writer = "quorate_writer";
+
+    public static string WriterConnection(ClusterRecord cluster, string? server = null) =>
+        cluster.RequireSecrets().Database ?? Connection(cluster, server ?? string.Join(',', cluster.Servers), "quorate", Writer);
+
+    public static string SuperuserConnection(ClusterRecord cluster, string server) => Connection(cluster, server, "postgres", "postgres");
+
+    /// <summary>True if the connection string names a loopback address or a Unix socket.</summary>
+    public static bool IsLocal(string? connectionString) =>
+        new System.Data.Common.DbConnectionStringBuilder { ConnectionString = connectionString } is var settings
+        && (settings.TryGetValue("Host", out object? hosts) || settings.TryGetValue("Server", out hosts))
+        && $"{hosts}".Split(',', StringSplitOptions.TrimEntries).Any(host =>
+            host is ['/' or '@', ..] or "::1" || (Uri.TryCreate($"http://{host}", UriKind.Absolute, out Uri? url) && url.IsLoopback));
+
+    /// <summary>The writer's password changes with the term, so that no process uses the primary of another term.</summary>
+    public static string Password(ClusterRecord cluster, string user) =>
+        cluster.RequireSecrets().For(user == Writer && cluster.Term > 0 ? $"{user} {cluster.Term}" : user);
+
+    private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
+        $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={Password(cluster, user)};"
+        + $"SSL Mode=VerifyFull;Root Certificate={MachinePaths.AuthorityFile};GSS Encryption Mode=Disable";
+}

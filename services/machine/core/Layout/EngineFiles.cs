@@ -1,0 +1,199 @@
+namespace Quorate.Machine.Core.Layout;
+
+/// <summary>Generates the configuration of a server's private etcd, Patroni and RabbitMQ instances.</summary>
+internal static class EngineFiles
+{
+    /// <summary>Links to the version that created the data, so that installing a newer PostgreSQL changes nothing.</summary>
+    public const string ProgramsLink = "/etc/quorate/postgresql/bin";
+
+    public const string PatroniFile = "/etc/quorate/postgresql/patroni.yaml";
+    public const string SocketDirectory = "/run/quorate-postgresql";
+    public const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
+    public const string BrokerProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server";
+    public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
+
+    /// <summary>Collects garbage sooner.</summary>
+    private const string SmallEtcd = "GOGC=25\n";
+    private const string Authority = MachinePaths.AuthorityFile;
+    private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
+    private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
+    private const string RabbitDirectory = "/etc/quorate/rabbitmq";
+    private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
+
+    public static GeneratedFile[] EtcdMember(ClusterRecord cluster, string node, string certificate, EngineSettings settings) =>
+    [
+        new(EtcdCertificate, certificate, "etcd"),
+        new("/etc/quorate/etcd/environment", Etcd(cluster, node, settings) + (cluster.Witness == node ? SmallEtcd : "")),
+    ];
+
+    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings) =>
+    [
+        new(PostgresCertificate, certificate, "postgres"),
+        // Only init may create a database. A server that lost its data must copy it from the primary.
+        new(
+            PatroniFile,
+            Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
+            "postgres"),
+    ];
+
+    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings)
+    {
+        string node = machine.Node;
+        string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
+        const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
+        return
+        [
+            new(RabbitCertificate, certificate, "rabbitmq"),
+            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For(cookie), "rabbitmq"),
+            new($"{RabbitDirectory}/environment", RabbitEnvironment(node)),
+            new($"{RabbitDirectory}/distribution.config", $$"""
+                [{server, [{{Tls}}, {fail_if_no_peer_cert, true}]},
+                 {client, [{{Tls}}]}].
+
+                """),
+            new($"{RabbitDirectory}/rabbitmq.conf", $"""
+                {MachineFiles.Notice}
+                listeners.tcp = none
+                listeners.ssl.default = {(cluster.IsPair ? $"127.0.0.1:{Ports.AmqpLocal}" : Ports.Amqp)}
+                ssl_options.cacertfile = {Authority}
+                ssl_options.certfile = {RabbitCertificate}
+                ssl_options.keyfile = {RabbitCertificate}
+                ssl_options.verify = verify_none
+                cluster_partition_handling = pause_minority
+                {settings.BrokerTick}
+                # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
+                disk_free_limit.absolute = 0
+                {EngineSettings.RaftLimit}
+                # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
+                log.channel.level = critical
+                log.connection.level = error
+                log.file = false
+                log.console = true
+                log.console.level = warning
+                log.console.use_colors = off
+                log.console.formatter.single_line = on
+
+                """),
+        ];
+    }
+
+    /// <summary>Nothing if the file is an operator's: 0.2.0 named it, but did not write it.</summary>
+    public static GeneratedFile[] BrokerAdvanced(string existing, EngineSettings settings) =>
+        existing.Length == 0 || existing.StartsWith(EngineSettings.AdvancedNotice, StringComparison.Ordinal)
+            ? [new(BrokerAdvancedFile, settings.BrokerAdvanced)] : [];
+
+    public static string PeerUrl(string node) => $"https://{node}:{Ports.EtcdPeer}";
+
+    public static string BrokerName(string node) => $"quorate@{node}";
+
+    private static string Bootstrap(EngineSettings settings) => $$"""
+        bootstrap:
+          dcs: {{PatroniSettings.Initial(settings).ToJsonString()}}
+          initdb: [{encoding: UTF8}, {locale: C}, data-checksums]
+
+        """;
+
+    private static string RabbitEnvironment(string node)
+    {
+        const string Distribution = $"-proto_dist inet_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
+        // By default, Erlang has a scheduler for each core and tables for a million processes.
+        const string SmallRuntime = "+S 1:1 +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
+        return $"""
+            {MachineFiles.Notice}
+            HOME={RabbitDirectory}
+            LC_ALL=C.UTF-8
+            ERL_EPMD_PORT={Ports.Epmd}
+            RABBITMQ_NODENAME={BrokerName(node)}
+            RABBITMQ_USE_LONGNAME={(node.Contains('.') ? "true" : "false")}
+            RABBITMQ_DIST_PORT={Ports.Erlang}
+            RABBITMQ_CONF_ENV_FILE={RabbitDirectory}/rabbitmq-env.conf
+            RABBITMQ_CONFIG_FILE={RabbitDirectory}/rabbitmq.conf
+            RABBITMQ_CONFIG_FILES={RabbitDirectory}/conf.d
+            RABBITMQ_ADVANCED_CONFIG_FILE={BrokerAdvancedFile}
+            RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
+            RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
+            RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2 {SmallRuntime}"
+            RABBITMQ_CTL_ERL_ARGS="{Distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
+
+            """;
+    }
+
+    private static string Etcd(ClusterRecord cluster, string node, EngineSettings settings) => $"""
+        {MachineFiles.Notice}
+        ETCD_NAME={node}
+        ETCD_DATA_DIR=/var/lib/quorate-etcd
+        ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().For("etcd cluster id")}
+        ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:{Ports.Etcd}
+        ETCD_ADVERTISE_CLIENT_URLS=https://{node}:{Ports.Etcd}
+        ETCD_LISTEN_PEER_URLS=https://0.0.0.0:{Ports.EtcdPeer}
+        ETCD_INITIAL_ADVERTISE_PEER_URLS={PeerUrl(node)}
+        ETCD_CLIENT_CERT_AUTH=true
+        ETCD_TRUSTED_CA_FILE={Authority}
+        ETCD_CERT_FILE={EtcdCertificate}
+        ETCD_KEY_FILE={EtcdCertificate}
+        ETCD_PEER_CLIENT_CERT_AUTH=true
+        ETCD_PEER_TRUSTED_CA_FILE={Authority}
+        ETCD_PEER_CERT_FILE={EtcdCertificate}
+        ETCD_PEER_KEY_FILE={EtcdCertificate}
+        ETCD_AUTO_COMPACTION_RETENTION=1
+        {settings.Etcd}
+        # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
+        ETCD_LOGGER=zap
+        ETCD_LOG_LEVEL=error
+
+        """;
+
+    private static string Patroni(ClusterRecord cluster, string node)
+    {
+        const string Verified = $"sslmode: verify-ca, sslrootcert: {Authority}";
+        Secrets secrets = cluster.RequireSecrets();
+        return $$"""
+            {{MachineFiles.Notice}}
+            scope: quorate
+            name: "{{node}}"
+            log: {level: WARNING, traceback_level: DEBUG, loggers: {urllib3: ERROR} }
+            watchdog: {mode: "off"}
+            restapi:
+              listen: 0.0.0.0:{{Ports.Patroni}}
+              connect_address: "{{node}}:{{Ports.Patroni}}"
+              cafile: {{Authority}}
+              certfile: {{PostgresCertificate}}
+              verify_client: optional
+            ctl: {cacert: {{Authority}}, certfile: {{PostgresCertificate}}}
+            etcd3:
+              protocol: https
+              # Only the local member, so that no request waits for a lost machine.
+              hosts: "{{new MachineLayout(cluster, node).EtcdOfPatroni}}"
+              use_proxies: true
+              cacert: {{Authority}}
+              cert: {{PostgresCertificate}}
+              key: {{PostgresCertificate}}
+            postgresql:
+              listen: 0.0.0.0:{{Ports.Postgres}}
+              connect_address: "{{node}}:{{Ports.Postgres}}"
+              use_unix_socket: true
+              use_unix_socket_repl: true
+              data_dir: /var/lib/quorate-postgresql/data
+              bin_dir: {{ProgramsLink}}
+              pgpass: /var/lib/quorate-postgresql/pgpass
+              basebackup: {checkpoint: fast}
+              authentication:
+                superuser: {username: postgres, password: "{{secrets.For("postgres")}}", {{Verified}}}
+                replication: {username: replicator, password: "{{secrets.For("replicator")}}", {{Verified}}}
+              parameters:
+                unix_socket_directories: {{SocketDirectory}}
+                log_checkpoints: "off"
+                log_min_error_statement: panic
+                ssl: "on"
+                ssl_cert_file: {{PostgresCertificate}}
+                ssl_key_file: {{PostgresCertificate}}
+              pg_hba:
+                - local all postgres peer
+                - local replication replicator scram-sha-256
+                - hostssl all all all scram-sha-256
+                - hostssl replication replicator all scram-sha-256
+
+            """;
+    }
+}

@@ -1,0 +1,21 @@
+namespace Quorate.Machine.Core.Layout;
+
+/// <summary>A machine that was admitted to the cluster.</summary>
+/// <param name="Name">Its node name.</param>
+/// <param name="Secret">Chosen by the machine; authenticates its setup requests and makes a repeated join recognizable.</param>
+/// <param name="Sponsor">The server that admitted it; null for the machine that ran init.</param>
+/// <param name="ChangedServers">It became a server that running processes did not know.</param>
+internal sealed record Member(string Name, string Secret, string? Sponsor, bool ChangedServers)
+{
+    /// <summary>Its admission made, changed or ended a pair, so the other servers must adapt.</summary>
+    public bool ChangedLayout { get; init; }
+
+    /// <summary>The cluster's term at its admission.</summary>
+    public int Term { get; init; }
+
+    public string NodeToken() => Secrets.Derive(Secret, "node token");
+
+    public string OperatorToken() => Secrets.Derive(Secret, "operator token");
+
+    public string BrokerPassword() => Secrets.Derive(Secret, "broker");
+}

@@ -1,0 +1,21 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Quorate.Machine.Core.Layout;
+
+/// <summary>The secrets that only servers hold.</summary>
+/// <param name="AuthorityKey">The certificate authority's private key, in PEM.</param>
+/// <param name="Seed">The source of passwords and of the key for join tokens.</param>
+/// <param name="Database">The connection string of an existing database.</param>
+/// <param name="Management">The management URL of an existing broker, with credentials.</param>
+internal sealed record Secrets(string AuthorityKey, string Seed, string? Database, string? Management)
+{
+    /// <summary>A secret in hexadecimal digits. Installed clusters depend on the purposes, so never rename one.</summary>
+    public static string Derive(string seed, string purpose) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(seed), Encoding.UTF8.GetBytes(purpose)));
+
+    public static bool AreEqual(string first, string second) =>
+        CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(first), Encoding.UTF8.GetBytes(second));
+
+    public string For(string purpose) => Derive(Seed, purpose);
+}

@@ -1,0 +1,43 @@
+namespace Quorate.Machine.Core.Layout;
+
+internal enum JoinKind
+{
+    /// <summary>A node, and a server if one is missing.</summary>
+    Node,
+
+    /// <summary>The second server, for a machine that is a node already.</summary>
+    Server,
+    Witness,
+}
+
+/// <summary>A request to a server's setup port.</summary>
+/// <param name="Action">One of the constants.</param>
+/// <param name="Node">The sender.</param>
+/// <param name="Secret">The sender's <see cref="Member.Secret"/>.</param>
+internal sealed record SetupRequest(string Action, string Node, string Secret)
+{
+    // With a join token.
+    public const string Check = "check";
+    public const string Join = "join";
+
+    // From a member.
+    public const string Fetch = "fetch";
+    public const string Leave = "leave";
+
+    // From a server.
+    public const string Store = "store";
+    public const string Renew = "renew";
+    public const string Restart = "restart";
+    public const string CheckDatabase = "check-database";
+    public const string UpgradeDatabase = "upgrade-database";
+    public const string ApplyLayout = "apply-layout";
+    public const string RepairEtcd = "repair-etcd";
+    public const string Follow = "follow";
+
+    /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
+    public JoinKind? Kind { get; init; }
+
+    public string? Token { get; init; }
+
+    public ClusterRecord? Cluster { get; init; }
+}

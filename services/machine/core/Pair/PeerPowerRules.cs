@@ -1,0 +1,35 @@
+using Quorate.Quorum.Core.Fencing;
+
+namespace Quorate.Machine.Core.Pair;
+
+/// <summary>When a server of a pair uses its peer's power device (rules S6 and S17).</summary>
+internal static class PeerPowerRules
+{
+    /// <summary>Why a silent peer is not fenced for now; null if nothing but the turns stands in the way.</summary>
+    public static string? FindObstacle(PairSituation now) => FencePolicy.FindObstacle(new(new(now.Names.Peer))
+    {
+        IsForced = now.IsFenceForced,
+        IsMaintenance = now.IsMaintenance,
+
+        // The handicap has a bound: on a direct cable, a dead peer takes the carrier with it.
+        Handicap = now.Handicap is { } handicap && now.Overdue < now.Turns?.HandicapEnd ? $"{now.Names.Self} {handicap}" : null,
+    });
+
+    /// <summary>True while a command that cuts the power may be sent. A peer that is off takes part in no race.</summary>
+    public static bool MayCut(PairSituation now) => now.Turns is { } turns
+        && (now.IsPeerOff ? now.Overdue >= turns.Own : turns.IsOpenAt(now.Overdue) && FindObstacle(now) is null);
+
+    public static bool ShouldFence(PairSituation now) => now is { AwaitsPeer: true, IsArmed: true, IsFencing: false, Turns: { } turns }
+        && MayCut(now) && !(now.SinceFenceFailure < turns.RetryPause);
+
+    /// <summary>True if this server may not fence, but could continue if the device reported the peer as off.</summary>
+    public static bool ShouldLook(PairSituation now) => now is { AwaitsPeer: true, IsFencing: false, FenceDelay: not null }
+        && (now.IsArmed ? FindObstacle(now) is not null : now.IsUnsure && now.WasAlone);
+
+    /// <summary>The quorum replica takes no turns, so it must not fence a peer that may be about to fence this server.</summary>
+    public static bool MayReplicaFence(PairSituation now) => now.OutlivesPeer && (!now.IsArmed || now.RecentPeer is { MissesPeer: false });
+
+    /// <summary>Also after a failed or cancelled attempt, because the device may have carried it out.</summary>
+    public static bool ShouldSwitchOn(PairSituation now) => now is { State.OwesPower: true, IsFencing: false, FenceDelay: not null }
+        && (now.IsLeaving || (now.IsUnsure ? now.AwaitsPeer : !(now.IsArmed && now.RecentPeer is null)));
+}

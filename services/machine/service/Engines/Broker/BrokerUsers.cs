@@ -1,0 +1,43 @@
+using Quorate.Hosting.Access;
+
+namespace Quorate.Machine.Service.Engines.Broker;
+
+/// <summary>Creates and deletes the <see cref="BrokerAccounts"/>, in the private broker or in an existing one.</summary>
+internal static class BrokerUsers
+{
+    /// <summary>Creates all users, and sets the permissions that this release needs.</summary>
+    public static async Task ImportAsync(ClusterRecord cluster, LocalMachine machine)
+    {
+        BrokerUser[] users =
+        [
+            .. Enum.GetValues<BusParty>().Where(party => party != BusParty.Executor).Select(party => User(cluster, party, "")),
+            .. cluster.Members.Select(member => User(cluster, BusParty.Executor, member.Name)),
+        ];
+        byte[] definitions = BrokerDefinitions.Of(users, BrokerAccounts.VirtualHost(cluster), "");
+        if (cluster.Broker is null)
+        {
+            await new RabbitCluster(machine).ImportAsync(definitions);
+        }
+        else if (cluster.RequireSecrets().Management is { } management)
+        {
+            await ExistingEngines.ManageAsync(management, HttpMethod.Post, "definitions", definitions, machine.Cancellation);
+        }
+    }
+
+    public static async Task DeleteAsync(ClusterRecord cluster, string node, LocalMachine machine)
+    {
+        string user = BrokerAccounts.Grant(cluster, BusParty.Executor, node).User;
+        if (cluster.Broker is null)
+        {
+            await new RabbitCluster(machine).DeleteUserAsync(user);
+        }
+        else if (cluster.RequireSecrets().Management is { } management)
+        {
+            await ExistingEngines.ManageAsync(
+                management, HttpMethod.Delete, $"users/{Uri.EscapeDataString(user)}", null, machine.Cancellation);
+        }
+    }
+
+    private static BrokerUser User(ClusterRecord cluster, BusParty party, string node) =>
+        new(BrokerAccounts.Grant(cluster, party, node), BrokerAccounts.Password(cluster, party, node), "", "");
+}

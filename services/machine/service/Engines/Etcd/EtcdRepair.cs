@@ -1,0 +1,56 @@
+using Quorate.Machine.Core.Repair;
+
+namespace Quorate.Machine.Service.Engines.Etcd;
+
+/// <summary>Restarts this server's etcd member if it hangs, and adds it as a new member if its data is unusable.</summary>
+internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
+{
+    /// <summary>etcd allocates two files of 64 MB for its log.</summary>
+    private const long RebuildBytesMin = 200 * EngineUnit.Megabyte;
+
+    public EngineUnit Unit => EngineUnit.Etcd;
+
+    public Task<bool> WorksAsync(string server) => new EtcdCluster(server, machine).WorksAsync();
+
+    public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
+    {
+        if (machine.Standing.Obstacle is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (await WorksAsync(machine.Node))
+        {
+            return Diagnosis.Working;
+        }
+
+        if (machine.Cluster.IsPairWithoutWitness)
+        {
+            return new(
+                "has no majority or no vote") { Advice = $"quorate-pair repairs this. See on {machine.Node}: journalctl -u quorate-pair" };
+        }
+
+        bool? isVoter =
+            await FindPeerAsync(WorksAsync) is { } peer ? await new EtcdCluster(peer, machine).IsVoterAsync(machine.Node) : null;
+        bool responds = await new EtcdCluster(machine.Node, machine).RespondsAsync();
+        return EngineDiagnosis.OfEtcd(responds, isVoter, machine.Host.FreeBytes(Unit.Home) > RebuildBytesMin);
+    }
+
+    public async Task RebuildAsync()
+    {
+        string peer = await FindPeerAsync(WorksInOwnTermAsync) ?? throw new SetupException("no other etcd member works");
+        // Removed first: a member that starts without its data under its old id could vote twice.
+        await new EtcdCluster(peer, machine).RemoveAsync(machine.Node);
+        await Unit.ClearAsync(machine);
+        await new EtcdEngine(machine).JoinAsync(peer);
+    }
+
+    private async Task<bool> WorksInOwnTermAsync(string server) => await WorksAsync(server)
+        && (await machine.Peers.TrySendAsync(server, SetupRequest.Fetch))?.Term == machine.Standing.Term;
+
+    private async Task<string?> FindPeerAsync(Func<string, Task<bool>> suits)
+    {
+        string[] peers = machine.Layout.PeersOf(Unit);
+        return peers.ElementAtOrDefault(Array.IndexOf(await Task.WhenAll(peers.Select(suits)), true));
+    }
+}

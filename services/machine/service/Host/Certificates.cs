@@ -1,0 +1,74 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Quorate.Client.Http;
+
+namespace Quorate.Machine.Service.Host;
+
+/// <summary>The cluster's private certificate authority.</summary>
+internal static class Certificates
+{
+    private const int AuthorityYears = 30;
+    private const int ServerYears = 2;
+    private const int SerialBytes = 16;
+    private const string ServerAuthentication = "1.3.6.1.5.5.7.3.1";
+    private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
+
+    public static readonly TimeSpan ClockSkewMax = TimeSpan.FromDays(1);
+    public static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
+
+    public static (string Certificate, string Key) CreateAuthority(DateTimeOffset now)
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        CertificateRequest request = new($"CN=Quorate CA {RandomNumberGenerator.GetHexString(8)}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
+        using X509Certificate2 authority = request.CreateSelfSigned(now - (2 * ClockSkewMax), now.AddYears(AuthorityYears));
+        return (authority.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem());
+    }
+
+    /// <summary>A server's certificate and its key in one PEM text.</summary>
+    /// <remarks>A renewal keeps the previous key, so that a reader cannot combine the old certificate with a new key.</remarks>
+    public static string Issue(ClusterRecord cluster, string server, DateTimeOffset now, string previous = "")
+    {
+        using X509Certificate2 authority = X509Certificate2.CreateFromPem(cluster.Authority, cluster.RequireSecrets().AuthorityKey);
+        if (now - ClockSkewMax < authority.NotBefore || now.AddYears(ServerYears) > authority.NotAfter)
+        {
+            throw new SetupException($"cannot issue a certificate at {now:u}, outside the authority's validity. Check the clock");
+        }
+
+        SubjectAlternativeNameBuilder names = new();
+        names.AddDnsName(server);
+        names.AddDnsName("localhost");
+        names.AddIpAddress(IPAddress.Loopback);
+        if (IPAddress.TryParse(server, out IPAddress? address))
+        {
+            names.AddIpAddress(address);
+        }
+
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        if (previous.Length > 0)
+        {
+            key.ImportFromPem(previous);
+        }
+
+        CertificateRequest request = new($"CN={server}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity());
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new(ServerAuthentication), new(ClientAuthentication)], false));
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, true, false));
+        using X509Certificate2 issued =
+            request.Create(authority, now - ClockSkewMax, now.AddYears(ServerYears), RandomNumberGenerator.GetBytes(SerialBytes));
+        return $"{issued.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
+    public static string Fingerprint(X509Certificate certificate) =>
+        Base64Url.EncodeToString(certificate.GetCertHash(HashAlgorithmName.SHA256));
+
+    public static X509Certificate2 Own() => X509Certificate2.CreateFromPemFile(MachinePaths.CertificateFile);
+
+    public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(authority));
+}

@@ -1,0 +1,66 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Machine.Service.Host;
+
+/// <summary>Starts and restarts Quorate's own units on this machine.</summary>
+internal static class Daemons
+{
+    /// <summary>Exists from a change of the layout until the daemons or the machine have restarted.</summary>
+    public const string OutdatedFile = "/run/quorate-layout.changed";
+
+    public static async Task StartReplicasAsync(LocalMachine machine)
+    {
+        foreach ((string unit, int port) in machine.Layout.Replicas)
+        {
+            await machine.Units.EnableAsync(unit);
+            await AwaitReadyAsync(unit, port, machine);
+        }
+    }
+
+    /// <summary>Does not wait until they are ready, which needs the database and a broker.</summary>
+    public static Task BeginReplicaRestartAsync(LocalMachine machine) =>
+        machine.Units.BeginRestartAsync([.. machine.Layout.Replicas.Select(replica => replica.Unit)]);
+
+    /// <summary>Refuses a restart that would stop the services of other nodes.</summary>
+    public static async Task CheckRestartAsync(LocalMachine machine)
+    {
+        using RunningCluster running = new(machine);
+        ClusterView view = await running.ReadAsync();
+        int ownVotes =
+            view.Nodes.Where(known => known.Name.Value == machine.Node && known.State == NodeState.Online).Sum(known => known.Votes);
+        bool isOnlyServer = machine.Cluster.JoinedServers().SequenceEqual([machine.Node]);
+        SetupException.ThrowIfAny(!view.IsQuorate || view.IsMaintenance || view.Nodes.Count == 1 ? [] :
+        [
+            view.Votes - ownVotes < view.VotesNeeded
+                ? $"the cluster would lose quorum without {machine.Node}; start the other nodes" : null,
+            isOnlyServer
+                ? $"{machine.Node} has the only quorum replica; first run quorate drain {machine.Node} and quorate maintenance on" : null,
+        ]);
+    }
+
+    /// <summary>The node hands over its services first, and is down while the replicas restart.</summary>
+    public static async Task RestartAsync(LocalMachine machine)
+    {
+        await machine.Units.StopAsync("quorate-node");
+        foreach ((string unit, int port) in machine.Layout.Replicas)
+        {
+            await machine.Units.RestartAsync(unit);
+            await AwaitReadyAsync(unit, port, machine);
+        }
+
+        if (machine.Cluster.Witness == machine.Node)
+        {
+            return;
+        }
+
+        await machine.Units.RestartIfRunningAsync("quorate-rmtab");
+        machine.Host.Delete(OutdatedFile);
+        await machine.Units.StartAsync("quorate-node");
+        using RunningCluster running = new(machine);
+        await running.AwaitOnlineAsync(machine.Node);
+    }
+
+    private static Task AwaitReadyAsync(string unit, int port, LocalMachine machine) =>
+        Retry.DoAsync(unit, () => EngineApi.RequestAsync(HttpMethod.Get, $"http://127.0.0.1:{port}/health/ready", null, machine), machine);
+}

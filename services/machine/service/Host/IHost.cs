@@ -1,0 +1,57 @@
+using Quorate.Machine.Service.Repair;
+
+namespace Quorate.Machine.Service.Host;
+
+/// <summary>The operating system and the network of one machine. Units and accounts are managed through its programs.</summary>
+internal interface IHost
+{
+    TimeProvider Time { get; }
+
+    /// <summary>The text of <c>/proc/pressure/io</c>.</summary>
+    string DiskPressure { get; }
+
+    /// <summary>Trusts only the cluster's authority, and shows this machine's certificate. It has no timeout.</summary>
+    HttpMessageInvoker Http { get; }
+
+    /// <summary>Empty if the file is missing.</summary>
+    string Read(string path);
+
+    bool Exists(string path);
+
+    DateTimeOffset WrittenAt(string path);
+
+    long FreeBytes(string directory);
+
+    /// <summary>Atomic and durable. It does not change the owner.</summary>
+    void Write(GeneratedFile file);
+
+    void Move(string from, string to);
+
+    /// <summary>Deletes files or whole directories, if they exist.</summary>
+    void Delete(params string[] paths);
+
+    /// <summary>Takes a lock that ends with the result or with the process; null if it is taken.</summary>
+    IDisposable? TryLock(string name, bool isShared = false);
+
+    /// <inheritdoc cref="SystemProgram.RunAsync"/>
+    Task<string> RunAsync(string[] command, TimeSpan? timeMax, byte[]? input, CancellationToken cancellation);
+
+    Task<object?[][]> QueryAsync(string connection, string statement, (string Name, object Value)[] values, CancellationToken cancellation);
+
+    Task<SetupResponse> SendAsync(string server, SetupRequest request, CancellationToken cancellation);
+
+    void Log(LogEvent id, string text);
+}
+
+/// <summary>The event ids of the machine service. Those from <see cref="Warning"/> on are warnings.</summary>
+internal enum LogEvent
+{
+    Progress = 1700,
+    Recovered,
+    ActiveBroker,
+    Warning = 1710,
+    Problem,
+    Repair,
+    Pair,
+    StartAlone,
+}

@@ -1,0 +1,68 @@
+namespace Quorate.Machine.Service.Host;
+
+/// <summary>Keeps the copies of the cluster record in step.</summary>
+/// <remarks>
+/// A server stores a pushed record only if it is newer than its own, and a change needs a majority. With at most three servers, one peer
+/// makes a majority, so two changes cannot both succeed from one revision. A server that was down catches up in quorate-refresh.service.
+/// </remarks>
+internal sealed class ServerPeers(LocalMachine machine)
+{
+    /// <summary>The servers to ask. A machine that is not a server does not know which of them have joined.</summary>
+    public string[] Others(ClusterRecord cluster) =>
+    [
+        .. (cluster.Secrets is null ? cluster.Servers.Except(cluster.Vacancies) : cluster.WithWitness(cluster.JoinedServers()))
+            .Except([machine.Node]),
+    ];
+
+    public Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null) =>
+        machine.Host.SendAsync(server, new(action, machine.Node, machine.State.Secret) { Cluster = record }, machine.Cancellation);
+
+    /// <summary>Prints a warning and returns null if the request fails.</summary>
+    public async Task<SetupResponse?> TrySendAsync(string server, string action, ClusterRecord? record = null)
+    {
+        try
+        {
+            return await SendAsync(server, action, record);
+        }
+        catch (SetupException failure)
+        {
+            machine.Host.Log(LogEvent.Warning, failure.Message);
+            return null;
+        }
+    }
+
+    /// <summary>The newest record, or null if this machine was removed; and the servers that responded.</summary>
+    public async Task<(ClusterRecord? Newest, string[] Responders)> FetchAsync()
+    {
+        ClusterRecord own = machine.Cluster;
+        string[] servers = Others(own);
+        SetupResponse?[] responses = await Task.WhenAll(servers.Select(server => TrySendAsync(server, SetupRequest.Fetch)));
+        SetupResponse? newest = responses.MaxBy(response => response?.Revision);
+        return (newest?.Revision > own.Revision ? newest.Cluster : own, [.. servers.Where((_, index) => responses[index] is not null)]);
+    }
+
+    public async Task<ClusterRecord> RefreshAsync() => await StoreAsync((await FetchAsync()).Newest);
+
+    /// <summary>Stores the result of <see cref="FetchAsync"/>, unless a newer record has arrived since.</summary>
+    public async Task<ClusterRecord> StoreAsync(ClusterRecord? newest)
+    {
+        ClusterRecord fetched = newest
+            ?? throw new SetupException($"this machine was removed. To clean up, run: quorate node remove {machine.Node}");
+        return await machine.Store.UpdateAsync(
+            () => Task.FromResult(machine.Cluster is var own && own.Revision > fetched.Revision ? own : fetched));
+    }
+
+    public async Task<ClusterRecord> ChangeAsync(Func<ClusterRecord, ClusterRecord> change)
+    {
+        await RefreshAsync();
+        return await machine.Store.UpdateAsync(async () =>
+        {
+            ClusterRecord before = machine.Cluster;
+            ClusterRecord after = change(before);
+            string[] peers = after.Revision == before.Revision ? [] : [.. Others(before).Intersect(Others(after))];
+            SetupResponse?[] stored = await Task.WhenAll(peers.Select(peer => TrySendAsync(peer, SetupRequest.Store, after)));
+            return peers.Length == 0 || machine.State.Phase == FounderPhase.Alone || stored.Any(response => response is not null) ? after
+                : throw new SetupException($"the change needs a second server; check {string.Join(", ", peers)}") { IsTransient = true };
+        });
+    }
+}

@@ -1,0 +1,103 @@
+using System.Security.Cryptography.X509Certificates;
+using Quorate.Hosting.Access;
+using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Engines.Database;
+
+namespace Quorate.Machine.Service.Joining;
+
+/// <summary>The first step of init and join: checks this machine, and gives it its copy of the cluster record.</summary>
+internal static class Enrollment
+{
+    public static JoinToken IssueToken(int seconds, LocalMachine machine)
+    {
+        Secrets secrets = machine.Cluster.RequireSecrets();
+        MachineState state = machine.State;
+        using X509Certificate2 certificate = Certificates.Own();
+        SetupException.ThrowIfAny([machine.Cluster.IsServer(state.Node) ? null : "a witness issues no tokens; run this on a server"]);
+        return state.IsComplete
+            ? JoinToken.Issue(secrets, state.Node, Certificates.Fingerprint(certificate), machine.Host.Time.GetUtcNow().AddSeconds(seconds))
+            : throw new SetupException("the setup of this machine is incomplete; repeat quorate init or quorate join first");
+    }
+
+    public static MachineRole ResumeInit(ClusterRecord cluster, string? digest, LocalMachine machine)
+    {
+        MachineState state = machine.State;
+        return cluster.Get(state.Node).Sponsor is null && (digest is null || digest == state.OptionsDigest)
+            ? MachineRole.Of(cluster, state.Node)
+            : throw new SetupException($"this machine belongs to cluster {cluster.Name}, set up by a different command. "
+                + $"Repeat that command, or start over with: quorate node remove {state.Node}");
+    }
+
+    public static async Task<MachineRole> InitAsync(
+        ClusterRecord cluster, string configuration, string? digest, SetupSteps steps, LocalMachine machine)
+    {
+        Member self = cluster.Members[0];
+        Secrets secrets = cluster.RequireSecrets();
+        MachineRole role = MachineRole.Of(cluster, self.Name);
+        SetupException.ThrowIfAny(
+        [
+            .. await Preflight.CheckAsync(role, machine),
+            secrets.Database is null ? null
+                : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cluster.Servers.Count, machine),
+            cluster.Broker is null ? null : await ExistingEngines.CheckBrokerAsync(
+                cluster.Broker, BrokerAccounts.VirtualHost(cluster), secrets.Management, machine.Cancellation),
+        ]);
+        if (role.RunsDatabase)
+        {
+            cluster = cluster with { PostgresVersion = (await DatabasePrograms.FindAsync(null, machine))?.Version };
+        }
+
+        await steps.RunAsync($"create cluster {cluster.Name} with the control plane on {string.Join(", ", cluster.Servers)}", async () =>
+        {
+            machine.Store.Save(machine.Store.NewState(self.Name, self.Secret) with { OptionsDigest = digest });
+            await machine.Store.WriteClusterConfAsync(configuration);
+            await machine.Store.UpdateAsync(() => Task.FromResult(cluster));
+        });
+        return role;
+    }
+
+    /// <summary>An admitted machine has its own credentials, so the token may have expired.</summary>
+    public static async Task<MachineRole> ResumeJoinAsync(
+        ClusterRecord cluster, JoinToken token, string? node, JoinKind kind, LocalMachine machine)
+    {
+        string self = machine.Node;
+        bool isSameJoin = cluster.IsServer(token.Server) && cluster.Get(self).Sponsor is not null
+            && ClusterRecord.MatchHost([self], node ?? self) == self && (kind == JoinKind.Witness) == (cluster.Witness == self)
+            && (await machine.Peers.SendAsync(token.Server, SetupRequest.Fetch)).Cluster is not null;
+        return isSameJoin ? MachineRole.Of(cluster, self) : throw new SetupException(
+            $"this machine was set up as {self} of cluster {cluster.Name}. To start over, run: quorate node remove {self}");
+    }
+
+    public static async Task<MachineRole> JoinAsync(
+        JoinToken token, string node, JoinKind kind, bool adopts, SetupSteps steps, LocalMachine machine)
+    {
+        string secret = machine.Store.FindState()?.Secret ?? AccessToken.NewSecret();
+        Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
+            new(token.Server, Ports.Setup), SetupChannel.Trusting(token), new(action, name, secret) { Token = $"{token}", Kind = kind },
+            machine.Cancellation);
+
+        SetupResponse offer = await SendAsync(SetupRequest.Check, node);
+        MachineRole role = offer.Role ?? throw new SetupException($"{token.Server} assigned no role");
+        SetupException.ThrowIfAny(
+        [
+            (offer.Time - machine.Host.Time.GetUtcNow())?.Duration() > Certificates.ClockSkewMax
+                ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
+            adopts && !offer.CanAdopt ? $"{token.Server} runs a release that cannot adopt services; upgrade the servers first" : null,
+            kind != JoinKind.Node && !offer.KnowsPairs ? $"{token.Server} runs a release without this layout; upgrade it first" : null,
+            .. await Preflight.CheckAsync(role, machine, isNode: kind == JoinKind.Server),
+            .. await Task.WhenAll(
+                role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, machine.Cancellation))),
+        ]);
+        string duty = role.IsWitness ? "witness" : role.IsServer ? "server and node" : "node";
+        await steps.RunAsync($"register {role.Node} with {token.Server} as a {duty}", async () =>
+        {
+            machine.Store.Save(machine.Store.NewState(role.Node, secret) with { WasNode = kind == JoinKind.Server });
+            ClusterRecord cluster =
+                await Retry.GetAsync(token.Server, async () => (await SendAsync(SetupRequest.Join, role.Node)).Cluster, machine);
+            await machine.Store.UpdateAsync(() => Task.FromResult(cluster));
+            // A concurrent join can have taken the last server's place.
+            role = MachineRole.Of(cluster, role.Node);
+        });
+        return role;
+    }
+}

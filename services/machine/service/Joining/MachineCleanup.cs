@@ -1,0 +1,36 @@
+using Quorate.Machine.Service.Pair;
+
+namespace Quorate.Machine.Service.Joining;
+
+/// <summary>Returns a removed machine to a state in which it can join again. It deletes no data.</summary>
+internal static class MachineCleanup
+{
+    /// <summary>In stop order.</summary>
+    private static readonly string[] Units =
+        ["refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "pair", "rabbitmq", "etcd", "setup.socket"];
+
+    public static async Task StopAsync(LocalMachine machine)
+    {
+        await machine.Units.DisableAtBootAsync([.. Units.Select(unit => $"quorate-{unit}")]);
+        foreach (string unit in Units)
+        {
+            await machine.Units.StopAsync($"quorate-{unit}");
+        }
+    }
+
+    public static async Task ArchiveAsync(string archive, LocalMachine machine)
+    {
+        using IDisposable held = await machine.Store.LockAsync("record");
+        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf)]);
+
+        await HostsFile.ClearAsync(machine);
+        string[] configuration = machine.State.HadClusterConf ? [] : [MachinePaths.ClusterConf];
+        PairMachine.Forget(machine);
+
+        // /etc/quorate is last, because a repeated command needs it.
+        string[] paths = [.. MachinePaths.StateDirectories, .. configuration, "/etc/quorate"];
+        Directory.CreateDirectory(archive, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        await machine.RunAsync(["mv", "--target-directory", archive, .. paths.Where(machine.Host.Exists)]);
+        await machine.Units.ReadFilesAsync();
+    }
+}

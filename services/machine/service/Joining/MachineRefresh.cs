@@ -1,0 +1,74 @@
+using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Engines.Broker;
+
+namespace Quorate.Machine.Service.Joining;
+
+/// <summary>Brings this machine up to date with the cluster record and the installed release.</summary>
+internal static class MachineRefresh
+{
+    /// <summary><c>quorate node refresh</c>.</summary>
+    public static async Task RunAsync(bool restarts, SetupSteps steps, LocalMachine machine)
+    {
+        if (restarts)
+        {
+            await Daemons.CheckRestartAsync(machine);
+        }
+
+        await steps.RunAsync("update settings and credentials", async () =>
+        {
+            await HostsFile.RefreshAsync(machine.Cluster, machine);
+            await UpdateServerAsync(await machine.Peers.RefreshAsync(), machine);
+        });
+        // A broker that cannot join the others yet gets the permissions when it does.
+        if (machine.Cluster is var cluster && cluster.IsServer(machine.Node) && !EngineUnit.Broker.IsSuspended(machine))
+        {
+            await steps.RunAsync("update the broker's permissions", () => BrokerUsers.ImportAsync(cluster, machine));
+        }
+
+        if (restarts)
+        {
+            await new EngineRestart(steps, machine).RunAsync();
+            await steps.RunAsync("restart the daemons", () => Daemons.RestartAsync(machine));
+        }
+    }
+
+    /// <summary>Every hour: fetches missed changes, and renews the certificates if they are due.</summary>
+    public static async Task MaintainAsync(LocalMachine machine)
+    {
+        await HostsFile.RefreshAsync(machine.Cluster, machine);
+        ClusterRecord? newest = (await machine.Peers.FetchAsync()).Newest;
+        if (newest is null && machine.Cluster.Secrets is not null)
+        {
+            // A server that was removed while it was down still has the passwords, and could become the primary database.
+            await MachineCleanup.StopAsync(machine);
+        }
+
+        if ((await machine.Peers.StoreAsync(newest)).Secrets is not null && CertificateRenewal.IsDue())
+        {
+            await CertificateRenewal.RenewLocalAsync(machine);
+        }
+
+        await UpdateServerAsync(machine.Cluster, machine);
+    }
+
+    /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>
+    private static async Task UpdateServerAsync(ClusterRecord cluster, LocalMachine machine)
+    {
+        MachineState state = machine.State;
+        if (cluster.IsServer(state.Node) && state.IsComplete && !await machine.Units.IsEnabledAsync(MachineLayout.RepairUnit))
+        {
+            await machine.Units.EnableAsync(MachineLayout.RepairUnit);
+        }
+
+        // Completes a change of the layout that this server missed.
+        if (cluster.IsServer(state.Node) && state.IsComplete && state.Layout != machine.Layout.Key)
+        {
+            await LayoutChange.ApplyAsync(machine);
+        }
+
+        if (cluster.RunsBroker(state.Node))
+        {
+            await OperatorDefinitions.SaveAsync(machine);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Net.NetworkInformation;
+using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Engines.Database;
+
+namespace Quorate.Machine.Service.Joining;
+
+/// <summary>Checks a machine before its first change, and reports all problems together.</summary>
+internal static class Preflight
+{
+    /// <summary>So many of the <see cref="MachinePaths.StateDirectories"/> come first, and exist on every node.</summary>
+    private const int NodeDirectories = 2;
+
+    /// <param name="role">What the machine is to run.</param>
+    /// <param name="isNode">It runs a node of this cluster already.</param>
+    public static async Task<List<string>> CheckAsync(MachineRole role, LocalMachine machine, bool isNode = false)
+    {
+        List<string> problems =
+            [.. BusyPorts(role, isNode).Select(port => $"TCP port {port} is in use; see ss -ltnp 'sport = {port}'")];
+        if (!Directory.Exists("/run/systemd/system"))
+        {
+            problems.Add("systemd is not running on this machine");
+        }
+
+        problems.AddRange(role.IsWitness ? [] : OtherClusters.Running());
+        await OtherClusters.WarnOfEnabledAsync(machine);
+        string[] shared = role.IsServer || role.IsWitness ? ["/etc/quorate", "/etc/cluster"] : [];
+        problems.AddRange(shared.Where(path => Directory.Exists(path) && !File.GetUnixFileMode(path).HasFlag(UnixFileMode.OtherExecute))
+            .Select(path => $"the daemons' users cannot enter {path}; run chmod go+x {path}"));
+        problems.AddRange((isNode
+            ? MachinePaths.StateDirectories.Skip(NodeDirectories) : MachinePaths.StateDirectories.Append(MachineFiles.SecretsDirectory))
+            .Where(directory => Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
+            .Select(directory => $"{directory} has files of another installation; move it away if that is no longer used"));
+        (bool IsMissing, string Package)[] packages =
+        [
+            (!File.Exists(RabbitCluster.Control), "quorate"),
+            (!Directory.Exists("/usr/lib/ocf"), "resource-agents"),
+            ((role.RunsDatabase || role.IsWitness) && SystemProgram.Find("etcd") is null, "etcd-server"),
+            (role.RunsDatabase && SystemProgram.Find("patroni") is null, "patroni and python3-etcd"),
+            (role.RunsDatabase && await DatabasePrograms.FindAsync(role.PostgresVersion, machine) is null,
+                role.PostgresVersion is { } version ? $"postgresql {version}, as on the other servers" : "postgresql (15 or later)"),
+            (role.RunsBroker && !File.Exists(EngineFiles.BrokerProgram), "rabbitmq-server"),
+        ];
+        problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
+        string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)
+            .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), machine.Cancellation)));
+        problems.AddRange(names.OfType<string>());
+        return problems;
+    }
+
+    private static IEnumerable<int> BusyPorts(MachineRole role, bool isNode) =>
+        role.OwnPorts().Concat(isNode || role.IsWitness ? [] : [Ports.Executor, Ports.Rmtab])
+            .Intersect(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port));
+}

@@ -1,0 +1,56 @@
+using System.Runtime.InteropServices;
+using Quorate.Hosting.Processes;
+using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Joining;
+using Quorate.Machine.Service.Pair;
+using Quorate.Machine.Service.Repair;
+
+namespace Quorate.Machine.Service;
+
+/// <summary>quorate-machine. The units run each job as a process of its own, so that a stuck repair cannot delay the pair.</summary>
+internal static class MachineProgram
+{
+    private static async Task<int> Main(string[] args)
+    {
+        using CancellationTokenSource stop = new();
+        using PosixSignalRegistration termination = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal =>
+        {
+            signal.Cancel = true;
+            stop.Cancel();
+        });
+        LocalMachine machine = new(new LinuxHost(Log), stop.Token);
+        try
+        {
+            await (args switch
+            {
+                ["repair"] => RepairService.RunAsync(machine, ReportReady),
+                ["watch-peer"] => new PairService(machine).RunAsync(ReportReady),
+                ["serve"] => SetupServer.ServeAsync(machine),
+                ["maintain"] => MachineRefresh.MaintainAsync(machine),
+                ["check-term"] => TermCheck.RunAsync(machine),
+                ["depart"] => Departure.RunAsync(machine),
+
+                // Quorate suspends a unit that it stops itself. It has then handed over already, or the engine does not work.
+                ["hand-over", var kind] =>
+                    Array.Find(IEngine.Of(machine), engine => engine.Unit.Kind == kind && !engine.Unit.IsSuspended(machine))
+                    ?.HandOverAsync() ?? Task.CompletedTask,
+                _ => throw new SetupException("usage: quorate-machine repair|watch-peer|serve|maintain|check-term|depart|hand-over ENGINE"),
+            });
+            return 0;
+        }
+        catch (Exception failure) when (Failure.IsExpected(failure) || failure is OperationCanceledException)
+        {
+            Log(LogEvent.Warning, failure.Message);
+            return 1;
+        }
+    }
+
+    private static void ReportReady()
+    {
+        Systemd.NotifyReady(text => Log(LogEvent.Warning, text));
+        Environment.SetEnvironmentVariable(Systemd.NotifyVariable, null);
+    }
+
+    private static void Log(LogEvent id, string text) => Console.Error.WriteLine(
+        LogLayout.Format(id < LogEvent.Warning ? "info" : "warn", "Quorate.Machine", (int)id, text.Trim(), Systemd.LogsToJournal()));
+}

@@ -1,0 +1,107 @@
+using Quorate.Machine.Core.Pair;
+using Quorate.Quorum.Core;
+
+namespace Quorate.Machine.Service.Pair;
+
+/// <summary>Keeps asking the peer and reading etcd, each in its own loop, because both hang when the peer is lost.</summary>
+internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProvider time)
+{
+    private static readonly TimeSpan ReadIntervalMax = TimeSpan.FromSeconds(1);
+
+    private volatile Heard? _heard;
+    private volatile Read? _read;
+    private volatile bool _hasAsked;
+    private volatile object? _silence;
+    private volatile Checked? _checked;
+    private int _changes;
+    private Heard? _countedReport;
+    private Read? _countedRead;
+    private long _countedAt = time.GetTimestamp();
+
+    /// <summary>False until the first request to the peer has ended.</summary>
+    public bool HasAsked => _hasAsked;
+
+    public Task RunAsync(CancellationToken cancellation) =>
+        Task.WhenAll(AskAsync(cancellation), ReadAsync(cancellation), CheckAsync(cancellation));
+
+    /// <summary>Call after changing etcd. Readings that began earlier no longer count.</summary>
+    public void NoteChange() => Interlocked.Increment(ref _changes);
+
+    /// <summary>Adds the newest results and the time since the last call. Not thread-safe.</summary>
+    public PairSituation Update(PairSituation before)
+    {
+        (Heard? heard, Read? read, long now) = (_heard, _read, time.GetTimestamp());
+
+        // A pause of this process is not the peer's silence.
+        TimeSpan elapsed = time.GetElapsedTime(_countedAt, now);
+        TimeSpan step = TimeSpan.FromTicks(Math.Min(elapsed.Ticks, before.Timing.HeartbeatInterval.Ticks));
+        bool hasReport = !ReferenceEquals(heard, _countedReport);
+        EtcdReading? fresh = ReferenceEquals(read, _countedRead) ? null : read?.Reading;
+        EtcdReading? reading = read?.Changes == Volatile.Read(ref _changes) ? read.Reading : null;
+        bool isPeerAlive = hasReport || fresh is { Voters.Length: 2 };
+        bool isAwaited = reading is { Keys: { IsStrict: true, IsPaused: false } } && !reading.IsInSync(before.Names.Self);
+        (_countedReport, _countedRead, _countedAt) = (heard, read, now);
+        _silence = before.IsArmed && !isPeerAlive && before.Silence >= before.Timing.HeartbeatInterval * 2 ? _silence ?? new() : null;
+        return before with
+        {
+            Peer = heard?.Report,
+            Etcd = reading,
+            PeerAge = hasReport ? TimeSpan.Zero : before.PeerAge + step,
+            Silence = isPeerAlive ? TimeSpan.Zero : before.Silence + step,
+            Paused = isPeerAlive ? TimeSpan.Zero : before.Paused + elapsed - step,
+            Handicap = _silence is null ? null
+                : _checked is { } last && last.Silence == _silence ? last.Handicap : "has not finished its heuristics",
+            SinceFenceFailure = isPeerAlive ? null : before.SinceFenceFailure + step,
+            WithoutQuorum = fresh is not null || before.RecentPeer is null ? TimeSpan.Zero : before.WithoutQuorum + step,
+            Unread = fresh is null ? before.Unread + step : TimeSpan.Zero,
+            OutOfSync = isAwaited ? before.OutOfSync + step : TimeSpan.Zero,
+            IsLeader = reading is null ? before.IsLeader : reading.Keys.Leader == before.Names.Self,
+        };
+    }
+
+    private async Task AskAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            if (await machine.AskPeerAsync(machine.Timing.Ttl, cancellation) is { } report)
+            {
+                _heard = new(report);
+            }
+
+            _hasAsked = true;
+            await Task.Delay(machine.Timing.TickInterval, time, cancellation);
+        }
+    }
+
+    private async Task ReadAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            int changes = Volatile.Read(ref _changes);
+            _read = new(await etcd.ReadAsync(cancellation), changes);
+            TimeSpan interval = machine.Timing.HeartbeatInterval;
+            await Task.Delay(interval < ReadIntervalMax ? interval : ReadIntervalMax, time, cancellation);
+        }
+    }
+
+    /// <summary>Checks this machine while a race may come. A handicap lasts for the rest of that silence.</summary>
+    private async Task CheckAsync(CancellationToken cancellation)
+    {
+        while (true)
+        {
+            if (_silence is { } silence && !(_checked is { Handicap: not null } last && last.Silence == silence))
+            {
+                _checked = new(silence, await machine.FindHandicapAsync(cancellation));
+                await Task.Delay(machine.Timing.HeartbeatInterval, time, cancellation);
+            }
+
+            await Task.Delay(machine.Timing.TickInterval, time, cancellation);
+        }
+    }
+
+    private sealed record Checked(object Silence, string? Handicap);
+
+    private sealed record Heard(PairReport Report);
+
+    private sealed record Read(EtcdReading? Reading, int Changes);
+}

@@ -1,0 +1,77 @@
+using Quorate.Machine.Core;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Engines.Etcd;
+
+namespace Quorate.Machine.Service.Repair;
+
+/// <summary>quorate-repair.service: checks this server, repairs its engines, and writes the <see cref="ServerReport"/>.</summary>
+internal static class RepairService
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MachineInterval = TimeSpan.FromSeconds(30);
+
+    /// <summary>Ends when it is cancelled, or with the first unexpected failure.</summary>
+    public static async Task RunAsync(LocalMachine machine, Action onReady)
+    {
+        IEngine[] engines = IEngine.Of(machine);
+        EngineWatch[] watches = [.. engines.Select(engine => new EngineWatch(engine.CreateRepair(), machine))];
+        MachineChecks checks = new([.. engines.Select(engine => engine.Unit)], machine);
+        LayoutWatch layout = new(machine);
+        onReady();
+
+        Task ReportAsync()
+        {
+            ClusterRecord cluster = machine.Cluster;
+            ServerProblem[] problems =
+            [
+                .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(),
+                .. watches.Select(watch => watch.Problem).OfType<ServerProblem>(),
+            ];
+            string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
+            ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems);
+            machine.Host.Write(
+                new(MachinePaths.ReportFile, MachineJson.Write(report with { IsPair = cluster.IsPair, Witness = cluster.Witness })));
+            return Task.CompletedTask;
+        }
+
+        // Each engine has its own loop, so that a long repair delays no other check.
+        Task[] loops =
+        [
+            .. watches.Select(watch => Retry.RepeatAsync(watch.CheckAsync, CheckInterval, machine)),
+            Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
+            Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
+            Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
+            Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
+            Retry.RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, machine),
+        ];
+        await await Task.WhenAny(loops);
+    }
+
+    /// <summary>On a witness, at a server's request: checks and repairs etcd until it works, for a limited time.</summary>
+    public static async Task RepairEtcdAsync(LocalMachine machine)
+    {
+        using IDisposable held = await machine.Store.LockAsync("witness");
+        EngineWatch watch = new(new EtcdRepair(machine), machine);
+        await Retry.UntilAsync("etcd", async () =>
+        {
+            await watch.CheckAsync();
+            return watch.Problem is null;
+        }, machine);
+    }
+
+    /// <summary>For another process: ends the repairs that are under way, does some work, and starts the service again.</summary>
+    public static async Task WhileStoppedAsync(LocalMachine machine, Func<Task> work)
+    {
+        await machine.Uncancelled().Units.StopAsync(MachineLayout.RepairUnit);
+        try
+        {
+            await work();
+        }
+        finally
+        {
+            await machine.Uncancelled().Units.BeginStartAsync(MachineLayout.RepairUnit);
+        }
+    }
+}

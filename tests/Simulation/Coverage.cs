@@ -27,6 +27,7 @@ internal static class Coverage
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
+        : broken >= Mutation.RebuildWithoutPrimary ? Schedule.FirstRepairSeed
         : broken >= Mutation.BootWithoutEvidence ? Schedule.FirstSiteSeed
         : broken is Mutation.WitnessReleaseKeepsSync ? Schedule.FirstWitnessSeed
         : broken is >= Mutation.ArmedAcrossBoot and <= Mutation.EtcdLeftRunning ? Schedule.FirstPairSeed

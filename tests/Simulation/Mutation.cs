@@ -266,4 +266,10 @@ internal enum Mutation
 
     /// <summary>S6: after a restart, a quorum replica does not know what it had switched off.</summary>
     FenceOrderForgotten,
+
+    /// <summary>A repair takes any other server that responds for the primary.</summary>
+    RebuildWithoutPrimary,
+
+    /// <summary>An etcd member keeps its vote while its data is replaced.</summary>
+    VoterRebuilt,
 }

@@ -4,6 +4,7 @@ using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Pair;
+using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
 
 namespace Quorate.Tests.Simulation;
@@ -22,6 +23,9 @@ internal static class Schedule
 
     /// <summary>From this seed on, a schedule plays the database servers and the quorum replicas' early release.</summary>
     public const ulong FirstFailoverSeed = 2_000_001;
+
+    /// <summary>From this seed on, three servers repair their engines.</summary>
+    public const ulong FirstRepairSeed = 2_500_001;
 
     /// <summary>From this seed on, the same with two servers and a witness.</summary>
     public const ulong FirstWitnessSeed = 3_000_001;
@@ -56,6 +60,7 @@ internal static class Schedule
         {
             Action play = seed >= FirstSiteSeed ? new SiteSchedule(world, SitePlan.Draw(world.Chance)).Play
                 : seed >= FirstPairSeed ? new PairSchedule(world).Play
+                : seed is >= FirstRepairSeed and < FirstWitnessSeed ? new RepairSchedule(world).Play
                 : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;
             play();
             return new Outcome(seed, world.Events, world.Now, world.Violations);

@@ -69,6 +69,9 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstFailoverSeed, 300, "Deleted its leader key", "not every standby is synchronous", "deleted less than", "is promoted",
         "is demoted", "retakes the leader key", "the leader key expires")]
+    [InlineData(
+        Schedule.FirstRepairSeed, 60, "restarting PostgreSQL", "replacing the data of PostgreSQL", "replacing the data of etcd",
+        "becoming the primary instead", "was superseded")]
     [InlineData(Schedule.FirstWitnessSeed, 300, "Deleted its leader key", "is promoted", "is demoted", "synchronous standbys to []")]
     [InlineData(
         Schedule.FirstPairSeed, 300, "power off (fenced)", "was not fenced", "has resigned", "has continued alone", "an operator confirmed",
@@ -81,6 +84,7 @@ public sealed class When_everything_goes_wrong
 
     [Theory]
     [InlineData(42UL)]
+    [InlineData(Schedule.FirstRepairSeed)]
     [InlineData(Schedule.FirstCloneSeed)]
     [InlineData(Schedule.FirstSiteSeed)]
     public void A_seed_gives_the_same_transcript_each_time(ulong seed)

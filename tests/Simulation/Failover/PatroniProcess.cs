@@ -38,15 +38,17 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
     {
         _world.Kill(Life);
         Follow(null);
-        _ = cluster.CallEtcdAsync(server.Machine, RequestTimeout, etcd =>
-        {
-            if (etcd.Keys.Leader == server.Name)
-            {
-                etcd.Delete(PatroniKeys.LeaderKey);
-            }
+        _ = cluster.CallEtcdAsync(server.Machine, RequestTimeout, Resign);
+    }
 
-            return true;
-        });
+    private bool Resign(Etcd etcd)
+    {
+        if (etcd.Keys.Leader == server.Name)
+        {
+            etcd.Delete(PatroniKeys.LeaderKey);
+        }
+
+        return true;
     }
 
     private async Task RunAsync()
@@ -91,7 +93,13 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
 
             return etcd.Keys;
         });
-        if (keys.Leader is null && await IsHealthiestAsync(keys)
+        // A member whose PostgreSQL cannot start takes no part in an election, and gives up the key.
+        bool isFit = server.HasData && !server.IsDamaged;
+        if (!isFit && keys.Leader == server.Name)
+        {
+            await CallAsync(Resign);
+        }
+        else if (isFit && keys.Leader is null && await IsHealthiestAsync(keys)
             && await CallAsync(etcd => etcd.TryPut(PatroniKeys.LeaderKey, server.Name, 0, server.Name)))
         {
             _world.Tell($"{Life}: {(server.IsPrimary ? "retakes" : "takes")} the leader key");

@@ -20,7 +20,15 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     /// <summary>The machine; a new one after each boot.</summary>
     public Life Machine { get; private set; } = new($"{host}", host);
 
-    public bool IsRunning => !Machine.IsDead && !Machine.IsPaused;
+    public bool IsRunning => !Machine.IsDead && !Machine.IsPaused && !IsStopped && !IsDamaged;
+
+    public bool IsStopped { get; set; }
+
+    /// <summary>It does not start until its data is replaced.</summary>
+    public bool IsDamaged { get; set; }
+
+    /// <summary>The timeline on which <see cref="Log"/> ends.</summary>
+    public int LogTimeline { get; private set; }
 
     public ImmutableList<long> Log { get; private set; } = [];
 
@@ -54,11 +62,12 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     /// <summary>Patroni starts every server as a standby.</summary>
     public void Boot()
     {
-        Machine = new Life($"{host}", host);
+        (Machine, IsStopped) = (new Life($"{host}", host), false);
         Follow(null);
     }
 
-    public void Promote(int timeline) => (Timeline, Upstream, SynchronousNames, _confirmed) = (timeline, null, [], Log.Count);
+    public void Promote(int timeline) =>
+        (Timeline, LogTimeline, Upstream, SynchronousNames, _confirmed) = (timeline, timeline, null, [], Log.Count);
 
     public void Follow(PostgresServer? primary)
     {
@@ -70,7 +79,7 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     public void Discard()
     {
         Follow(null);
-        (Log, HasData) = ([], false);
+        (Log, HasData, IsDamaged) = ([], false, false);
     }
 
     public void Write(long commit) => Log = Log.Add(commit);
@@ -80,7 +89,7 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     {
         if (Upstream is { } primary && StreamsFrom(primary))
         {
-            (Log, HasData) = (primary.Log, true);
+            (Log, HasData, LogTimeline) = (primary.Log, true, primary.Timeline);
             primary._senders[this] = (world.Now, Log.Count);
         }
     }

@@ -8,7 +8,7 @@ namespace Quorate.Machine.Service.Repair;
 /// <summary>quorate-repair.service: checks this server, repairs its engines, and writes the <see cref="ServerReport"/>.</summary>
 internal static class RepairService
 {
-    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(4);
+    public static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MachineInterval = TimeSpan.FromSeconds(30);
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Joining;
 
@@ -12,13 +13,15 @@ internal static class InitCommand
         InitOptions options = new();
         Command command = new("init", "Create a cluster on this machine, and print the command that joins the others.");
         Option<bool> adopt = SetupCommand.AdoptOption();
-        Array.ForEach([.. options.All, adopt], command.Options.Add);
+        Option<IPAddress?> address = SetupCommand.AddressOption();
+        Array.ForEach([.. options.All, address, adopt], command.Options.Add);
         return SetupCommand.Define(command, async (parsed, steps, machine) =>
         {
+            Enrollment.RequireSameAddress(parsed.GetValue(address), machine);
             (ClusterRecord cluster, string? configuration) =
                 machine.Store.FindCluster() is { } known ? (known, (string?)null) : options.Plan(parsed);
             MachineRole role = configuration is null ? Enrollment.ResumeInit(cluster, options.Digest(parsed), machine)
-                : await Enrollment.InitAsync(cluster, configuration, options.Digest(parsed), steps, machine);
+                : await Enrollment.InitAsync(cluster, configuration, options.Digest(parsed), parsed.GetValue(address), steps, machine);
             await (parsed.GetValue(adopt) ? Adoption.ApplyAsync(steps, machine) : Task.CompletedTask);
             await new MachineSetup(role, steps, machine).RunAsync(isJoining: false);
             steps.Result["node"] = role.Node;
@@ -28,7 +31,7 @@ internal static class InitCommand
                 steps.Result["token"] = token;
                 Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
                 string join = parsed.GetValue(adopt) ? "quorate join --adopt" : "quorate join";
-                Console.WriteLine($"  {join} {token}");
+                Console.WriteLine($"  {join} {token}{(machine.State.Address is null ? "" : " --address IP")}");
                 if (LayoutChange.Advice(machine.Cluster, machine.Host.Read(MachinePaths.ClusterConf)) is { } advice)
                 {
                     Console.WriteLine($"\n{advice}");

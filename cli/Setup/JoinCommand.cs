@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Joining;
 
@@ -11,12 +12,13 @@ internal static class JoinCommand
     {
         Argument<string> argument = new("TOKEN") { Description = "From quorate init or quorate node token; - reads standard input." };
         Option<string?> node = new("--node") { Description = "This machine's node name. Default: its host name.", HelpName = "NAME" };
+        Option<IPAddress?> address = SetupCommand.AddressOption();
         Option<bool> adopt = SetupCommand.AdoptOption();
         Option<bool> witness = new("--witness") { Description = "Only break ties between two servers. This machine runs no services." };
         Option<bool> server = new("--server") { Description = "Make this node the second server. This relocates services." };
         Command command = new("join", "Add this machine to a cluster that quorate init created.")
         {
-            argument, node, adopt, witness, server,
+            argument, node, address, adopt, witness, server,
         };
         command.Validators.Add(result =>
         {
@@ -31,9 +33,10 @@ internal static class JoinCommand
             JoinToken token = JoinToken.Parse(text == "-" ? await Console.In.ReadLineAsync(machine.Cancellation) ?? "" : text);
             JoinKind kind = parsed.GetValue(witness) ? JoinKind.Witness : parsed.GetValue(server) ? JoinKind.Server : JoinKind.Node;
             string name = kind == JoinKind.Server ? machine.Node : parsed.GetValue(node) ?? Environment.MachineName;
+            Enrollment.RequireSameAddress(kind == JoinKind.Server ? null : parsed.GetValue(address), machine);
             MachineRole role = machine.Store.FindCluster() is { } cluster && (kind != JoinKind.Server || cluster.IsServer(name))
                 ? await Enrollment.ResumeJoinAsync(cluster, token, parsed.GetValue(node), kind, machine)
-                : await Enrollment.JoinAsync(token, name, kind, parsed.GetValue(adopt), steps, machine);
+                : await Enrollment.JoinAsync(token, name, kind, parsed.GetValue(adopt), parsed.GetValue(address), steps, machine);
             await (parsed.GetValue(adopt) ? Adoption.ApplyAsync(steps, machine) : Task.CompletedTask);
             await new MachineSetup(role, steps, machine).RunAsync(isJoining: true);
             steps.Result["node"] = role.Node;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json.Nodes;
 using Quorate.Cli.Display;
 using Quorate.Cli.Fence;
@@ -73,8 +74,14 @@ internal static class NodeCommand
         {
             Description = "Also restart Quorate's daemons here, and engines that were updated. This moves the node's services.",
         };
-        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart };
-        return SetupCommand.Define(command, (parsed, steps, machine) => MachineRefresh.RunAsync(parsed.GetValue(restart), steps, machine));
+        Option<IPAddress?> address = SetupCommand.AddressOption();
+        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart, address };
+        return SetupCommand.Define(command, (parsed, steps, machine) => (parsed.GetValue(address), parsed.GetValue(restart)) switch
+        {
+            (null, var restarts) => MachineRefresh.RunAsync(restarts, steps, machine),
+            ({ } chosen, false) => MachineRefresh.BindAsync(chosen, steps, machine),
+            _ => throw new SetupException("--address takes effect with a reboot; omit --restart"),
+        });
     }
 
     /// <summary>An operator's copy of a unit from release 0.3.0 starts the machine service by this name.</summary>

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Quorate.Cli.Display;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines.Database;
@@ -12,6 +13,22 @@ internal static class SetupCommand
 {
     public static IHost Host { get; } = new LinuxHost(static (id, text) =>
         (id < LogEvent.Warning ? Console.Out : Console.Error).WriteLine(id < LogEvent.Warning ? text : $"quorate: warning: {text}"));
+
+    public static Option<IPAddress?> AddressOption() => new("--address")
+    {
+        HelpName = "IP",
+        Description = "Listen only on this IPv4 or IPv6 address, to which the node name must resolve.",
+        CustomParser = result =>
+        {
+            if (!IPAddress.TryParse(result.Tokens[0].Value, out IPAddress? address)
+                || IPAddress.IsLoopback(address) || address.IsIPv6LinkLocal || address.IsIPv4MappedToIPv6)
+            {
+                result.AddError("--address takes an IP address without a prefix length, which is neither loopback nor link-local");
+            }
+
+            return address;
+        },
+    };
 
     public static Option<bool> AdoptOption() =>
         new("--adopt") { Description = "Take over the services that run on this machine instead of stopping them." };
@@ -84,5 +101,11 @@ internal static class SetupCommand
         Define(
             new("upgrade", "Move the database to the newest installed PostgreSQL. Services keep running. Run it on a server."),
             (_, steps, machine) => new DatabaseUpgrade(machine).RunAsync(steps)),
+        Define(
+            new("grant", "Let the system user postgres connect as superuser on this server. That gives it control of the cluster."),
+            (_, steps, machine) => AccountChanges.SetGrantAsync(isGranted: true, steps, machine)),
+        Define(
+            new("revoke", "Take that access away from the system user postgres on this server."),
+            (_, steps, machine) => AccountChanges.SetGrantAsync(isGranted: false, steps, machine)),
     };
 }

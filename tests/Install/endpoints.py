@@ -1,6 +1,7 @@
 """The alert webhook, and the HTTP server that it shares with the fence device."""
 
 import json
+import socket
 import ssl
 import sys
 import threading
@@ -24,6 +25,10 @@ class Webhook:
 
 
 class _Server(ThreadingHTTPServer):
+    def __init__(self, address: tuple[str, int], handler: type[BaseHTTPRequestHandler]) -> None:
+        self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
+        super().__init__(address, handler)
+
     def handle_error(self, request: Any, client_address: Any) -> None:
         # Faults break connections all the time.
         if not isinstance(sys.exception(), OSError):

@@ -4,7 +4,8 @@ from dataclasses import dataclass
 
 from machine import Machine
 
-PSQL = "runuser -u postgres -- psql --host /run/quorate-postgresql --port 5442 -qAtX --set ON_ERROR_STOP=1"
+LOCAL_PSQL = "psql --host /run/quorate-postgresql --port 5442 --username postgres -qAtX --set ON_ERROR_STOP=1"
+PSQL = f"runuser -u $(stat --format=%U /var/lib/quorate-postgresql) -- {LOCAL_PSQL}"  # for every release
 WAL_SEGMENTS = 80  # of 16 MB
 SEGMENTS_PER_CHECKPOINT = 10
 WAL_SECONDS_MAX = 600

@@ -7,8 +7,21 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import fencing
+import isolation
 from api import Api
-from layout import GATEWAY, ONE_SERVER, PAIR, SHARED, SHARED_MOUNT, TOGGLED_SERVICE, WEBHOOK_PORT, WITNESS, WITNESS_SERVICES, Layout
+from layout import (
+    ADDRESSES,
+    BINDING,
+    ONE_SERVER,
+    PAIR,
+    SHARED,
+    SHARED_MOUNT,
+    TOGGLED_SERVICE,
+    WEBHOOK_URL,
+    WITNESS,
+    WITNESS_SERVICES,
+    Layout,
+)
 from machine import Machine
 from redundancy import Redundancy
 from shell import ROOT, Failure, say
@@ -43,13 +56,20 @@ def form_cluster(testbed: Testbed, package: Path, init_options: str) -> str:
     path = share(package)
     testbed.on_each(lambda machine: _prepare(machine, path))
     first, *others = testbed.layout.members
-    output = operate(testbed.machines[first], f"quorate init {init_options} 2>&1")
+    output = operate(testbed.machines[first], f"quorate init {init_options}{_address_option(first)} 2>&1")
     token = re.search(r"quorate join (\S{40,})", output)  # not the advice about --witness
     if not token:
         raise Failure("quorate init printed no join command")
     for name in others:
-        operate(testbed.machines[name], f"quorate join {'--witness ' if name in testbed.layout.witnesses else ''}{token[1]}")
+        kind = "--witness " if name in testbed.layout.witnesses else ""
+        operate(testbed.machines[name], f"quorate join {kind}{token[1]}{_address_option(name)}")
+    if BINDING:
+        testbed.on_each(isolation.check_listeners, testbed.layout.members)
     return output
+
+
+def _address_option(name: str) -> str:
+    return f" --address {ADDRESSES[name]}" if BINDING else ""
 
 
 def install(testbed: Testbed, package: Path) -> None:
@@ -124,5 +144,5 @@ def _prepare(machine: Machine, package: str) -> None:
     machine.await_boot()
     install_package(machine, package)
     machine.run(f"install -D /dev/stdin {AGENT}", stdin=(ROOT / "examples/agents/quorate/Witness").read_text())
-    setting = f"Quorate__Alerts__test__Url=http://{GATEWAY}:{WEBHOOK_PORT}/\n"
+    setting = f"Quorate__Alerts__test__Url={WEBHOOK_URL}\n"
     machine.run("mkdir -p /etc/quorate; cat >>/etc/quorate/environment", stdin=setting)

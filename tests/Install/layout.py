@@ -2,6 +2,7 @@
 
 import os
 import re
+import socket
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -12,13 +13,23 @@ if not re.fullmatch(r"quorate-[a-z0-9-]+", PROJECT):
     raise SystemExit("QUORATE_INSTALL_PROJECT must be quorate-NAME, in lowercase letters, digits and hyphens")
 SUBNET = os.environ.get("QUORATE_INSTALL_SUBNET", "10.213.8")
 DOMAIN = "cluster.test"
-GATEWAY = f"{SUBNET}.1"
-ADDRESSES = {"alpha": f"{SUBNET}.11", "beta": f"{SUBNET}.12", "gamma": f"{SUBNET}.13"}
+# With ipv4 or ipv6, the servers get --address, and connect from a second address. With ipv6, their cluster link has no IPv4.
+BINDING = os.environ.get("QUORATE_INSTALL_BIND", "")
+if BINDING not in ("", "ipv4", "ipv6"):
+    raise SystemExit("QUORATE_INSTALL_BIND must be ipv4 or ipv6")
+IS_IPV6 = BINDING == "ipv6"
+FAMILY = socket.AF_INET6 if IS_IPV6 else socket.AF_INET
+PREFIX, PREFIX_LENGTH = (f"fd71:{SUBNET.replace('.', ':')}::", 64) if IS_IPV6 else (f"{SUBNET}.", 24)
+NETWORK = f"{PREFIX}0/{PREFIX_LENGTH}"
+GATEWAY = f"{PREFIX}1"
+ADDRESSES = {"alpha": f"{PREFIX}11", "beta": f"{PREFIX}12", "gamma": f"{PREFIX}13"}
+SECOND_ADDRESSES = {name: f"{address}0" for name, address in ADDRESSES.items()}
 NAMES = tuple(ADDRESSES)
 FENCE_ADDRESS = f"{SUBNET}.2"
 FENCE_CLIENT_ADDRESSES = {name: f"{SUBNET}.{number}" for number, name in enumerate(NAMES, 3)}
 FENCE_PORT = 2376
 WEBHOOK_PORT = 8099
+WEBHOOK_URL = f"http://{f'[{GATEWAY}]' if IS_IPV6 else GATEWAY}:{WEBHOOK_PORT}/"
 
 # Outside the checkout, so that any checkout can attach to kept machines.
 STATE = Path("/var/lib") / (PROJECT if PROJECT == DEFAULT_PROJECT else f"{DEFAULT_PROJECT}.{PROJECT}")

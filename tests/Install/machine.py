@@ -10,7 +10,7 @@ import time
 from pathlib import Path
 
 from disk import Disk
-from layout import ADDRESSES, DOMAIN, GATEWAY, PROJECT, SHARED, SHARED_MOUNT
+from layout import ADDRESSES, BINDING, DOMAIN, GATEWAY, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
 from links import Links
 from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say
 
@@ -18,6 +18,13 @@ BOOT_SECONDS_MAX = 120
 SHUTDOWN_SECONDS_MAX = 300
 # With SYS_BOOT, reboot(2) ends the container's PID namespace.
 CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
+
+SECOND_ADDRESS = f"""
+sed -i /^127.0.1.1/d /etc/hosts
+{"ip -4 address flush dev eth0" if IS_IPV6 else ""}
+ip address add "$SECOND" dev eth0 {"nodad" if IS_IPV6 else ""}
+ip route replace {NETWORK} dev eth0 src "$SECOND" {"metric 1" if IS_IPV6 else ""}
+"""
 
 # Docker mounts new copies of hosts and resolv.conf at each start. The files beneath them persist.
 BOOT = f"""
@@ -29,6 +36,7 @@ if [ ! -e /etc/first-boot-done ]; then
   mkdir -p /var/log/journal
   touch /etc/first-boot-done
 fi
+{SECOND_ADDRESS if BINDING else ""}
 cat /proc/sys/kernel/random/uuid >/run/boot_id
 mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
 umount --recursive /sys/fs/cgroup
@@ -84,7 +92,8 @@ class Machine:
     def create(self, image: str) -> None:
         self.disk.create(image)
         run(
-            "docker", "create", "--name", self.container, "--hostname", self.name, "--network", PROJECT, "--ip", self.address,
+            "docker", "create", "--name", self.container, "--hostname", self.name, "--network", PROJECT,
+            "--ip6" if IS_IPV6 else "--ip", self.address, f"--env=SECOND={SECOND_ADDRESSES[self.name]}",
             *(f"--cap-add={name}" for name in CAPABILITIES), "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined",
             "--cgroupns=private", "--tmpfs=/run:exec", "--tmpfs=/run/lock", f"--volume={self.disk.directory}:/var/lib",
             f"--volume={SHARED}:{SHARED_MOUNT}", image, "bash", "-ec", BOOT,

@@ -15,6 +15,7 @@ import ansible_stories
 import clone_stories
 import images
 import installation
+import isolation
 import layout_changes
 import migration
 import testbed
@@ -58,7 +59,8 @@ def parse_arguments() -> argparse.Namespace:
     incident = actions.add_parser("incident", parents=[judged, shaped], help="play incidents by name")
     incident.add_argument("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
     incident.add_argument("--ansible", action="store_true", help="then let a playbook take over the cluster and correct a manual edit")
-    moving = actions.add_parser("upgrade", parents=[judged], help="upgrade an older release, then Debian 12 to 13")
+    moving = actions.add_parser("upgrade", parents=[judged, shaped], help="upgrade an older release, and fail over")
+    moving.add_argument("--debian", action=argparse.BooleanOptionalAction, default=True, help="also upgrade Debian 12 to 13")
     moving.add_argument("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
     changing = actions.add_parser("layouts", parents=[common], help="change one server to a pair, a witness and three servers, and back")
     changing.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
@@ -100,8 +102,8 @@ def check_options(options: argparse.Namespace, layout: Layout) -> None:
         unfit.append(f"--role {options.role}")
     if options.fence is False:
         unfit += ["--no-fence"] if layout == PAIR else [f"{name} with --no-fence" for name in names if name in NEED_FENCE_DEVICES]
-    if layout != THREE and (options.action == "upgrade" or getattr(options, "ansible", False)):
-        unfit.append("upgrade" if options.action == "upgrade" else "--ansible")
+    if layout != THREE and (getattr(options, "debian", False) or getattr(options, "ansible", False)):
+        unfit.append("upgrade without --no-debian" if options.action == "upgrade" else "--ansible")
     if unfit:
         raise Failure(f"not possible in the layout {layout.name}: {', '.join(unfit)}")
 
@@ -128,12 +130,14 @@ def judge_cluster(bed: Testbed, options: argparse.Namespace, package: Path | Non
         else:
             say(f"seed {options.seed}")
             judge.expect_redundancy()
+            if options.action != "upgrade":
+                isolation.check_accounts(bed.servers[0])
             if options.reuse:
                 judge.accept_loss(were_seen=False)  # an earlier run has judged it
         if options.action == "storm":
             storm.blow(options.minutes, options.fence, options.first)
         elif options.action == "upgrade" and package:
-            storm.play("upgrade", partial(upgrade, package=package), bool(options.fence))
+            storm.play("upgrade", partial(upgrade, package=package, with_debian=options.debian), bool(options.fence))
         elif options.action == "incident":
             for name in options.names:
                 if not judge.violations:

@@ -6,18 +6,18 @@ import struct
 import threading
 from typing import Literal
 
-from layout import ADDRESSES, DOMAIN, GATEWAY
+from layout import ADDRESSES, DOMAIN, FAMILY, GATEWAY, IS_IPV6
 
 Mode = Literal["up", "silent", "servfail"]
 HEADER_BYTES = 12
-TYPE_A = 1
+ADDRESS_TYPE = 28 if IS_IPV6 else 1  # AAAA or A
 NOERROR, SERVFAIL, NXDOMAIN = 0, 2, 3
 
 
 class NameServer:
     def __init__(self) -> None:
         self.mode: Mode = "up"
-        self._socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+        self._socket = socket.socket(FAMILY, socket.SOCK_DGRAM)
         self._socket.bind((GATEWAY, 53))
         threading.Thread(target=self._serve, daemon=True).start()
 
@@ -38,6 +38,7 @@ def _response(query: bytes, is_failing: bool) -> bytes:
     address = ADDRESSES.get(".".join(labels).removesuffix(f".{DOMAIN}"))
     code = SERVFAIL if is_failing else NOERROR if address else NXDOMAIN
     answer = b""
-    if address and code == NOERROR and kind == TYPE_A:
-        answer = struct.pack("!HHHIH", 0xC000 | HEADER_BYTES, TYPE_A, 1, 0, 4) + socket.inet_aton(address)
+    if address and code == NOERROR and kind == ADDRESS_TYPE:
+        packed = socket.inet_pton(FAMILY, address)
+        answer = struct.pack("!HHHIH", 0xC000 | HEADER_BYTES, ADDRESS_TYPE, 1, 0, len(packed)) + packed
     return query[:2] + struct.pack("!5H", 0x8580 | code, 1, bool(answer), 0, 0) + query[HEADER_BYTES : offset + 5] + answer

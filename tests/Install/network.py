@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from layout import ADDRESSES, FENCE_ADDRESS, FENCE_CLIENT_ADDRESSES, FENCE_PORT, PROJECT
+from layout import ADDRESSES, BINDING, FENCE_ADDRESS, FENCE_CLIENT_ADDRESSES, FENCE_PORT, GATEWAY, PREFIX_LENGTH, PROJECT
 from shell import Failure, run
 
 TABLE = f"ip {PROJECT.replace('-', '_')}"
@@ -27,7 +27,16 @@ def drop_fence_device() -> None:
     _add(f"ip daddr {FENCE_ADDRESS} tcp dport {FENCE_PORT} drop; ")
 
 
+def skip_duplicate_detection() -> None:
+    """The name server could not bind to the gateway's address before the bridge has a port."""
+    bridge = "br-" + run("docker", "network", "inspect", "--format", "{{.Id}}", PROJECT)[:12]
+    address = f"{GATEWAY}/{PREFIX_LENGTH} dev {bridge}"
+    run("ip", "-batch", "-", stdin=f"address delete {address}\naddress add {address} nodad\n")
+
+
 def _add(rules: str) -> None:
+    if BINDING:
+        raise Failure("cuts are not possible with QUORATE_INSTALL_BIND")
     bridge_filter = Path("/proc/sys/net/bridge/bridge-nf-call-iptables")
     if not bridge_filter.exists() or bridge_filter.read_text().strip() != "1":
         raise Failure("cuts need the module br_netfilter and net.bridge.bridge-nf-call-iptables=1")

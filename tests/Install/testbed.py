@@ -16,7 +16,7 @@ from pathlib import Path
 import network
 from endpoints import Webhook
 from fence_device import FenceDevice
-from layout import GATEWAY, LAYOUTS, NAMES, PROJECT, SHARED, STATE, SUBNET, THREE, Layout
+from layout import GATEWAY, IS_IPV6, LAYOUTS, NAMES, NETWORK, PROJECT, SHARED, STATE, SUBNET, THREE, Layout
 from machine import Machine
 from name_server import NameServer
 from shell import OUTPUT, ROOT, Failure, attempt, run, say
@@ -104,7 +104,10 @@ def create(image: str, layout: Layout = THREE, spares: Iterable[str] = ()) -> No
     remove()
     (SHARED / "witness").mkdir(parents=True)
     LAYOUT_FILE.write_text(layout.name)
-    run("docker", "network", "create", "--internal", "--subnet", f"{SUBNET}.0/24", "--gateway", GATEWAY, PROJECT)
+    families = ("--ipv6", f"--subnet={SUBNET}.0/24") if IS_IPV6 else ()
+    run("docker", "network", "create", "--internal", *families, "--subnet", NETWORK, "--gateway", GATEWAY, PROJECT)
+    if IS_IPV6:
+        network.skip_duplicate_detection()
     for name in (*layout.members, *spares):
         Machine(name).create(image)
 

@@ -1,10 +1,10 @@
 """Moves a running cluster to a new package, then from Debian 12 to 13, then to PostgreSQL 17."""
 
 import shutil
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import faults
+import isolation
 from api import Unavailable
 from engines import PSQL
 from installation import install_package, operate, share
@@ -27,21 +27,38 @@ SELECTIVE_COMPILER = '#!/bin/sh\ncase "$*" in *azure*|*pandas*|*openstack*|*kube
 FULL_UPGRADE = "full-upgrade --no-install-recommends"
 
 
-def upgrade(scene: Scene, package: Path) -> None:
-    judge, machines = scene.judge, scene.testbed.machines
+def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
+    judge = scene.judge
     judge.doctor.is_enabled = False  # the old release does not report lost redundancy
-    with ThreadPoolExecutor() as pool:
-        download = pool.submit(_download_debian_13, machines[NAMES[0]])
-        judge.hold(HISTORY_SECONDS)
-        history = {path: judge.api.get(path) for path in HISTORY}
-        path = share(package)
-        for machine in machines.values():
-            judge.touch(machine.name)
-            install_package(machine, path)
-            say(operate(machine, "quorate node refresh --restart"))
-            judge.expect_redundancy()
-        download.result()
+    judge.hold(HISTORY_SECONDS)
+    history = {path: judge.api.get(path) for path in HISTORY}
+    path = share(package)
+    for machine in scene.testbed.machines.values():
+        judge.touch(machine.name)
+        install_package(machine, path)
+        say(operate(machine, "quorate node refresh --restart"))
+        judge.expect_redundancy()
+    for server in scene.testbed.servers:
+        _revoke_access(server)
     judge.expect_recovery()
+    if with_debian:
+        _upgrade_debian(scene)
+    judge.doctor.is_enabled = True
+    _check_history(judge, history)
+    faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
+
+
+def _revoke_access(server: Machine) -> None:
+    isolation.check_accounts(server, is_granted=True)
+    if f"user postgres on {server.name}" not in " ".join(server.attempt("quorate doctor").stdout.split()):
+        raise Failure(f"doctor does not warn of the user postgres on {server.name}")
+    operate(server, "quorate database revoke")
+    isolation.check_accounts(server)
+
+
+def _upgrade_debian(scene: Scene) -> None:
+    judge, machines = scene.judge, scene.testbed.machines
+    _download_debian_13(machines[NAMES[0]])
     for machine in machines.values():
         _move_to_debian_13(scene, machine)
     judge.touch()
@@ -53,8 +70,6 @@ def upgrade(scene: Scene, package: Path) -> None:
         version = machine.run(f"cd /; {PSQL} --command 'show server_version'").strip()
         if version.split(".")[0] != POSTGRESQL_VERSION:
             judge.report(f"{machine.name} runs PostgreSQL {version}")
-    _check_history(judge, history)
-    faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
 
 
 def _download_debian_13(machine: Machine) -> None:

@@ -46,11 +46,12 @@ public sealed class When_a_clone_is_configured
     [InlineData("<clone name='x' depend='y'/><service name='y' depend='clone:x'/>", ProblemCode.CircularDependency)]
     [InlineData("<clone name='x'/><service name='y'/><dependencies><dependency name='y'><target name='clone:x' colocate='never'/>"
         + "</dependency></dependencies>", ProblemCode.BadClone)]
-    [InlineData("<clone name='x'><ip address='192.0.2.1'/></clone>", ProblemCode.BadClone)]
+    [InlineData("<clone name='x'><ip address='192.0.2.1'/></clone>", ProblemCode.BadClone), Trait("Message", "1067")]
     [InlineData("<clone name='x'><fs name='f' device='/dev/sdb' mountpoint='/m'/></clone>", ProblemCode.BadClone)]
     [InlineData("<clone name='x' promotable='1' recovery='restart-from-failed'><ocf name='s' agent='a:b'/></clone>", ProblemCode.BadClone)]
-    [InlineData("<service name='y' where='pingd'/>", ProblemCode.BadNodeRule)]
+    [InlineData("<service name='y' where='pingd'/>", ProblemCode.BadNodeRule), Trait("Message", "1068")]
     [InlineData("<service name='y'><ocf name='p' agent='heartbeat:pgsqlms'/></service>", ProblemCode.AgentCannotWork)]
+    [Trait("Message", "1069")]
     [InlineData("<clone name='x' promotable='1' notify='0'><ocf name='r' agent='heartbeat:redis'/></clone>", ProblemCode.AgentCannotWork)]
     public void A_mistake_is_reported_once(string rm, string code) => Assert.Single(Read(rm).Problems, problem => problem.Code == code);
 

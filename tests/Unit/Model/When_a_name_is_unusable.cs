@@ -4,6 +4,7 @@ using Quorate.Model.Resources;
 
 namespace Quorate.Tests.Unit.Model;
 
+[Trait("Message", "1066")]
 public sealed class When_a_name_is_unusable
 {
     private const string Template = """

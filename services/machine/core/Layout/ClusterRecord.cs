@@ -37,6 +37,9 @@ internal sealed partial record ClusterRecord
     /// <summary>The member that gives a pair a third etcd voter and quorum replica. It is neither a server nor a node.</summary>
     public string? Witness { get; init; }
 
+    /// <summary>The machines reach each other over IPv6, and each server has a <see cref="MachineState.Address"/>.</summary>
+    public bool IsIpv6 { get; init; }
+
     public bool UsesExistingDatabase { get; init; }
 
     /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>

@@ -20,32 +20,31 @@ internal static class EngineFiles
     private const string RabbitDirectory = "/etc/quorate/rabbitmq";
     private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
 
-    public static GeneratedFile[] EtcdMember(ClusterRecord cluster, string node, string certificate, EngineSettings settings) =>
-    [
-        new(EtcdCertificate, certificate, "etcd"),
-        new("/etc/quorate/etcd/environment", Etcd(cluster, node, settings) + (cluster.Witness == node ? SmallEtcd : "")),
-    ];
+    private static readonly string LocalEtcd = $",https://127.0.0.1:{Ports.Etcd}";
 
-    public static GeneratedFile[] Database(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings) =>
-    [
-        new(PostgresCertificate, certificate, "postgres"),
-        // Only init may create a database. A server that lost its data must copy it from the primary.
+    public static GeneratedFile EtcdMember(ClusterRecord cluster, MachineState machine, EngineSettings settings) =>
+        new("/etc/quorate/etcd/environment", Etcd(cluster, machine, settings) + (cluster.Witness == machine.Node ? SmallEtcd : ""));
+
+    /// <summary>Only init may create a database. A server that lost its data must copy it from the primary.</summary>
+    public static GeneratedFile Database(ClusterRecord cluster, MachineState machine, Func<string, string> read, EngineSettings settings) =>
         new(
             PatroniFile,
-            Patroni(cluster, machine.Node) + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
-            "postgres"),
-    ];
+            Patroni(cluster, machine, EngineAccounts.IsGranted(read))
+                + (cluster.Get(machine.Node).Sponsor is null && !machine.IsComplete ? Bootstrap(settings) : ""),
+            EngineAccounts.UserOf(EngineUnit.Database, read));
 
-    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string certificate, EngineSettings settings)
+    public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string user, EngineSettings settings)
     {
-        string node = machine.Node;
+        string listener = cluster.IsPair ? $"127.0.0.1:{Ports.AmqpLocal}"
+            : machine.Address is { } address ? $"{address}:{Ports.Amqp}" : $"{Ports.Amqp}";
         string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
         const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
         return
         [
-            new(RabbitCertificate, certificate, "rabbitmq"),
-            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For(cookie), "rabbitmq"),
-            new($"{RabbitDirectory}/environment", RabbitEnvironment(node)),
+            .. MachineLayout.When(cluster.IsIpv6, new GeneratedFile($"{RabbitDirectory}/inetrc", "{inet6, true}.\n")),
+            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For(cookie), user),
+            new($"{RabbitDirectory}/environment",
+                RabbitEnvironment(machine.Node, cluster.IsIpv6) + Line("ERL_EPMD_ADDRESS=", machine.Address)),
             new($"{RabbitDirectory}/distribution.config", $$"""
                 [{server, [{{Tls}}, {fail_if_no_peer_cert, true}]},
                  {client, [{{Tls}}]}].
@@ -54,7 +53,7 @@ internal static class EngineFiles
             new($"{RabbitDirectory}/rabbitmq.conf", $"""
                 {MachineFiles.Notice}
                 listeners.tcp = none
-                listeners.ssl.default = {(cluster.IsPair ? $"127.0.0.1:{Ports.AmqpLocal}" : Ports.Amqp)}
+                listeners.ssl.default = {listener}
                 ssl_options.cacertfile = {Authority}
                 ssl_options.certfile = {RabbitCertificate}
                 ssl_options.keyfile = {RabbitCertificate}
@@ -73,7 +72,7 @@ internal static class EngineFiles
                 log.console.use_colors = off
                 log.console.formatter.single_line = on
 
-                """),
+                """ + Line("distribution.listener.interface = ", machine.Address)),
         ];
     }
 
@@ -86,6 +85,8 @@ internal static class EngineFiles
 
     public static string BrokerName(string node) => $"quorate@{node}";
 
+    private static string Line(string start, string? value) => value is null ? "" : $"{start}{value}\n";
+
     private static string Bootstrap(EngineSettings settings) => $$"""
         bootstrap:
           dcs: {{PatroniSettings.Initial(settings).ToJsonString()}}
@@ -93,9 +94,9 @@ internal static class EngineFiles
 
         """;
 
-    private static string RabbitEnvironment(string node)
+    private static string RabbitEnvironment(string node, bool isIpv6)
     {
-        const string Distribution = $"-proto_dist inet_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
+        string distribution = $"-proto_dist {(isIpv6 ? "inet6" : "inet")}_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
         // By default, Erlang has a scheduler for each core and tables for a million processes.
         const string SmallRuntime = "+S 1:1 +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
         return $"""
@@ -113,21 +114,21 @@ internal static class EngineFiles
             RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
             RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
             RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
-            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{Distribution} -kernel net_setuptime 2 {SmallRuntime}"
-            RABBITMQ_CTL_ERL_ARGS="{Distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{distribution} -kernel net_setuptime 2 {SmallRuntime}"
+            RABBITMQ_CTL_ERL_ARGS="{distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
 
-            """;
+            """ + Line("ERL_INETRC=", isIpv6 ? $"{RabbitDirectory}/inetrc" : null);
     }
 
-    private static string Etcd(ClusterRecord cluster, string node, EngineSettings settings) => $"""
+    private static string Etcd(ClusterRecord cluster, MachineState machine, EngineSettings settings) => $"""
         {MachineFiles.Notice}
-        ETCD_NAME={node}
+        ETCD_NAME={machine.Node}
         ETCD_DATA_DIR=/var/lib/quorate-etcd
         ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().For("etcd cluster id")}
-        ETCD_LISTEN_CLIENT_URLS=https://0.0.0.0:{Ports.Etcd}
-        ETCD_ADVERTISE_CLIENT_URLS=https://{node}:{Ports.Etcd}
-        ETCD_LISTEN_PEER_URLS=https://0.0.0.0:{Ports.EtcdPeer}
-        ETCD_INITIAL_ADVERTISE_PEER_URLS={PeerUrl(node)}
+        ETCD_LISTEN_CLIENT_URLS=https://{machine.Listener(Ports.Etcd)}{(machine.Address is null ? "" : LocalEtcd)}
+        ETCD_ADVERTISE_CLIENT_URLS=https://{machine.Node}:{Ports.Etcd}
+        ETCD_LISTEN_PEER_URLS=https://{machine.Listener(Ports.EtcdPeer)}
+        ETCD_INITIAL_ADVERTISE_PEER_URLS={PeerUrl(machine.Node)}
         ETCD_CLIENT_CERT_AUTH=true
         ETCD_TRUSTED_CA_FILE={Authority}
         ETCD_CERT_FILE={EtcdCertificate}
@@ -136,6 +137,8 @@ internal static class EngineFiles
         ETCD_PEER_TRUSTED_CA_FILE={Authority}
         ETCD_PEER_CERT_FILE={EtcdCertificate}
         ETCD_PEER_KEY_FILE={EtcdCertificate}
+        # Only servers have certificates of this authority, and a server may connect from any of its addresses.
+        ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
         ETCD_AUTO_COMPACTION_RETENTION=1
         {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
@@ -144,8 +147,9 @@ internal static class EngineFiles
 
         """;
 
-    private static string Patroni(ClusterRecord cluster, string node)
+    private static string Patroni(ClusterRecord cluster, MachineState machine, bool isGranted)
     {
+        string node = machine.Node;
         const string Verified = $"sslmode: verify-ca, sslrootcert: {Authority}";
         Secrets secrets = cluster.RequireSecrets();
         return $$"""
@@ -155,7 +159,7 @@ internal static class EngineFiles
             log: {level: WARNING, traceback_level: DEBUG, loggers: {urllib3: ERROR} }
             watchdog: {mode: "off"}
             restapi:
-              listen: 0.0.0.0:{{Ports.Patroni}}
+              listen: "{{machine.Listener(Ports.Patroni)}}"
               connect_address: "{{node}}:{{Ports.Patroni}}"
               cafile: {{Authority}}
               certfile: {{PostgresCertificate}}
@@ -170,7 +174,7 @@ internal static class EngineFiles
               cert: {{PostgresCertificate}}
               key: {{PostgresCertificate}}
             postgresql:
-              listen: 0.0.0.0:{{Ports.Postgres}}
+              listen: "{{machine.Listener(Ports.Postgres)}}"
               connect_address: "{{node}}:{{Ports.Postgres}}"
               use_unix_socket: true
               use_unix_socket_repl: true
@@ -188,8 +192,9 @@ internal static class EngineFiles
                 ssl: "on"
                 ssl_cert_file: {{PostgresCertificate}}
                 ssl_key_file: {{PostgresCertificate}}
+              pg_ident: [owner root postgres, owner {{EngineUnit.Database.Name}} postgres{{(isGranted ? ", owner postgres postgres" : "")}}]
               pg_hba:
-                - local all postgres peer
+                - local all postgres peer map=owner
                 - local replication replicator scram-sha-256
                 - hostssl all all all scram-sha-256
                 - hostssl replication replicator all scram-sha-256

@@ -33,4 +33,12 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
     public string IncompleteFile => $"{Directory}.incomplete";
 
     public string Home => $"/var/lib/{Name}";
+
+    /// <summary>The unit's name without its prefix.</summary>
+    public string Program => Name["quorate-".Length..];
+
+    /// <summary>Root's copy of its certificate and key.</summary>
+    public string CertificateFile => $"{MachinePaths.SetupDirectory}/{Program}.pem";
+
+    public string CertificateCopy => $"/etc/quorate/{Program}/server.pem";
 }

@@ -38,6 +38,6 @@ internal enum FounderPhase
 
     /// <summary>It waits for its node's first lease.</summary>
     Resuming,
-    /// <summary>It has the only vote in etcd, which also follows a <see cref="Departure"/>.</summary>
+    /// <summary>It has the only vote in etcd, which also follows the other server's departure.</summary>
     Alone,
 }

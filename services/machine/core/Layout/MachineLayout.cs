@@ -26,6 +26,9 @@ internal sealed record MachineLayout(ClusterRecord Cluster, string Node)
         .. When(Role.IsServer, ("quorate-scheduler", Ports.SchedulerLocal)),
     ];
 
+    public string[] CertificateFiles =>
+        [.. When(Cluster.RunsReplica(Node), MachinePaths.CertificateFile), .. Role.Engines().Select(engine => engine.CertificateFile)];
+
     /// <summary>In a pair, quorate-pair passes Patroni's connections to the member that it may use.</summary>
     public string EtcdOfPatroni => Cluster.IsPair ? $"127.0.0.1:{Ports.EtcdRoute}" : $"{Node}:{Ports.Etcd}";
 

@@ -9,6 +9,8 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     /// <summary>See <see cref="ClusterRecord.PostgresVersion"/>.</summary>
     public int? PostgresVersion { get; init; }
 
+    public bool IsIpv6 { get; init; }
+
     public bool IsWitness { get; init; }
 
     /// <summary>It is a server of a pair.</summary>
@@ -22,6 +24,7 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     {
         PlannedNodes = cluster.PlannedNodes,
         PostgresVersion = cluster.PostgresVersion,
+        IsIpv6 = cluster.IsIpv6,
         IsWitness = cluster.Witness == node,
         IsPair = cluster.IsPair && cluster.IsServer(node),
 

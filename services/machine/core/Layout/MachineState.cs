@@ -29,4 +29,11 @@ internal sealed record MachineState(string Node, string Secret)
     public FounderPhase Phase { get; init; }
 
     public bool IsComplete { get; init; }
+
+    /// <summary>The only address, besides loopback, on which this machine listens; null for all.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>ADDRESS:PORT, as in a URL.</summary>
+    public string Listener(int port, string all = "0.0.0.0") =>
+        $"{(Address?.Contains(':') == true ? $"[{Address}]" : Address ?? all)}:{port}";
 }

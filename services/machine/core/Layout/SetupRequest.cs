@@ -37,6 +37,9 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
     public JoinKind? Kind { get; init; }
 
+    /// <summary>The <see cref="MachineState.Address"/> of a joining machine.</summary>
+    public string? Address { get; init; }
+
     public string? Token { get; init; }
 
     public ClusterRecord? Cluster { get; init; }

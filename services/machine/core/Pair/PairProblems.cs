@@ -1,4 +1,3 @@
-using Quorate.Machine.Core.Repair;
 using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Machine.Core.Pair;

@@ -1,5 +1,3 @@
-using Quorate.Machine.Core.Layout;
-
 namespace Quorate.Machine.Core.Pair;
 
 /// <summary>A server's place in the etcd cluster of a pair.</summary>

@@ -8,7 +8,7 @@ namespace Quorate.Machine.Core.Repair;
 /// <param name="Problems">Empty if all is well.</param>
 internal sealed record ServerReport(string Server, string[] Servers, string[] Engines, DateTimeOffset At, ServerProblem[] Problems)
 {
-    /// <summary>See <see cref="ClusterRecord.IsPair"/>.</summary>
+    /// <summary>See <see cref="Layout.ClusterRecord.IsPair"/>.</summary>
     public bool IsPair { get; init; }
 
     public string? Witness { get; init; }

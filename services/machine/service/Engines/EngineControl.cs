@@ -63,7 +63,7 @@ internal static class EngineControl
         // The kernel gives the boot time in whole seconds, so the process may have started that much later.
         // Package managers preserve the modification time, so for a program the time of the status change is used.
         return (await unit.FindProcessAsync(machine))?.Start.AddSeconds(1) is { } start
-            && (unit.Settings.Any(file => machine.Host.WrittenAt(file) > start)
+            && (EngineAccounts.IsShared(unit, machine.Host.Read) || unit.Settings.Any(file => machine.Host.WrittenAt(file) > start)
                 || unit.Scripts.Where(machine.Host.Exists).Concat(MappedFiles(unit))
                     .Any(file => !(FileStatus.Of(file)?.ChangedAt <= start)));
     }

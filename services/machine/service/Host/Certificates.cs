@@ -18,6 +18,9 @@ internal static class Certificates
     public static readonly TimeSpan ClockSkewMax = TimeSpan.FromDays(1);
     public static readonly TimeSpan RenewBefore = TimeSpan.FromDays(90);
 
+    /// <summary>No certificate begins at the time of its issue, because a clock that is ahead would leave it invalid.</summary>
+    private static readonly DateTimeOffset Epoch = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     public static (string Certificate, string Key) CreateAuthority(DateTimeOffset now)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -25,7 +28,7 @@ internal static class Certificates
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
-        using X509Certificate2 authority = request.CreateSelfSigned(now - (2 * ClockSkewMax), now.AddYears(AuthorityYears));
+        using X509Certificate2 authority = request.CreateSelfSigned(Epoch, (now > Epoch ? now : Epoch).AddYears(AuthorityYears));
         return (authority.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem());
     }
 
@@ -61,7 +64,7 @@ internal static class Certificates
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new(ServerAuthentication), new(ClientAuthentication)], false));
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, true, false));
         using X509Certificate2 issued =
-            request.Create(authority, now - ClockSkewMax, now.AddYears(ServerYears), RandomNumberGenerator.GetBytes(SerialBytes));
+            request.Create(authority, authority.NotBefore, now.AddYears(ServerYears), RandomNumberGenerator.GetBytes(SerialBytes));
         return $"{issued.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
@@ -71,4 +74,11 @@ internal static class Certificates
     public static X509Certificate2 Own() => X509Certificate2.CreateFromPemFile(MachinePaths.CertificateFile);
 
     public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(authority));
+
+    /// <summary>True for a certificate that expires soon, or that an earlier release issued while the clock was ahead.</summary>
+    public static bool IsDue(string pem, DateTimeOffset now)
+    {
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
+        return certificate.NotBefore > now || certificate.NotAfter - now < RenewBefore;
+    }
 }

@@ -14,7 +14,7 @@ internal static class HostsFile
 
     /// <summary>Replaces the generated block. A name that other lines define is left out; one without a result keeps its lines.</summary>
     /// <param name="text">The current file.</param>
-    /// <param name="lookups">For each server, the output of getent ahostsv4; null if that failed.</param>
+    /// <param name="lookups">For each server, the output of getent; null if that failed.</param>
     public static string Pin(string text, IReadOnlyList<(string Name, string? Output)> lookups)
     {
         string[] lines = text.Length == 0 ? [] : (text.EndsWith('\n') ? text[..^1] : text).Split('\n');
@@ -40,7 +40,8 @@ internal static class HostsFile
         string[] names =
             [.. cluster.WithWitness(cluster.Servers.Except(cluster.Vacancies)).Where(name => !IPAddress.TryParse(name, out _))];
         string?[] outputs = await Task.WhenAll(
-            names.Select(name => machine.TryRunAsync(["getent", "--service=dns", "ahostsv4", name], LookupTimeMax)));
+            names.Select(
+                name => machine.TryRunAsync(["getent", "--service=dns", cluster.IsIpv6 ? "ahostsv6" : "ahostsv4", name], LookupTimeMax)));
         await WriteAsync([.. names.Zip(outputs)], machine);
     }
 
@@ -58,7 +59,8 @@ internal static class HostsFile
         string canonical = rows is [[_, _, var first], ..] && Uri.CheckHostName(first) == UriHostNameType.Dns ? first : name;
         return
         [
-            .. rows.Where(row => row.Length > 0 && IPAddress.TryParse(row[0], out IPAddress? address) && !IPAddress.IsLoopback(address))
+            .. rows.Where(row => row.Length > 0 && IPAddress.TryParse(row[0], out IPAddress? address) && !IPAddress.IsLoopback(address)
+                    && !address.IsIPv4MappedToIPv6)
                 .Select(row => $"{row[0]} {string.Join(' ', new[] { canonical, name }.Distinct())}").Distinct()
                     .Order(StringComparer.Ordinal),
         ];

@@ -53,9 +53,9 @@ internal sealed class MachineStore(LocalMachine machine)
         ClusterRecord cluster = await update();
         MachineState state = machine.State;
         Write(new(MachinePaths.RecordFile, MachineJson.Write(cluster), "root"));
-        if (cluster.RunsReplica(state.Node) && !machine.Host.Exists(MachinePaths.CertificateFile))
+        foreach (string file in new MachineLayout(cluster, state.Node).CertificateFiles.Where(file => !machine.Host.Exists(file)))
         {
-            Write(new(MachinePaths.CertificateFile, Certificates.Issue(cluster, state.Node, machine.Host.Time.GetUtcNow()), "root"));
+            Write(new(file, Certificates.Issue(cluster, state.Node, machine.Host.Time.GetUtcNow()), "root"));
         }
 
         await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read)]);

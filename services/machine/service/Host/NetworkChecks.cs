@@ -11,12 +11,14 @@ internal static class NetworkChecks
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>A server's name must resolve, and only this machine's name may resolve to this machine.</summary>
-    /// <remarks>Debian maps the host name to 127.0.1.1. That works, because servers listen on all addresses and advertise names.</remarks>
-    public static async Task<string?> CheckNameAsync(string name, string self, bool isServer, CancellationToken cancellation)
+    /// <remarks>Debian maps the host name to 127.0.1.1. That works for a server that listens on all addresses.</remarks>
+    public static async Task<string?> CheckNameAsync(
+        string name, string self, bool isServer, CancellationToken cancellation, bool isIpv6 = false)
     {
         try
         {
-            IPAddress[] addresses = await Dns.GetHostAddressesAsync(name, AddressFamily.InterNetwork, cancellation);
+            IPAddress[] addresses =
+                await Dns.GetHostAddressesAsync(name, isIpv6 ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork, cancellation);
             return (IsSelf: name == self, Local: addresses.FirstOrDefault(IsLocal)) switch
             {
                 (false, { } local) => $"{name} resolves to {local}, an address of {Environment.MachineName}. "
@@ -27,7 +29,9 @@ internal static class NetworkChecks
         }
         catch (SocketException failure)
         {
-            return isServer ? $"{name} has no IPv4 address ({failure.Message}); add it to /etc/hosts on every machine" : null;
+            return !isServer ? null
+                : $"{name} has no {(isIpv6 ? "IPv6" : "IPv4")} address ({failure.Message}); add it to /etc/hosts on every machine"
+                    + (isIpv6 ? "" : ", or create the cluster with an IPv6 --address");
         }
     }
 
@@ -55,6 +59,33 @@ internal static class NetworkChecks
             return $"cannot connect to {host}:{port} ({reason}); check that server and the firewall";
         }
     }
+
+    /// <summary>Checks the <c>--address</c> of this machine.</summary>
+    public static async Task<string?> CheckOwnAddressAsync(MachineRole role, IPAddress? address, CancellationToken cancellation) =>
+        !role.IsServer && !role.IsWitness ? null
+        : role.IsIpv6 != (address?.AddressFamily == AddressFamily.InterNetworkV6)
+            ? role.IsIpv6
+            ? "the cluster uses IPv6; give this machine's IPv6 address with --address" : $"the cluster uses IPv4, but {address} is IPv6"
+        : address is null ? null
+        : !IsLocal(address) ? $"{address} is not an address of this machine; see ip address"
+        : await CheckBindingAsync(role.Node, address, cancellation);
+
+    /// <summary>Clients connect by name, so the name of a server that listens on one address must resolve to no other.</summary>
+    public static async Task<string?> CheckBindingAsync(string name, IPAddress address, CancellationToken cancellation)
+    {
+        IPAddress[] found = await LookUpAsync(name, cancellation);
+        string text = found.Length == 0 ? "nothing" : string.Join<IPAddress>(", ", found);
+        return found.Where(each => each.AddressFamily == address.AddressFamily).Distinct().SequenceEqual([address]) ? null
+            : $"on {Environment.MachineName}, {name} resolves to {text}; "
+                + $"make '{address} {name}' its only line in /etc/hosts, or use a node name that resolves to that address";
+    }
+
+    /// <summary>For this machine's own name, .NET would add the addresses of all interfaces.</summary>
+    private static async Task<IPAddress[]> LookUpAsync(string name, CancellationToken cancellation) =>
+    [
+        .. (await SystemProgram.RunAsync(["getent", "ahosts", name], cancellation, ConnectTimeout).OrNullAsync() ?? "")
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => IPAddress.Parse(line.Split(' ')[0])).Distinct(),
+    ];
 
     private static bool IsLocal(IPAddress address) => IPAddress.IsLoopback(address)
         || IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(own => own.Address.Equals(address));

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Service.Engines;
 
 namespace Quorate.Machine.Service.Joining;
@@ -6,19 +5,17 @@ namespace Quorate.Machine.Service.Joining;
 /// <summary><c>quorate certificates renew</c>. Only servers have certificates, and each issues its own.</summary>
 internal static class CertificateRenewal
 {
-    public static bool IsDue()
-    {
-        using X509Certificate2 certificate = Certificates.Own();
-        return certificate.NotAfter - DateTime.Now < Certificates.RenewBefore;
-    }
+    public static Task RenewIfDueAsync(LocalMachine machine) =>
+        machine.Layout.CertificateFiles.Any(file => Certificates.IsDue(machine.Host.Read(file), machine.Host.Time.GetUtcNow()))
+            ? RenewLocalAsync(machine) : Task.CompletedTask;
 
     public static async Task RenewLocalAsync(LocalMachine machine)
     {
         await machine.Store.UpdateAsync(async () =>
         {
-            string previous = machine.Host.Read(MachinePaths.CertificateFile);
-            string issued = Certificates.Issue(machine.Cluster, machine.Node, machine.Host.Time.GetUtcNow(), previous);
-            await machine.Store.WriteAsync([new(MachinePaths.CertificateFile, issued, "root")]);
+            DateTimeOffset now = machine.Host.Time.GetUtcNow();
+            await machine.Store.WriteAsync([.. machine.Layout.CertificateFiles.Select(file =>
+                new GeneratedFile(file, Certificates.Issue(machine.Cluster, machine.Node, now, machine.Host.Read(file)), "root"))]);
             return machine.Cluster;
         });
         // Quorate's daemons check the file at each handshake.

@@ -43,7 +43,9 @@ internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
 
         await (isNeeded ? instance.HandOverAsync() : Task.CompletedTask);
 
-        await engine.Unit.RestartAsync(machine);
+        await engine.Unit.StopAsync(machine);
+        await AccountChanges.SeparateAsync(engine.Unit, machine);
+        await engine.Unit.StartAsync(machine);
         if (isNeeded)
         {
             await Retry.UntilAsync(engine.Unit.Title, () => engine.WorksAsync(machine.Node), machine);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Hosting.Access;
 using Quorate.Machine.Service.Engines;
@@ -29,14 +31,15 @@ internal static class Enrollment
     }
 
     public static async Task<MachineRole> InitAsync(
-        ClusterRecord cluster, string configuration, string? digest, SetupSteps steps, LocalMachine machine)
+        ClusterRecord cluster, string configuration, string? digest, IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
+        cluster = cluster with { IsIpv6 = address?.AddressFamily == AddressFamily.InterNetworkV6 };
         Member self = cluster.Members[0];
         Secrets secrets = cluster.RequireSecrets();
         MachineRole role = MachineRole.Of(cluster, self.Name);
         SetupException.ThrowIfAny(
         [
-            .. await Preflight.CheckAsync(role, machine),
+            .. await Preflight.CheckAsync(role, address, machine),
             secrets.Database is null ? null
                 : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cluster.Servers.Count, machine),
             cluster.Broker is null ? null : await ExistingEngines.CheckBrokerAsync(
@@ -49,7 +52,8 @@ internal static class Enrollment
 
         await steps.RunAsync($"create cluster {cluster.Name} with the control plane on {string.Join(", ", cluster.Servers)}", async () =>
         {
-            machine.Store.Save(machine.Store.NewState(self.Name, self.Secret) with { OptionsDigest = digest });
+            machine.Store.Save(
+                machine.Store.NewState(self.Name, self.Secret) with { OptionsDigest = digest, Address = address?.ToString() });
             await machine.Store.WriteClusterConfAsync(configuration);
             await machine.Store.UpdateAsync(() => Task.FromResult(cluster));
         });
@@ -69,11 +73,12 @@ internal static class Enrollment
     }
 
     public static async Task<MachineRole> JoinAsync(
-        JoinToken token, string node, JoinKind kind, bool adopts, SetupSteps steps, LocalMachine machine)
+        JoinToken token, string node, JoinKind kind, bool adopts, IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
         string secret = machine.Store.FindState()?.Secret ?? AccessToken.NewSecret();
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
-            new(token.Server, Ports.Setup), SetupChannel.Trusting(token), new(action, name, secret) { Token = $"{token}", Kind = kind },
+            new(token.Server, Ports.Setup), SetupChannel.Trusting(token),
+            new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString() },
             machine.Cancellation);
 
         SetupResponse offer = await SendAsync(SetupRequest.Check, node);
@@ -84,14 +89,15 @@ internal static class Enrollment
                 ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
             adopts && !offer.CanAdopt ? $"{token.Server} runs a release that cannot adopt services; upgrade the servers first" : null,
             kind != JoinKind.Node && !offer.KnowsPairs ? $"{token.Server} runs a release without this layout; upgrade it first" : null,
-            .. await Preflight.CheckAsync(role, machine, isNode: kind == JoinKind.Server),
+            .. await Preflight.CheckAsync(role, address, machine, isNode: kind == JoinKind.Server),
             .. await Task.WhenAll(
                 role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, machine.Cancellation))),
         ]);
         string duty = role.IsWitness ? "witness" : role.IsServer ? "server and node" : "node";
         await steps.RunAsync($"register {role.Node} with {token.Server} as a {duty}", async () =>
         {
-            machine.Store.Save(machine.Store.NewState(role.Node, secret) with { WasNode = kind == JoinKind.Server });
+            machine.Store.Save(
+                machine.Store.NewState(role.Node, secret) with { WasNode = kind == JoinKind.Server, Address = address?.ToString() });
             ClusterRecord cluster =
                 await Retry.GetAsync(token.Server, async () => (await SendAsync(SetupRequest.Join, role.Node)).Cluster, machine);
             await machine.Store.UpdateAsync(() => Task.FromResult(cluster));
@@ -100,4 +106,11 @@ internal static class Enrollment
         });
         return role;
     }
+
+    /// <summary>A repeated init or join must not ignore a different address.</summary>
+    public static void RequireSameAddress(IPAddress? address, LocalMachine machine) => SetupException.ThrowIfAny(
+    [
+        address is null || machine.Store.FindCluster() is null || machine.State.Address == address.ToString() ? null
+            : $"this machine was set up without that address; to change it, run: quorate node refresh --address {address}",
+    ]);
 }

@@ -1,4 +1,3 @@
-using Quorate.Contracts.Catalogue;
 using Quorate.Machine.Core.Pair;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Pair;

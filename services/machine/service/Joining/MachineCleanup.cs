@@ -21,7 +21,7 @@ internal static class MachineCleanup
     public static async Task ArchiveAsync(string archive, LocalMachine machine)
     {
         using IDisposable held = await machine.Store.LockAsync("record");
-        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf)]);
+        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn]);
 
         await HostsFile.ClearAsync(machine);
         string[] configuration = machine.State.HadClusterConf ? [] : [MachinePaths.ClusterConf];

@@ -1,3 +1,4 @@
+using System.Net;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 
@@ -43,17 +44,28 @@ internal static class MachineRefresh
             await MachineCleanup.StopAsync(machine);
         }
 
-        if ((await machine.Peers.StoreAsync(newest)).Secrets is not null && CertificateRenewal.IsDue())
-        {
-            await CertificateRenewal.RenewLocalAsync(machine);
-        }
+        await UpdateServerAsync(await machine.Peers.StoreAsync(newest), machine);
+    }
 
-        await UpdateServerAsync(machine.Cluster, machine);
+    /// <summary><c>quorate node refresh --address</c>. The processes read it at their start.</summary>
+    public static async Task BindAsync(IPAddress address, SetupSteps steps, LocalMachine machine)
+    {
+        await (steps.IsDryRun ? Task.CompletedTask : HostsFile.RefreshAsync(machine.Cluster, machine));
+        SetupException.ThrowIfAny([await NetworkChecks.CheckOwnAddressAsync(machine.Layout.Role, address, machine.Cancellation)]);
+        await steps.RunAsync($"listen on {address} after the next reboot", async () =>
+        {
+            machine.Store.Save(machine.State with { Address = address.ToString() });
+            await machine.Store.RegenerateAsync();
+
+            // systemd closes a socket whose address has changed.
+            await machine.Units.RestartIfRunningAsync("quorate-setup.socket");
+        });
     }
 
     /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>
     private static async Task UpdateServerAsync(ClusterRecord cluster, LocalMachine machine)
     {
+        await CertificateRenewal.RenewIfDueAsync(machine);
         MachineState state = machine.State;
         if (cluster.IsServer(state.Node) && state.IsComplete && !await machine.Units.IsEnabledAsync(MachineLayout.RepairUnit))
         {

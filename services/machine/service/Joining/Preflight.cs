@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.NetworkInformation;
 using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Database;
@@ -11,8 +12,9 @@ internal static class Preflight
     private const int NodeDirectories = 2;
 
     /// <param name="role">What the machine is to run.</param>
+    /// <param name="address">See <see cref="MachineState.Address"/>.</param>
     /// <param name="isNode">It runs a node of this cluster already.</param>
-    public static async Task<List<string>> CheckAsync(MachineRole role, LocalMachine machine, bool isNode = false)
+    public static async Task<List<string>> CheckAsync(MachineRole role, IPAddress? address, LocalMachine machine, bool isNode = false)
     {
         List<string> problems =
             [.. BusyPorts(role, isNode).Select(port => $"TCP port {port} is in use; see ss -ltnp 'sport = {port}'")];
@@ -42,8 +44,8 @@ internal static class Preflight
         ];
         problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
         string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)
-            .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), machine.Cancellation)));
-        problems.AddRange(names.OfType<string>());
+            .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), machine.Cancellation, role.IsIpv6)));
+        problems.AddRange(names.Append(await NetworkChecks.CheckOwnAddressAsync(role, address, machine.Cancellation)).OfType<string>());
         return problems;
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Service.Engines.Broker;
@@ -60,7 +61,7 @@ internal static class SetupServer
                 string node = ClusterRecord.MatchHost(cluster.PlannedNodes, request.Node);
                 MachineRole role = MachineRole.Of(Admit(cluster, request with { Node = node }, self), node);
                 SetupException.ThrowIfAny(role.IsServer || role.IsWitness
-                    ? [await NetworkChecks.CheckNameAsync(node, self, isServer: true, machine.Cancellation)] : []);
+                    ? [await CheckNewcomerAsync(role, request, machine)] : []);
                 return new() { Role = role, Time = machine.Host.Time.GetUtcNow(), CanAdopt = true, KnowsPairs = true };
             case SetupRequest.Join:
                 int lease = (int)MachineFiles.Lease(machine.Host.Read).TotalMilliseconds;
@@ -84,6 +85,11 @@ internal static class SetupServer
         using Socket connection = new(new SafeSocketHandle(0, ownsHandle: false));
         await SetupChannel.ServeAsync(connection, certificate, request => HandleAsync(request, machine), machine.Cancellation);
     }
+
+    private static async Task<string?> CheckNewcomerAsync(MachineRole role, SetupRequest request, LocalMachine machine) =>
+        await NetworkChecks.CheckNameAsync(role.Node, machine.Node, isServer: true, machine.Cancellation, role.IsIpv6)
+        ?? (IPAddress.TryParse(request.Address, out IPAddress? address) && request.Address.Contains(':') == role.IsIpv6
+            ? await NetworkChecks.CheckBindingAsync(role.Node, address, machine.Cancellation) : null);
 
     private static ClusterRecord Admit(ClusterRecord cluster, SetupRequest request, string self)
     {

@@ -7,7 +7,7 @@ namespace Quorate.Machine.Service.Pair;
 /// <summary>Lets clients reach this server's broker only while it is the active one. They find it by trying both servers.</summary>
 internal sealed class BrokerGate(PairNames names, LocalMachine machine) : IAsyncDisposable
 {
-    private readonly Forwarder _port = new(Ports.Amqp, holds: false);
+    private readonly Forwarder _port = new(new(machine.State.Address), Ports.Amqp, holds: false);
     private readonly BrokerProbe _probe = new(names.Self, machine);
     private volatile bool _works;
     private volatile bool _isEmpty;

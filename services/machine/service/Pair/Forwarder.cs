@@ -4,9 +4,9 @@ using System.Net.Sockets;
 namespace Quorate.Machine.Service.Pair;
 
 /// <summary>Passes TCP connections on to a target that can change. TLS is between the client and the target.</summary>
-/// <param name="port">Listened to on all addresses.</param>
 /// <param name="holds">Without a target, connections wait for one. Otherwise they are refused.</param>
-internal sealed class Forwarder(int port, bool holds) : IAsyncDisposable
+/// <param name="instead">Listened on in place of the server's address.</param>
+internal sealed class Forwarder(PairSockets sockets, int port, bool holds, IPAddress? instead = null) : IAsyncDisposable
 {
     private const int ConnectionsMax = 1000;
     private const int BufferBytes = 16 * 1024;
@@ -30,7 +30,7 @@ internal sealed class Forwarder(int port, bool holds) : IAsyncDisposable
             _listener = null;
         }
 
-        TcpListener? opened = _listener is null && (target is not null || holds) ? _listener = Listen() : null;
+        TcpListener? opened = _listener is null && (target is not null || holds) ? _listener = sockets.Listen(port, instead) : null;
         if (!Equals(target, _period.Target))
         {
             (Period ended, _period) = (_period, new(target));
@@ -52,13 +52,6 @@ internal sealed class Forwarder(int port, bool holds) : IAsyncDisposable
         await using NetworkStream source = new(from);
         await using NetworkStream sink = new(to);
         await source.CopyToAsync(sink, BufferBytes, cancellation);
-    }
-
-    private TcpListener Listen()
-    {
-        TcpListener listener = TcpListener.Create(port);
-        listener.Start();
-        return listener;
     }
 
     private async Task AcceptAsync(TcpListener listener)
@@ -89,7 +82,7 @@ internal sealed class Forwarder(int port, bool holds) : IAsyncDisposable
         {
             if (hasRoom && await AwaitTargetAsync() is { Target: { } target } period)
             {
-                using Socket server = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+                using Socket server = sockets.For(target.Host);
                 client.NoDelay = true;
                 client.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
                 await server.ConnectAsync(target, period.End.Token).AsTask().WaitAsync(ConnectTimeout);

@@ -10,7 +10,7 @@ namespace Quorate.Machine.Service.Pair;
 
 /// <summary>The files and the network of this server, for the <see cref="PairLoop"/>.</summary>
 internal sealed class PairMachine(
-    PairNames names, PeerFacts facts, PeerChannel channel, Forwarder route, LocalMachine machine) : IPairMachine
+    PairNames names, PeerFacts facts, PeerChannel channel, Forwarder[] routes, LocalMachine machine) : IPairMachine
 {
     public const string StateDirectory = "/var/lib/quorate-pair";
 
@@ -81,12 +81,12 @@ internal sealed class PairMachine(
         return word == PairStatus.StartAlone ? PeerConfirmation.StartAlone : PeerConfirmation.PoweredOff;
     }
 
-    public void Route(EtcdRoute target) => route.Use(target switch
+    public void Route(EtcdRoute target) => Array.ForEach(routes, route => route.Use(target switch
     {
         EtcdRoute.Local => new("127.0.0.1", Ports.Etcd),
         EtcdRoute.Peer => new(names.Peer, Ports.EtcdRoute),
         _ => null,
-    });
+    }));
 
     public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
 

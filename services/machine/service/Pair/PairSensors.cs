@@ -1,5 +1,4 @@
 using Quorate.Machine.Core.Pair;
-using Quorate.Quorum.Core;
 
 namespace Quorate.Machine.Service.Pair;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using Quorate.Hosting.Settings;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Pair;
@@ -38,12 +39,15 @@ internal sealed class PairService(LocalMachine machine)
         PairNames names = new(node, cluster.Servers.Single(server => server != node));
         FenceAgents agents = new(AgentSettings());
         PeerFacts facts = new(names, agents, running);
-        await using Forwarder route = new(Ports.EtcdRoute, holds: true);
+        PairSockets sockets = new(machine.State.Address);
+        await using Forwarder route = new(sockets, Ports.EtcdRoute, holds: true);
+        await using Forwarder local = new(sockets, Ports.EtcdRoute, holds: true, IPAddress.Loopback);
         await using PeerChannel channel = new(names.Peer, running);
         await using BrokerGate gate = new(names, running);
-        route.Use(null);
+        Forwarder[] routes = sockets.Own is null ? [route] : [route, local];
+        Array.ForEach(routes, each => each.Use(null));
         onReady();
-        PairMachine pair = new(names, facts, channel, route, running);
+        PairMachine pair = new(names, facts, channel, routes, running);
         PairSituation first = new(names, facts.Timing, pair.ReadState()) { HasWitness = cluster.Witness is not null };
         pair.IsUnsure &= pair.NeedsEvidence(cluster);
         PairLoop loop = new(first, pair, new PairEtcd(names, machine.Host, () => facts.Timing.Ttl), agents, machine.Host.Time);

@@ -13,6 +13,7 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
     private const int ConnectionsMax = 16;
     private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(20);
 
+    private readonly PairSockets _sockets = new(machine.State.Address);
     private SslStream? _stream;
 
     /// <summary>This server's address in the last connection to the peer.</summary>
@@ -34,8 +35,7 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
     /// <param name="report">Returns null to give no response.</param>
     public async Task ServeAsync(Func<PairReport?> report, CancellationToken cancellation)
     {
-        using TcpListener listener = new(IPAddress.Any, Ports.Pair);
-        listener.Start();
+        using TcpListener listener = _sockets.Listen(Ports.Pair);
         Queue<(Socket Connection, Task Serving)> open = [];
         while (true)
         {
@@ -91,11 +91,11 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
         // A machine that was removed still has its certificate.
         ClusterRecord cluster = machine.Cluster;
         cluster.Get(peer);
-        Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        Socket socket = _sockets.For(peer);
         try
         {
             await socket.ConnectAsync(peer, Ports.Pair, cancellation);
-            LocalAddress = (socket.LocalEndPoint as IPEndPoint)?.Address;
+            LocalAddress = _sockets.Own ?? (socket.LocalEndPoint as IPEndPoint)?.Address;
         }
         catch
         {

@@ -26,7 +26,7 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
     {
         (string path, long free) =
             MachinePaths.StateDirectories.Select(path => (path, Free: machine.Host.FreeBytes(path))).MinBy(disk => disk.Free);
-        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart }.OfType<ServerProblem>();
+        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart, OfGrant() }.OfType<ServerProblem>();
     }
 
     /// <param name="isEngineDown">A server's address may have changed.</param>
@@ -34,7 +34,10 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
     {
         using (X509Certificate2 certificate = Certificates.Own())
         {
-            _certificate = OfCertificate(machine.Node, certificate.NotAfter.ToUniversalTime(), DateTime.UtcNow);
+            _certificate = certificate.NotBefore > DateTime.Now
+                ? new("certificate", ServerProblem.Warning, $"The certificate of {machine.Node} is not valid yet",
+                    $"Correct the clock of {machine.Node}, and run there: quorate node refresh")
+                : OfCertificate(machine.Node, certificate.NotAfter.ToUniversalTime(), DateTime.UtcNow);
         }
 
         if (_round++ % OutdatedRounds == 0 || _restart is not null)
@@ -61,4 +64,9 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
             "certificate", ServerProblem.Warning,
             $"The certificate of {node} was not renewed, and {(expiry > now ? "expires" : "expired")} on {expiry:yyyy-MM-dd}",
             $"Run on {node}: quorate certificates renew. For the cause, see: journalctl -u quorate-refresh");
+
+    private ServerProblem? OfGrant() => !engines.Contains(EngineUnit.Database) || !EngineAccounts.IsGranted(machine.Host.Read) ? null : new(
+        "access", ServerProblem.Warning,
+        $"The system user postgres on {machine.Node} can change the cluster database, and so run programs as root",
+        $"Let your backups connect as root (see upgrading.md), and run on {machine.Node}: quorate database revoke");
 }

@@ -59,7 +59,7 @@ internal sealed class BrokerEngine(LocalMachine machine) : IEngine
 
     public Task ForgetAsync(string node) => machine.Cluster.HasBrokerCluster ? _broker.RemoveAsync(node) : Task.CompletedTask;
 
-    /// <summary>Gives the broker the cookie of a <see cref="BrokerFormation"/>.</summary>
+    /// <summary>Gives the broker the cookie of a formation.</summary>
     public Task EnterAsync(long formation)
     {
         machine.Store.Save(machine.State with { BrokerFormation = formation });

@@ -24,12 +24,16 @@ internal static class DatabasePrograms
         (await FindAsync(version, machine))?.Directory
         ?? throw new SetupException($"PostgreSQL {version} is not installed");
 
-    /// <summary>Wraps a command so that it runs as the user postgres.</summary>
-    public static string[] AsOwner(params string[] command) =>
-    [
-        "setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "-i",
-        $"--chdir={EngineUnit.Database.Home}", "PATH=/usr/bin:/bin", .. command,
-    ];
+    /// <summary>Wraps a command so that it runs as the owner of the data, and connects as superuser.</summary>
+    public static string[] AsOwner(LocalMachine machine, params string[] command)
+    {
+        string user = EngineAccounts.UserOf(EngineUnit.Database, machine.Host.Read);
+        return
+        [
+            "setpriv", $"--reuid={user}", $"--regid={user}", "--init-groups",
+            "env", "-i", $"--chdir={EngineUnit.Database.Home}", "PATH=/usr/bin:/bin", "PGUSER=postgres", .. command,
+        ];
+    }
 
     public static async Task SelectAsync(string directory, LocalMachine machine)
     {

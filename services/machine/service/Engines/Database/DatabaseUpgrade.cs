@@ -40,7 +40,8 @@ internal sealed class DatabaseUpgrade(LocalMachine machine)
         string old = await DatabasePrograms.RequireAsync(from, machine);
         string programs = await DatabasePrograms.RequireAsync(null, machine);
         machine.Host.Delete(Copy);
-        await AsOwnerAsync($"{programs}/initdb", "--pgdata", Copy, "--encoding=UTF8", "--locale=C", "--data-checksums");
+        await AsOwnerAsync(
+            $"{programs}/initdb", "--pgdata", Copy, "--username=postgres", "--encoding=UTF8", "--locale=C", "--data-checksums");
         try
         {
             await PauseAsync();
@@ -71,7 +72,7 @@ internal sealed class DatabaseUpgrade(LocalMachine machine)
         foreach (string directory in new[] { Data, Copy }.Where(HasTemporaryServer))
         {
             await machine.TryRunAsync(
-                DatabasePrograms.AsOwner($"{EngineFiles.ProgramsLink}/pg_ctl", "stop", "--pgdata", directory, "--mode=fast"));
+                DatabasePrograms.AsOwner(machine, $"{EngineFiles.ProgramsLink}/pg_ctl", "stop", "--pgdata", directory, "--mode=fast"));
         }
 
         await machine.RunAsync(machine.Host.Exists(Data) ? ["rm", "-rf", Copy] : ["mv", Copy, Data]);
@@ -140,5 +141,5 @@ internal sealed class DatabaseUpgrade(LocalMachine machine)
             .Select(server => DatabaseInspector.ReadAsync(server, machine)));
 
     private Task<string> AsOwnerAsync(params string[] command) =>
-        machine.RunAsync(DatabasePrograms.AsOwner(command));
+        machine.RunAsync(DatabasePrograms.AsOwner(machine, command));
 }

@@ -57,11 +57,11 @@ internal sealed class PrimaryHandOver(LocalMachine machine)
         // The first checkpoint shortens that of the shutdown, during which nothing commits.
         await machine.RunAsync(
             DatabasePrograms.AsOwner(
-                $"{EngineFiles.ProgramsLink}/psql", "--no-psqlrc", $"--host={EngineFiles.SocketDirectory}",
+                machine, $"{EngineFiles.ProgramsLink}/psql", "--no-psqlrc", $"--host={EngineFiles.SocketDirectory}",
                 $"--port={Ports.Postgres}", "--command=CHECKPOINT"));
         await machine.RunAsync(
             DatabasePrograms.AsOwner(
-                $"{EngineFiles.ProgramsLink}/pg_ctl", "stop", "--pgdata", EngineUnit.Database.Directory, "--mode=fast"));
+                machine, $"{EngineFiles.ProgramsLink}/pg_ctl", "stop", "--pgdata", EngineUnit.Database.Directory, "--mode=fast"));
     }
 
     private async Task AwaitPromotionAsync()

@@ -1,0 +1,112 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Quorate.Machine.Core;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
+
+namespace Quorate.Tests.Unit.Setup;
+
+public sealed class When_a_machine_is_laid_out
+{
+    private static readonly DateTimeOffset Now = new(2026, 6, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(null, "a b", "", "repair rabbitmq pair postgresql")]
+    [InlineData("a b", "a b", "", "")]
+    [InlineData("a b w", "a b", "", "repair pair")]
+    [InlineData("a x", "a b", "", "repair pair")]
+    [InlineData("a b", "a b c", "pair", "repair postgresql rabbitmq")]
+    [InlineData(null, "a b c", "", "")]
+    public void A_change_touches_only_the_units_that_differ(string? before, string servers, string removed, string changed)
+    {
+        static string Text(string[] units) => string.Join(' ', units).Replace("quorate-", "");
+
+        var difference = new MachineLayout(Cluster(servers), "a").DifferenceFrom(before);
+
+        Assert.Equal((removed, changed), (Text(difference.Removed), Text(difference.Changed)));
+    }
+
+    [Fact]
+    public void A_new_engine_has_its_own_user_and_key()
+    {
+        Dictionary<string, GeneratedFile> files = Files(null);
+
+        Assert.All([EngineUnit.Etcd, EngineUnit.Database, EngineUnit.Broker], engine =>
+        {
+            Assert.Equal(new(engine.CertificateCopy, engine.CertificateFile, engine.Name), files[engine.CertificateCopy]);
+            Assert.Contains($"User={engine.Name}\n", files[MachineFiles.DropInOf(engine.Program)].Text);
+        });
+        Assert.DoesNotContain(files.Values, file => file.Owner is "postgres" or "etcd" or "rabbitmq");
+        Assert.DoesNotContain("owner postgres", files[EngineFiles.PatroniFile].Text);
+    }
+
+    [Fact]
+    public void An_engine_of_an_earlier_release_keeps_its_user_until_its_drop_in_exists()
+    {
+        (string copy, string dropIn) = (EngineUnit.Database.CertificateCopy, MachineFiles.DropInOf("postgresql"));
+
+        Assert.Equal(new(copy, MachinePaths.CertificateFile, "postgres"), Files(null, copy)[copy]);
+        Assert.DoesNotContain(dropIn, Files(null, copy).Keys);
+        Assert.Contains("owner postgres", Files(null, copy)[EngineFiles.PatroniFile].Text);
+        Assert.Equal("quorate-postgresql", Files(null, copy, dropIn)[EngineFiles.PatroniFile].Owner);
+        Assert.Contains("owner postgres", Files(null, copy, dropIn, EngineAccounts.GrantFile)[EngineFiles.PatroniFile].Text);
+    }
+
+    [Theory]
+    [InlineData("192.0.2.1", "192.0.2.1")]
+    [InlineData("2001:db8::1", "[2001:db8::1]")]
+    public void With_an_address_nothing_listens_on_all(string address, string host)
+    {
+        string text = string.Concat(Files(address).Values.Select(file => file.Text));
+
+        Assert.DoesNotMatch(@"0\.0\.0\.0|\*:", text);
+        Assert.All([8080, 8081, 8084, 2389, 2390, 5442, 8018], port => Assert.Contains($"{host}:{port}", text));
+        Assert.Contains($"= {address}:5681", text);
+    }
+
+    [Theory]
+    [InlineData(true, null, "the cluster uses IPv6")]
+    [InlineData(true, "192.0.2.1", "the cluster uses IPv6")]
+    [InlineData(false, "2001:db8::1", "the cluster uses IPv4")]
+    [InlineData(false, "203.0.113.77", "not an address of this machine")]
+    [InlineData(false, "127.0.0.2", "localhost resolves to")]
+    public async Task An_unusable_address_is_refused(bool isIpv6, string? address, string reason) =>
+        Assert.Contains(reason, await NetworkChecks.CheckOwnAddressAsync(
+            new("localhost", true, true, true, []) { IsIpv6 = isIpv6 }, address is null ? null : IPAddress.Parse(address), default));
+
+    [Fact]
+    public void A_certificate_from_a_clock_that_was_ahead_is_valid_or_renewed()
+    {
+        (string authority, string key) = Certificates.CreateAuthority(Now.AddYears(9));
+        string pem =
+            Certificates.Issue(Cluster("a") with { Authority = authority, Secrets = new(key, "", null, null) }, "a", Now.AddYears(9));
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
+        using X509Chain chain = new() { ChainPolicy = Certificates.TrustOnly(authority) };
+        chain.ChainPolicy.VerificationTime = Now.UtcDateTime;
+
+        Assert.True(chain.Build(certificate));
+        Assert.False(Certificates.IsDue(pem, Now));
+        Assert.True(Certificates.IsDue(pem, certificate.NotBefore.AddDays(-1)));
+        Assert.True(Certificates.IsDue(pem, certificate.NotAfter.AddDays(-30)));
+    }
+
+    [Fact]
+    public void A_record_without_its_later_fields_is_read()
+    {
+        ClusterRecord? read = MachineJson.Read<ClusterRecord>(
+            """{"name":"x","authority":"","servers":["a"],"serversWanted":1,"rmtabPassword":""}""");
+
+        Assert.Equal(["a"], read!.Admit("a", "secret", null).JoinedServers());
+    }
+
+    private static ClusterRecord Cluster(string servers) => new ClusterRecord
+    {
+        Name = "x", Authority = "", RmtabPassword = "", Servers = servers.Split(' '), ServersWanted = 3, Secrets = new("", "", null, null),
+    }.Admit("a", "secret", null);
+
+    /// <summary>Root's certificates and the given files exist, and each contains its path.</summary>
+    private static Dictionary<string, GeneratedFile> Files(string? address, params string[] existing) => MachineFiles.Of(
+        Cluster("a b c"), new("a", "secret") { Address = address },
+        path => existing.Concat(new MachineLayout(Cluster("a b c"), "a").CertificateFiles).Contains(path) ? path : "")
+        .ToDictionary(file => file.Path);
+}

@@ -19,7 +19,7 @@ internal sealed class RepairSchedule(World world)
         (string Name, Action<RepairedServer> Play)[] openings =
         [
             ("damaged database", DamageDatabase), ("damaged etcd member", server => server.IsEtcdDamaged = true),
-            ("hung database", server => server.HangDatabase()), ("stop by hand", StopByHand), ("shutdown in turn", _ => ShutDownInTurn()),
+            ("hung database", server => server.HangDatabase()), ("stop by hand", StopByHand), ("shutdown in turn", ShutDownInTurn),
         ];
         (string name, Action<RepairedServer> play) = world.Chance.OneOf(openings);
         world.Tell($"{victim.Name}: {name}");
@@ -51,8 +51,8 @@ internal sealed class RepairSchedule(World world)
         });
     }
 
-    /// <summary>The primary is the last, and returns late.</summary>
-    private void ShutDownInTurn()
+    /// <summary>The primary is the last, and returns late. The victim's database may not survive.</summary>
+    private void ShutDownInTurn(RepairedServer victim)
     {
         _cluster.Disturbed.UnionWith(_cluster.Servers);
         RepairedServer[] order = [.. _cluster.Servers.OrderBy(server => server.Database.IsPrimary)];
@@ -60,8 +60,10 @@ internal sealed class RepairSchedule(World world)
         {
             server.StopDatabase();
             world.RunUntil(world.Now + 5_000);
-            PowerOff(server, server == order[^1] ? FaultMax : 20_000);
+            PowerOff(server, server == order[^1] ? 2 * FaultMax : 20_000);
         }
+
+        victim.Database.IsDamaged = world.Chance.PerThousand(500);
     }
 
     private void Inject()

@@ -5,6 +5,7 @@ import time
 from collections.abc import Callable
 
 from harness.processes import wait_for
+
 from managers import OnQuorate, clone_element
 from store import NODES, PRIMARY, REPLICA, STOPPED, Store
 

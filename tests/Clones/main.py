@@ -11,10 +11,11 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import asdict
 from pathlib import Path
 
-import comparison
-from cases import CASES, play_case
 from harness.processes import ROOT
 from harness.workload import Workload, workload
+
+import comparison
+from cases import CASES, play_case
 from managers import OnPacemaker, OnQuorate
 from sequences import Sequence, Step
 from store import NODES, Call

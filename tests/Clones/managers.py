@@ -6,6 +6,7 @@ from typing import Any
 from harness.pacemaker import Pacemaker
 from harness.processes import ROOT, run, wait_for
 from harness.quorate import Quorate, cluster_conf
+
 from store import NODES, Store
 
 # They differ, so that an action with another's timeout is noticed.

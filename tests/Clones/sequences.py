@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from harness.processes import wait_for
+
 from managers import OnPacemaker, OnQuorate
 from store import NODES, PRIMARY, REPLICA, STOPPED, Call, Store
 

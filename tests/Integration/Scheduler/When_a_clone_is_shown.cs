@@ -53,10 +53,10 @@ public sealed class When_a_clone_is_shown() : A_scheduler(null)
         await FormAsync();
 
         SimulationView future = (await GetAsync<CommandPreview>("preview?command=disable&service=clone:db")).Simulation;
-        using HttpResponseMessage why = await Http.GetAsync("api/services/clone:db/why");
+        PlacementView why = await GetAsync<PlacementView>("services/clone:db/why");
 
         Assert.Equal(["stop", "stop", "stop"], Enumerable.Range(1, 3).Select(id => future.Of($"clone:db@n{id}")));
-        Assert.Contains("primary:db, clone:db@n1", await why.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Equal(("clone:db", "primary:db"), (why.Service.Name.Value, why.Member?.Name.Value));
     }
 
     private async Task<double> CountAsync(string role, string health) => ScrapedPage.Read(await Http.GetStringAsync("metrics"))

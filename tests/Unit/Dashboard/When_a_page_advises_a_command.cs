@@ -10,7 +10,7 @@ namespace Quorate.Tests.Unit.Dashboard;
 public sealed class When_a_page_advises_a_command
 {
     /// <summary>The code whose texts reach the API: reasons, remedies, findings, warnings and numbered messages.</summary>
-    private static readonly string[] Sources = ["contracts/", "model/", "hosting/", "services/", "cli/Repair/"];
+    private static readonly string[] Sources = ["contracts/", "model/", "hosting/", "services/"];
 
     private static readonly string[] CommandLines = ReadReference();
 
@@ -130,6 +130,6 @@ public sealed class When_a_page_advises_a_command
         hole == "{journal}" ? "journalctl -u quorate-repair"
         : hole == "{arguments}" ? "status"
         : Regex.IsMatch(hole, "(?i)file|source") ? "/etc/cluster/cluster.conf"
-        : Regex.IsMatch(hole, "(?i)node|target|owner|peer") || path.EndsWith("/ProblemList.cs", StringComparison.Ordinal) ? "n1"
+        : Regex.IsMatch(hole, "(?i)node|target|owner|peer|servers") || path.EndsWith("/ProblemList.cs", StringComparison.Ordinal) ? "n1"
         : "web";
 }

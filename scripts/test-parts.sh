@@ -86,11 +86,16 @@ run_beside() { # FUNCTION IDLE_FUNCTION
   mapfile -t -O "${#SKIPS[@]}" SKIPS < <(sed '/^$/d' "$SCRATCH/idle.skips")
 }
 
-# For a subshell, which passes its results on in files.
-run_idly() { # FUNCTION
+# Gives this subshell, and what it starts with LAUNCHER, only the CPU time that nothing else wants.
+become_idle() {
   chrt --idle --pid 0 "$BASHPID" || true
   # With autogroups, that priority counts only within a session, and the servers have their own.
   [[ ! -w /proc/self/autogroup ]] || LAUNCHER=(setsid --wait sh -c 'echo 19 >/proc/self/autogroup; exec "$@"' sh)
+}
+
+# For a subshell, which passes its results on in files.
+run_idly() { # FUNCTION
+  become_idle
   PART_SECONDS_MAX=$((2 * PART_SECONDS_MAX)) # it may get no CPU time until the other parts end
   PASSED=0 FAILED=0 SKIPPED=0 TIMES=() FAILURES=() SKIPS=()
   "$1"

@@ -241,7 +241,15 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     /// <param name="file">From <c>./test</c>: the Dockerfile, but for what compiles them.</param>
     private async Task TakeBuiltProgramsAsync(string file)
     {
-        string programs = Path.Combine(Root, "cli/bin/Release/net10.0");
+        (string built, string programs) = (Path.Combine(Root, "cli/bin/Release/net10.0"), Path.Combine(_directory.FullName, "programs"));
+        (await ProcessRun.RunAsync("/bin/cp", ["-a", built, programs], _environment, ProgramTimeout)).MustSucceed();
+        // As in the real images, the assemblies are precompiled where ./test has published them.
+        string published = Environment.GetEnvironmentVariable("QUORATE_TEST_PUBLISHED") ?? built;
+        foreach (FileInfo assembly in new DirectoryInfo(programs).GetFiles("*.dll"))
+        {
+            File.Copy(Path.Combine(published, assembly.Name), assembly.FullName, overwrite: true);
+        }
+
         await File.WriteAllTextAsync(
             BuiltProgramsFile, $"services:\n{string.Concat(Built.Select(service => $"  {service}: {{build: {{context: \"{programs}\", dockerfile: \"{file}\"}}}}\n"))}");
     }

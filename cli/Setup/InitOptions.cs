@@ -6,6 +6,7 @@ using Quorate.Hosting.Settings;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Host;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Setup;
@@ -62,6 +63,7 @@ internal sealed class InitOptions
             PlannedNodes = nodes,
             Servers = [.. nodes.OrderBy(node => node != self).Take(isSingle ? 1 : ClusterRecord.ServersMax)],
             ServersWanted = isSingle ? 1 : ClusterRecord.ServersMax,
+            RideThroughSeconds = RideThrough.SecondsDefault,
             UsesExistingDatabase = database is not null,
             Broker = broker,
             BrokerNodes = parsed.GetValue(_brokerNodes),

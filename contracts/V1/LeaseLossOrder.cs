@@ -16,4 +16,7 @@ public sealed record LeaseLossOrder
 
     /// <summary>The version of the <c>cluster.conf</c> it follows from.</summary>
     public required int ConfigurationVersion { get; init; }
+
+    /// <summary>With <c>keep</c>, the time from the expiry until the node stops its services. Null if there is no limit.</summary>
+    public long? KeepMilliseconds { get; init; }
 }

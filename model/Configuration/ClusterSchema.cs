@@ -93,7 +93,7 @@ public static class ClusterSchema
                 "qdiskd is not run")
             .Ignoring("log_level log_facility", Logging);
 
-    private static ElementSchema FenceDaemon() => Element("fence_daemon", "post_fail_delay post_join_delay")
+    private static ElementSchema FenceDaemon() => Element("fence_daemon", "post_fail_delay post_join_delay ride_through")
         .Ignoring("clean_start skip_undefined", "a node that may still run services is always fenced before they are recovered")
         .Ignoring("override_path override_time", "confirm manual fencing with quorate fence ack");
 

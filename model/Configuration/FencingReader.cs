@@ -39,7 +39,10 @@ internal sealed class FencingReader
         FencingSettings standard = FencingSettings.Default;
         return new(
             Seconds(daemon, "post_fail_delay", problems) ?? standard.PostFailDelay,
-            Seconds(daemon, "post_join_delay", problems) ?? standard.PostJoinDelay);
+            Seconds(daemon, "post_join_delay", problems) ?? standard.PostJoinDelay)
+        {
+            RideThrough = Seconds(daemon, "ride_through", problems),
+        };
     }
 
     /// <summary>A node's methods in order. One that names an unknown device cannot work: it is reported and left out.</summary>

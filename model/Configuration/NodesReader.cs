@@ -34,7 +34,11 @@ internal static class NodesReader
                 int votes = element.Number("votes", least: 0, "1 is used", problems, VotesMax) ?? 1;
                 ClusterNode node = new(new(name), NodeId(element, name, byId, problems), votes) { FenceMethods = fencing.MethodsOf(element, name) };
                 node = fencing.WithUnfencing(element, node);
-                nodes.Add(node with { KeepsOnLeaseLoss = KeepsOnLeaseLoss(element, node, problems) });
+                nodes.Add(node with
+                {
+                    KeepsOnLeaseLoss = KeepsOnLeaseLoss(element, node, problems),
+                    StopsOnLeaseLoss = element.Text("on_lease_loss")?.Trim().ToLowerInvariant() is not (null or "keep"),
+                });
             }
         }
 

@@ -155,6 +155,7 @@ internal sealed class ElementDeltas(ClusterConfiguration before, ClusterConfigur
             [
                 .. Difference("post_fail_delay", before.Fencing.PostFailDelay, after.Fencing.PostFailDelay),
                 .. Difference("post_join_delay", before.Fencing.PostJoinDelay, after.Fencing.PostJoinDelay),
+                .. Difference("ride_through", before.Fencing.RideThrough, after.Fencing.RideThrough),
             ]),
         .. Setting(
             "rm",

@@ -8,4 +8,8 @@ public sealed record FencingSettings(TimeSpan PostFailDelay, TimeSpan PostJoinDe
 {
     /// <summary>What holds where <c>fence_daemon</c> says nothing.</summary>
     public static FencingSettings Default { get; } = new(TimeSpan.Zero, TimeSpan.FromSeconds(6));
+
+    /// <summary>How long a node that is fenced only by power keeps its services after its lease has expired. Zero is off.</summary>
+    /// <remarks>Null if the file leaves it to the installation.</remarks>
+    public TimeSpan? RideThrough { get; init; }
 }

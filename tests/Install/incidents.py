@@ -13,6 +13,7 @@ import planned
 import shutdowns
 import split_pair
 import survivors
+import switch
 import two_servers
 from engines import PSQL
 from faults import Fault
@@ -119,6 +120,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "broker-loss": brokers.broker_loss,
         "brief-standby": brief_standby,
         "fence-needed-server": fence_rules.fence_needed_server,
+        "network-135s": partial(switch.outage, seconds=135),
         "last-stays-off": shutdowns.last_stays_off,
         "last-boots-late": shutdowns.last_boots_late,
     },
@@ -146,7 +148,10 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "witness-size": two_servers.witness_size,
     },
 }
-NEED_FENCE_DEVICES = ("lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing")
+NEED_FENCE_DEVICES = (
+    "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
+    *switch.INCIDENTS,
+)
 
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
@@ -158,6 +163,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "planned-drain": planned.drain,
     "planned-refresh": planned.refresh,
     "failed-stops": fence_rules.failed_stops,
+    **switch.INCIDENTS,
     **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
 }

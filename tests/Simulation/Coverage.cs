@@ -27,6 +27,7 @@ internal static class Coverage
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
+        : broken is Mutation.LateLinkIsLost ? Schedule.FirstRideThroughSeed
         : broken >= Mutation.RebuildWithoutPrimary ? Schedule.FirstRepairSeed
         : broken >= Mutation.BootWithoutEvidence ? Schedule.FirstSiteSeed
         : broken is Mutation.WitnessReleaseKeepsSync ? Schedule.FirstWitnessSeed

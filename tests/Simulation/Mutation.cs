@@ -272,4 +272,7 @@ internal enum Mutation
 
     /// <summary>An etcd member keeps its vote while its data is replaced.</summary>
     VoterRebuilt,
+
+    /// <summary>After an outage of the whole network, a machine whose link returns later is lost like any silent one.</summary>
+    LateLinkIsLost,
 }

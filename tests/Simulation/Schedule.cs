@@ -36,6 +36,9 @@ internal static class Schedule
     /// <summary>From this seed on, a schedule plays whole machines in one of the installed layouts.</summary>
     public const ulong FirstSiteSeed = 5_000_001;
 
+    /// <summary>From this seed on, the machines have ride-through, and a schedule begins with an outage of their switch.</summary>
+    public const ulong FirstRideThroughSeed = 6_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -58,7 +61,8 @@ internal static class Schedule
         World world = new(seed, mutation, hasSlowEvaluators, transcript);
         if (seed >= FirstFailoverSeed)
         {
-            Action play = seed >= FirstSiteSeed ? new SiteSchedule(world, SitePlan.Draw(world.Chance)).Play
+            TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
+            Action play = seed >= FirstSiteSeed ? new SiteSchedule(world, SitePlan.Draw(world.Chance) with { RideThrough = ride }).Play
                 : seed >= FirstPairSeed ? new PairSchedule(world).Play
                 : seed is >= FirstRepairSeed and < FirstWitnessSeed ? new RepairSchedule(world).Play
                 : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;

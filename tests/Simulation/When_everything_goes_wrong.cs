@@ -79,6 +79,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstSiteSeed, 60, "plan: Pair", "plan: Witness", "plan: Three", "is off: Fenced", "is off: ShutDown", "in vain",
         "maintenance is on", "requested (stop failure", "operator: confirms")]
+    [InlineData(Schedule.FirstRideThroughSeed, 30, "plan: Pair", "plan: Witness", "plan: Three", "the switch restarts")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 

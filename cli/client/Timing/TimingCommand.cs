@@ -2,13 +2,15 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
-
 using Quorate.Cli.Display;
 using Quorate.Cli.Files;
+using Quorate.Machine.Core.Layout;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+
 
 namespace Quorate.Cli.Timing;
 
@@ -153,7 +155,20 @@ internal static class TimingCommand
         }
 
         output.WriteLine("At worst, after a node lost its network connection");
-        line("stopBegins", "it begins to stop its services", worst.StopBegins);
+        TimeSpan rideThrough = configuration.Fencing.RideThrough
+            ?? TimeSpan.FromSeconds(MachineFiles.RideThroughSeconds(path => File.Exists(path) ? File.ReadAllText(path) : ""));
+        TimeSpan[] kept =
+        [
+            .. configuration.Nodes.Where(node => !node.KeepsOnLeaseLoss)
+                .Select(node => RideThrough.Suits(node, watchdog > TimeSpan.Zero) ? rideThrough : TimeSpan.Zero),
+        ];
+        line("stopBegins", "it begins to stop its services", worst.StopBegins + kept.DefaultIfEmpty().Max());
+        if (kept.Length > 0)
+        {
+            output.WriteLine("At least, if the whole network is down");
+            line("outageTolerated", "all services keep running", timing.Ttl - timing.HeartbeatInterval + kept.Min());
+        }
+
         output.WriteLine("At worst, after the database returns, for a node that failed during the outage (failsafe)");
         TimeSpan delay = WorstCase.DelayAfterOutage(timing);
         if (timeFences)

@@ -108,6 +108,10 @@ public static class QuorateSettings
         {
             yield return problem;
         }
+        if (options.RideThroughSeconds < 0)
+        {
+            yield return "Quorate:RideThroughSeconds must be 0 (off) or more";
+        }
         if (options.FenceMonitorIntervalSeconds < 0)
         {
             yield return "Quorate:FenceMonitorIntervalSeconds must be 0 (disabled) or more";

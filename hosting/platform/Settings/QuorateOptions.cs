@@ -99,6 +99,9 @@ public sealed class QuorateOptions
     /// <summary>Quorum: seconds between checks of the fence devices; 0 disables the checks.</summary>
     public int FenceMonitorIntervalSeconds { get; set; } = 60;
 
+    /// <summary>Quorum and scheduler: the ride-through time where cluster.conf has none; 0 is off.</summary>
+    public int RideThroughSeconds { get; set; }
+
     /// <summary>Quorum: the file in which quorate-pair records a fence. If set, all nodes keep their services without a lease.</summary>
     public string PairFenceFile { get; set; } = "";
 

@@ -291,19 +291,16 @@ internal sealed class Guard
         lock (_gate)
         {
             long now = _clock.Now;
-            if (!_state.IsServing || !_state.HasExpired(now))
+            if (_state.IsServing && _state.StopsAt <= now)
             {
-                return;
+                _log.LeaseExpired(Incarnation, now - _state.LeaseDeadline);
+                Become(_state.End(isLeaving: false), "its lease expired", killsExecutor: true);
             }
-
-            if (_state.OnLeaseLoss != OnLeaseLoss.Stop)
+            else if (_state.IsServing && _state.HasExpired(now))
             {
-                _log.LeaseHeld(Incarnation, now - _state.LeaseDeadline, _state.OnLeaseLoss);
-                return;
+                _log.LeaseHeld(Incarnation, now - _state.LeaseDeadline, _state.OnLeaseLoss, _state.StopsAt - now);
+                _setLeaseAlarm(_state.StopsAt ?? 0);
             }
-
-            _log.LeaseExpired(Incarnation, now - _state.LeaseDeadline);
-            Become(_state.End(isLeaving: false), "its lease expired", killsExecutor: true);
         }
     }
 

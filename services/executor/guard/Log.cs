@@ -96,10 +96,11 @@ internal sealed class Log(Action<string, int, string> add)
 
     public void WatchdogNotFed() => Add("fail", 1423, "the watchdog keepalive failed; retrying");
 
-    public void LeaseHeld(Incarnation incarnation, long lateMilliseconds, OnLeaseLoss onLeaseLoss) => Add(
+    public void LeaseHeld(Incarnation incarnation, long lateMilliseconds, OnLeaseLoss onLeaseLoss, long? leftMilliseconds) => Add(
         "crit", 1424,
             $"lease of incarnation {incarnation} expired {lateMilliseconds} ms ago without a renewal: "
-            + $"services keep running ({onLeaseLoss}), but none can start");
+            + $"services keep running ({onLeaseLoss}), but none can start"
+            + (leftMilliseconds is { } left ? $"; they stop in {left} ms unless it is renewed" : ""));
 
     public void OnLeaseLossSet(OnLeaseLoss onLeaseLoss) => Add("warn", 1425, $"the lease loss policy is now {onLeaseLoss}");
 

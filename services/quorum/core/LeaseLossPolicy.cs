@@ -1,6 +1,8 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Core;
 
@@ -18,4 +20,25 @@ public static class LeaseLossPolicy
         MaintenanceChange = arbiter.MaintenanceChange,
         ConfigurationVersion = configurationVersion,
     };
+
+    /// <summary>The order for a heartbeat's node, with ride-through. Null if the node is not configured.</summary>
+    /// <param name="heartbeat">Tells the node's watchdog and present mode.</param>
+    /// <param name="configuration">The active one.</param>
+    /// <param name="arbiter">Whether maintenance mode is on.</param>
+    /// <param name="powerFencing">Where it is unknown the mode stays, so that no other replica's order is undone.</param>
+    internal static LeaseLossOrder? OrderFor(
+        NodeHeartbeat heartbeat, ClusterConfiguration configuration, ArbiterState arbiter, PowerFencing? powerFencing)
+    {
+        if (string.IsNullOrEmpty(heartbeat.Node.Value) || configuration.FindNode(heartbeat.Node) is not { } node)
+        {
+            return null;
+        }
+
+        LeaseLossOrder order = OrderFor(node, arbiter, configuration.Version);
+        TimeSpan time = configuration.Fencing.RideThrough.GetValueOrDefault();
+        bool ridesThrough = order.OnLeaseLoss == OnLeaseLoss.Stop && time > TimeSpan.Zero
+            && heartbeat.Promise is { } promise && RideThrough.Suits(node, promise.WatchdogMilliseconds > 0)
+            && (powerFencing?.Of(node.Name, configuration) ?? promise.OnLeaseLoss == OnLeaseLoss.Keep);
+        return ridesThrough ? order with { OnLeaseLoss = OnLeaseLoss.Keep, KeepMilliseconds = (long)time.TotalMilliseconds } : order;
+    }
 }

@@ -37,4 +37,7 @@ public sealed record Reading
     /// <summary>The nodes whose lease a majority may still extend, each with the replicas that have not reported (rule S15).</summary>
     public ImmutableSortedDictionary<NodeName, ReplicaSet> MissingReports { get; init; } =
         ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
+
+    /// <summary>The end of the last time in which this replica reached no other; null if no such time has ended.</summary>
+    internal TimeSpan? IsolatedUntil { get; init; }
 }

@@ -43,6 +43,11 @@ public sealed record Watch
             {
                 since[fact] = extended;
             }
+
+            if (fact.Kind == FactKind.Silent && Silence.ExcusedUntil(fact.Node, reading, configuration) is { } end && end > since[fact])
+            {
+                since[fact] = end;
+            }
         }
 
         return new Watch { Since = since.ToImmutable(), LastEndedAt = reading.EndedAt, BeganAt = reading.BeganAt };

@@ -351,6 +351,6 @@ internal sealed class HeartbeatIntake : BackgroundService
         HasHeuristics = _configuration.Current.Quorum.TieBreaker is { Heuristics.IsEmpty: false },
         StoredOnLeaseLoss = stored?.OnLeaseLoss,
         StoredFailsafeReplicas = stored?.FailsafeReplicas.Ids.ToArray(),
-        LeaseLossOrder = !string.IsNullOrEmpty(heartbeat.Node.Value) && _configuration.Current.FindNode(heartbeat.Node) is { } node ? LeaseLossPolicy.OrderFor(node, arbiter, _configuration.Current.Version) : null,
+        LeaseLossOrder = LeaseLossPolicy.OrderFor(heartbeat, _configuration.Current, arbiter, _view.PowerFencing),
     };
 }

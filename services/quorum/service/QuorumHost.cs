@@ -68,7 +68,7 @@ public static class QuorumHost
         services.AddHostedService(provider => provider.GetRequiredService<PowerDebts>());
         int firstOwn = services.Count;
         services.AddQuorateDatabase(options, QuorumTables.Prefix, QuorumTables.Migrations, database);
-        services.AddSingleton(new ActiveConfiguration(cluster, text, isPair: options.PairFenceFile.Length > 0));
+        services.AddSingleton(new ActiveConfiguration(cluster, text, isPair: options.PairFenceFile.Length > 0, options.RideThroughSeconds));
         services.AddHostedService<ConfigurationStartup>();
         services.AddSingleton(timing);
         PositionFile file = new(options.StateDirectory);

@@ -55,6 +55,8 @@ internal sealed class ReplicaView
     /// <summary>The nodes whose first fence method has a device that failed this replica's last check.</summary>
     public ImmutableHashSet<NodeName> FailingFenceChecks { get; set; } = [];
 
+    public PowerFencing? PowerFencing { get; set; }
+
     /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>
     public ConcurrentDictionary<NodeName, (Fact Silence, long SeenAt)> Renewals { get; } = new();
 

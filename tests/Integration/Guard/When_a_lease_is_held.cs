@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Service.Guard;
 
 namespace Quorate.Tests.Integration.Guard;
@@ -38,6 +39,20 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
         Assert.Equal(incarnation, guard.Client.Incarnation);
         Assert.DoesNotContain(_node.Written, line => line.StartsWith("stop", StringComparison.Ordinal));
         Assert.DoesNotContain(_node.Log, line => line.Contains("[1411]", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Its_services_stop_when_the_ride_through_time_is_over()
+    {
+        await using GuardProcess guard = await ServeAsync();
+        int daemon = await StartOnShortLeaseAsync(guard, OnLeaseLoss.Keep);
+        long expiry = GuardedNode.BootMilliseconds() + 1_600;
+
+        guard.Client.TrySend(
+            new GuardRequest.Lease { Incarnation = guard.Client.Incarnation, DeadlineMilliseconds = expiry, KeepMilliseconds = 1_000 });
+        await GuardedNode.UntilAsync(() => !GuardedNode.IsAlive(daemon), "the service has stopped");
+
+        Assert.True(GuardedNode.BootMilliseconds() >= expiry + 1_000);
     }
 
     [Fact]

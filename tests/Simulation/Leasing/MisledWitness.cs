@@ -13,6 +13,7 @@ internal sealed class MisledWitness(World world, SilenceWitness witness) : ISile
 
     public Reading Annotate(Reading reading) =>
         world.Breaks(Mutation.GapRestartsSilence) ? reading
+        : world.Breaks(Mutation.LateLinkIsLost) ? witness.Annotate(reading) with { IsolatedUntil = null }
         : world.Breaks(Mutation.SilenceWithoutTrust)
             ? witness.Annotate(reading with { Arbiter = reading.Arbiter with { IsTrusted = true } }) with { Arbiter = reading.Arbiter }
         : witness.Annotate(reading);

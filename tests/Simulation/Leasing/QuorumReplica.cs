@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
@@ -47,7 +48,11 @@ internal sealed class QuorumReplica : IBusSender
         SimulatedTime time = new(_world, Life, () => cluster.WallOf(host), Monotonic);
         ActiveConfiguration configuration = new(cluster.Configuration, "", isPair: machine?.Pair is not null);
         ReplicaDisk disk = new(cluster, Life, _isOldVersion);
-        ReplicaView view = new();
+        ReplicaView view = new()
+        {
+            PowerFencing = new(cluster.Configuration.Digest, cluster.Configuration.Nodes.ToImmutableDictionary(
+                node => node.Name, node => (bool?)node.HasFenceDevice)),
+        };
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
         _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, timing) };
 

@@ -182,9 +182,10 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         return response.Task;
     }
 
-    public Task<string?> FindHandicapAsync(CancellationToken cancellation) => Task.FromResult(
-        Whole is { IsFit: false } && !_world.Breaks(Mutation.HandicapIgnored) ? "has no carrier, fails its heuristics, or is drained"
-        : Whole is { IsStopping: true } ? "is shutting down" : null);
+    public Task<Handicap?> FindHandicapAsync(CancellationToken cancellation) => Task.FromResult<Handicap?>(
+        Whole is { IsFit: false } && !_world.Breaks(Mutation.HandicapIgnored)
+            ? new("has no carrier, fails its heuristics, or is drained", IsOfNetwork: !Whole.HasNetwork)
+        : Whole is { IsStopping: true } ? new("is shutting down") : null);
 
     public async Task DiscardAsync(CancellationToken cancellation)
     {

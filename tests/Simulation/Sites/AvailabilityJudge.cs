@@ -25,6 +25,8 @@ internal sealed class AvailabilityJudge(Site site)
     /// <summary>From the success of <c>maintenance on</c> until <c>maintenance off</c>, the boots of the nodes that confirmed it.</summary>
     public HashSet<Life> InMaintenance { get; } = [];
 
+    public bool ExcusesNothing { get; set; }
+
     /// <summary>A device has yet to carry out a power-off.</summary>
     public bool IsPowerOffPending => _of.Values.Any(history => history.PendingOffs > 0);
 
@@ -59,6 +61,7 @@ internal sealed class AvailabilityJudge(Site site)
     public void CheckStop(SiteMachine machine, ServiceName service)
     {
         Observe();
+        Require(!ExcusesNothing, $"{machine.Name} stops {service} instead of riding through");
         bool keeps = (site.Pair is not null && machine.Lease is not { State: LeaseState.Lost })
             || InMaintenance.Contains(machine.Postgres.Machine);
         bool mayLoseLease = IsRecent(_of[machine].AbsentAt) || IsRecent(_withoutMajorityAt);
@@ -103,7 +106,8 @@ internal sealed class AvailabilityJudge(Site site)
     {
         bool wasSilent = IsRecent(_of[target].AbsentAt) || IsRecent(site.Pair is null ? _withoutMajorityAt : _of[sender].AbsentAt)
             || IsRecent(_distrustedAt) || (target.Lease is { State: LeaseState.Lost } && _of[target].AbsentAt != Never);
-        return IsNeededByDatabase(target) ? "although the database cannot work without it"
+        return ExcusesNothing ? "instead of riding through"
+            : IsNeededByDatabase(target) ? "although the database cannot work without it"
             : _of[target].Condemned == target.Postgres.Machine ? null
             : InMaintenance.Contains(target.Postgres.Machine) ? "in maintenance"
             : !wasSilent ? "without a cause"

@@ -31,7 +31,7 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
 
     private PeerFencing Configured => field ??= PeerFencing.Of(
         Peer.FenceMethods, site.Cluster.Configuration.Nodes.Single(node => node.Name == machine.Name).FenceMethods,
-        isPeerFirst: Peer.Id == 1, site.Cluster.Configuration.Fencing.PostFailDelay);
+        isPeerFirst: Peer.Id == 1, site.Cluster.Configuration.Fencing.PostFailDelay) with { RideThrough = site.Plan.RideThrough };
 
     private ClusterNode Peer => site.Cluster.Configuration.Nodes.Single(node => node.Name != machine.Name);
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Machine.Core.Pair;
+using Quorate.Model.Fencing;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Pair;
@@ -17,7 +18,8 @@ internal sealed class Site
         (World, Plan) = (world, plan);
         (int servers, int machines) = (Layout == Layout.Three ? 3 : 2, plan.ShutdownOrder.Length);
         ClusterSetup setup = new(
-            RandomConfiguration.Installed(servers, plan.HasDevices, plan.HasDelay ? PeerFencing.DelayDefault : TimeSpan.Zero),
+            RandomConfiguration.Installed(servers, plan.HasDevices, plan.HasDelay ? PeerFencing.DelayDefault : TimeSpan.Zero)
+                with { Fencing = FencingSettings.Default with { RideThrough = plan.RideThrough } },
             IsSelfFencing: true, (int)DatabaseCluster.Timing.Ttl.TotalMilliseconds, machines);
         Cluster = new(world, setup, this);
         IDatabaseServers engines = Layout == Layout.Pair

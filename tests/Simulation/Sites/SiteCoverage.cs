@@ -20,6 +20,7 @@ internal static class SiteCoverage
         Mutation.ServersFencedTogether => StartsWith(plan, Disturbance.FailedStop, Disturbance.FailedStop),
         Mutation.PowerOnNeedsDatabase => plan is { Layout: not Layout.Pair, Forces: true } && FencesDuringAbsence(plan),
         Mutation.FenceOrderForgotten => plan.Layout == Layout.Pair && StartsWith(plan, Disturbance.Fence, Disturbance.PowerLoss),
+        Mutation.LateLinkIsLost => plan.Layout == Layout.Three,
         _ => true,
     };
 

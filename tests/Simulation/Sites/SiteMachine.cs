@@ -75,7 +75,9 @@ internal sealed class SiteMachine
 
     public bool HasLink => !Has(Disturbance.CableCut) && !Has(Disturbance.CarrierLoss);
 
-    public bool IsFit => !Has(Disturbance.CarrierLoss) && !Has(Disturbance.FailingHeuristics) && !Facts.IsDrained;
+    public bool HasNetwork => !Has(Disturbance.CarrierLoss) && !Has(Disturbance.FailingHeuristics);
+
+    public bool IsFit => HasNetwork && !Facts.IsDrained;
 
     public LeaseRow? Lease => _site.Cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(Name))?.Current;
 

@@ -67,6 +67,8 @@ internal sealed record SitePlan(Layout Layout, ImmutableArray<SiteStep> Steps, I
     /// <summary>The operator fences with <c>--force</c>.</summary>
     public bool Forces { get; private init; }
 
+    public TimeSpan RideThrough { get; init; }
+
     public static SitePlan Draw(Chance chance)
     {
         Layout layout = chance.OneOf([Layout.Pair, Layout.Pair, Layout.Witness, Layout.Three]);

@@ -26,6 +26,11 @@ internal sealed class SiteSchedule
     public void Play()
     {
         Settle(FormedWithin, "the cluster does not form");
+        if (_site.Plan is { HasDevices: true, RideThrough.Ticks: > 0 })
+        {
+            RestartSwitch();
+        }
+
         foreach (SiteStep step in _site.Plan.Steps.TakeWhile(_ => _world.Violations.Count == 0))
         {
             Take(step, _site.Machines[step.Machine]);
@@ -38,6 +43,27 @@ internal sealed class SiteSchedule
 
         _site.DevicesHealAt = _world.Now + (SettledWithin / 3);
         Settle(SettledWithin, "long after everything healed");
+    }
+
+    /// <summary>All links fail, and return one by one. That excuses no stop and no fence.</summary>
+    private void RestartSwitch()
+    {
+        Chance chance = _world.Chance;
+        _world.RunUntil(_world.Now + RestoreInterval);
+        _world.Tell($"step: the switch restarts");
+        _site.Judge.ExcusesNothing = true;
+        _site.Machines.ToList().ForEach(machine => machine.Set(Disturbance.CarrierLoss, begins: true));
+        _world.RunUntil(_world.Now + chance.OneOf([chance.Between(3_000, 8_000), chance.Between(8_000, 25_000)]));
+        foreach (SiteMachine machine in _site.Plan.ShutdownOrder.Select(index => _site.Machines[index]))
+        {
+            _world.Tell($"step: the link of {machine.Name} returns");
+            machine.Set(Disturbance.CarrierLoss, begins: false);
+            _world.RunUntil(_world.Now + chance.OneOf([0, chance.Between(0, 10_000)]));
+        }
+
+        Settle(FormedWithin, "after the switch has restarted");
+        _world.RunUntil(_world.Now + RestoreInterval);
+        _site.Judge.ExcusesNothing = false;
     }
 
     private void Take(SiteStep step, SiteMachine machine)

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Executor.Core.Agents;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Diagnostics;
 using static Quorate.Tests.Unit.Diagnostics.Samples;
@@ -61,6 +62,20 @@ public sealed class When_failover_readiness_is_checked
     [InlineData(false, false, "critical")]
     public void One_working_fence_method_is_required(bool first, bool second, string status) =>
         Assert.Equal(status, Examine(Healthy, first, second));
+
+    [Theory]
+    [InlineData(0, OnLeaseLoss.Stop, "note", "ride_through=\"120\"")]
+    [InlineData(60, OnLeaseLoss.Stop, "note", "known to cut the power")]
+    [InlineData(60, OnLeaseLoss.Keep, "ok", "keep running for at least 60 s")]
+    public void The_tolerated_outage_follows_the_confirmed_mode(int seconds, OnLeaseLoss mode, string severity, string text)
+    {
+        DoctorView view = Doctor.Examine(
+            RideThrough.WithDefault(Configuration, seconds), Status, [Healthy with { Node = Node with { OnLeaseLoss = mode } }], []);
+
+        FindingView finding = Assert.Single(view.Findings, each => each.Check == "network-outage");
+        Assert.Equal(severity, finding.Severity);
+        Assert.Contains(text, finding.Text + finding.Remedy, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_missing_result_is_no_pass()

@@ -61,7 +61,21 @@ public sealed class When_a_pair_loses_contact
     [InlineData(2, true, true)]
     public void A_server_without_carrier_lets_a_running_peer_try_three_times(int seconds, bool isPeerOff, bool fences) => Assert.Equal(
         fences ? PairAction.Fence : PairAction.None,
-        ActionOf(Cut with { Handicap = "has no carrier", IsPeerOff = isPeerOff, Silence = Cut.Silence + TimeSpan.FromSeconds(seconds) }));
+        ActionOf(Cut with
+        {
+            Handicap = new("has no carrier", true), IsPeerOff = isPeerOff, Silence = Cut.Silence + TimeSpan.FromSeconds(seconds),
+        }));
+
+    [Theory]
+    [InlineData(110, true, false)]
+    [InlineData(120, true, true)]
+    [InlineData(30, false, true)]
+    public void With_ride_through_it_waits_for_the_network(int seconds, bool isOfNetwork, bool fences) => Assert.Equal(
+        fences ? PairAction.Fence : PairAction.None,
+        ActionOf(Cut with
+        {
+            Handicap = new("", isOfNetwork), RideThrough = TimeSpan.FromMinutes(2), Silence = Cut.Silence + TimeSpan.FromSeconds(seconds),
+        }));
 
     [Fact]
     public void A_server_that_was_alone_needs_evidence_after_a_boot()

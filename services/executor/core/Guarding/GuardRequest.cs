@@ -114,6 +114,9 @@ public abstract record GuardRequest
     {
         /// <summary>Milliseconds on CLOCK_BOOTTIME (rule S2).</summary>
         public required long DeadlineMilliseconds { get; init; }
+
+        /// <summary>How long a guard in the mode keep holds this lease after its expiry. 0 is no limit; null leaves the limit.</summary>
+        public long? KeepMilliseconds { get; init; }
     }
 
     /// <summary>

@@ -43,6 +43,13 @@ internal sealed record GuardState(Incarnation? Incarnation, OnLeaseLoss OnLeaseL
     /// <summary>0 before the incarnation's first lease.</summary>
     public long LeaseDeadline { get; private init; }
 
+    /// <summary>When the services stop unless the lease is renewed; null if they do not.</summary>
+    public long? StopsAt => LeaseDeadline == 0 ? null
+        : OnLeaseLoss == OnLeaseLoss.Stop ? LeaseDeadline
+        : OnLeaseLoss == OnLeaseLoss.Keep && KeepMilliseconds > 0 ? LeaseDeadline + KeepMilliseconds : null;
+
+    private long KeepMilliseconds { get; init; }
+
     public bool IsServing => Phase is GuardPhase.Serving or GuardPhase.HandingOver;
 
     public bool IsLeaving => Phase is GuardPhase.Leaving or GuardPhase.Left;
@@ -65,7 +72,7 @@ internal sealed record GuardState(Incarnation? Incarnation, OnLeaseLoss OnLeaseL
     public GuardState? Renew(GuardRequest.Lease lease, long now) =>
         (IsServing || Phase == GuardPhase.Leaving) && lease.Incarnation == Incarnation && lease.DeadlineMilliseconds > LeaseDeadline
         && !(HasExpired(now) && OnLeaseLoss == OnLeaseLoss.Stop)
-            ? this with { LeaseDeadline = lease.DeadlineMilliseconds }
+            ? this with { LeaseDeadline = lease.DeadlineMilliseconds, KeepMilliseconds = lease.KeepMilliseconds ?? KeepMilliseconds }
             : null;
 
     /// <summary>A shutdown was requested. Services are handed over only once, and only if the scheduler can move them.</summary>

@@ -233,7 +233,7 @@ public sealed class GuardClient : IAsyncDisposable
         }
     }
 
-    private void TrySend(GuardRequest request)
+    internal void TrySend(GuardRequest request)
     {
         if (!_sending.Writer.TryWrite(GuardLine.Write(request)) && !_isUnread)
         {

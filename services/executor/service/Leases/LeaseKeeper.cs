@@ -102,11 +102,16 @@ internal sealed class LeaseKeeper(
                 AnswerChanged.Raise();
             }
 
+            _loss = _loss.WithAnswer(answer);
             isAdmission = !before.IsAdmitted && _state.IsAdmitted;
             if (_state.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_state.HasEnded)
             {
                 // While this incarnation leaves too: its services have longer to stop then.
-                guard.SetLease(deadline, greeting.Incarnation);
+                long? limit = _loss.Order is { OnLeaseLoss: OnLeaseLoss.Keep } keep ? keep.KeepMilliseconds ?? 0 : null;
+                guard.TrySend(new GuardRequest.Lease
+                {
+                    Incarnation = greeting.Incarnation, DeadlineMilliseconds = deadline, KeepMilliseconds = limit,
+                });
                 if (!before.IsValidAt(clock.Now))
                 {
                     BecameValid.Raise();
@@ -114,7 +119,6 @@ internal sealed class LeaseKeeper(
             }
 
             // After the lease: the guard reads in this order, and holds or ends only one that has not run out.
-            _loss = _loss.WithAnswer(answer);
             toAsk = _isClosed ? null : _loss.ToAsk;
             if (toAsk is { } what)
             {

@@ -40,6 +40,9 @@ internal sealed partial record ClusterRecord
     /// <summary>The machines reach each other over IPv6, and each server has a <see cref="MachineState.Address"/>.</summary>
     public bool IsIpv6 { get; init; }
 
+    /// <summary>Applies where cluster.conf has no ride_through. It is 0 in a cluster that was set up before 0.4.0.</summary>
+    public int RideThroughSeconds { get; init; }
+
     public bool UsesExistingDatabase { get; init; }
 
     /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>

@@ -60,8 +60,10 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
 
     public bool IsMaintenance { get; init; }
 
-    /// <summary>Why this server should lose a race, such as "has no carrier on eth0".</summary>
-    public string? Handicap { get; init; }
+    public Handicap? Handicap { get; init; }
+
+    /// <inheritdoc cref="PeerFencing.RideThrough"/>
+    public TimeSpan RideThrough { get; init; }
 
     /// <summary>The peer's device has just reported it as off.</summary>
     public bool IsPeerOff { get; init; }

@@ -16,6 +16,9 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
     /// <summary>The peer's wait before it switches this server off; null if it cannot.</summary>
     public TimeSpan? RivalDelay { get; init; }
 
+    /// <summary>How long a server whose network is down waits for it to return.</summary>
+    public TimeSpan RideThrough { get; init; }
+
     /// <summary>The methods that can tell without a command whether the peer is off.</summary>
     public ImmutableArray<FenceMethod> Queryable =>
         Methods.RemoveAll(method => method.Devices.Any(device => device.Proof == FenceProof.ExitStatus));

@@ -12,7 +12,9 @@ internal static class PeerPowerRules
         IsMaintenance = now.IsMaintenance,
 
         // The handicap has a bound: on a direct cable, a dead peer takes the carrier with it.
-        Handicap = now.Handicap is { } handicap && now.Overdue < now.Turns?.HandicapEnd ? $"{now.Names.Self} {handicap}" : null,
+        Handicap = now.Handicap is { } handicap
+            && (now.Overdue < now.Turns?.HandicapEnd || (handicap.IsOfNetwork && now.Overdue < now.RideThrough))
+                ? $"{now.Names.Self} {handicap.Text}" : null,
     });
 
     /// <summary>True while a command that cuts the power may be sent. A peer that is off takes part in no race.</summary>

@@ -47,7 +47,7 @@ internal interface IPairMachine
     Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation);
 
     /// <summary>Checks the machine for a <see cref="PairSituation.Handicap"/>. Null if it has none.</summary>
-    Task<string?> FindHandicapAsync(CancellationToken cancellation);
+    Task<Handicap?> FindHandicapAsync(CancellationToken cancellation);
 
     /// <summary>Restarts the control plane without this server's database. Unless it is unsure, it stops its services first.</summary>
     Task DiscardAsync(CancellationToken cancellation);

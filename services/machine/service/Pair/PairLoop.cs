@@ -82,6 +82,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
             Timing = machine.Timing,
             FenceDelay = machine.Fencing.Delay,
             RivalDelay = machine.Fencing.RivalDelay,
+            RideThrough = machine.Fencing.RideThrough,
             Confirmation = machine.TakeConfirmation(),
             IsLeaving = _isLeaving,
         };

@@ -90,9 +90,9 @@ internal sealed class PairMachine(
 
     public Task<PairReport?> AskPeerAsync(TimeSpan timeout, CancellationToken cancellation) => channel.AskAsync(timeout, cancellation);
 
-    public async Task<string?> FindHandicapAsync(CancellationToken cancellation) =>
-        facts.IsDrained
-            ? "is drained" : await RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, new(machine.Host, cancellation));
+    public async Task<Handicap?> FindHandicapAsync(CancellationToken cancellation) =>
+        await RaceChecks.FindHandicapAsync(channel.LocalAddress, facts.Quorumd, new(machine.Host, cancellation))
+            ?? (facts.IsDrained ? new("is drained") : null);
 
     public Task DiscardAsync(CancellationToken cancellation) =>
         DivergedCopy.DiscardAsync(mayHaveContinued: !IsUnsure, new(machine.Host, cancellation));

@@ -49,7 +49,7 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
             Silence = isPeerAlive ? TimeSpan.Zero : before.Silence + step,
             Paused = isPeerAlive ? TimeSpan.Zero : before.Paused + elapsed - step,
             Handicap = _silence is null ? null
-                : _checked is { } last && last.Silence == _silence ? last.Handicap : "has not finished its heuristics",
+                : _checked is { } last && last.Silence == _silence ? last.Handicap : new("has not finished its heuristics"),
             SinceFenceFailure = isPeerAlive ? null : before.SinceFenceFailure + step,
             WithoutQuorum = fresh is not null || before.RecentPeer is null ? TimeSpan.Zero : before.WithoutQuorum + step,
             Unread = fresh is null ? before.Unread + step : TimeSpan.Zero,
@@ -98,7 +98,7 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
         }
     }
 
-    private sealed record Checked(object Silence, string? Handicap);
+    private sealed record Checked(object Silence, Handicap? Handicap);
 
     private sealed record Heard(PairReport Report);
 

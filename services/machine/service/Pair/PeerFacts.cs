@@ -29,6 +29,7 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
 
     private readonly string _database = DatabaseAccess.WriterConnection(machine.Cluster, names.Self) + LocalMachine.Pooled;
 
+    private readonly TimeSpan _rideThrough = TimeSpan.FromSeconds(machine.Cluster.RideThroughSeconds);
     private Moment? _sinceClassified;
     private readonly BootFlag _maintenance = new("maintenance", machine);
     private string _digest = "";
@@ -85,6 +86,7 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
                     await agents.MethodsOfAsync(peer with { KeepsOnLeaseLoss = true }, machine.Cancellation),
                     await agents.MethodsOfAsync(self with { KeepsOnLeaseLoss = true }, machine.Cancellation),
                     active.Nodes.IndexOf(peer) < active.Nodes.IndexOf(self), active.Fencing.PostFailDelay)
+                    with { RideThrough = active.Fencing.RideThrough ?? _rideThrough }
                 : PeerFencing.None;
     }
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Quorate.Machine.Core.Pair;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Machine.Service.Pair;
@@ -11,16 +12,17 @@ internal static class RaceChecks
 
     /// <param name="address">This server's address on the link to its peer, if known.</param>
     /// <param name="quorumd">Has the heuristics, if any.</param>
-    public static async Task<string?> FindHandicapAsync(IPAddress? address, TieBreaker? quorumd, LocalMachine machine)
+    public static async Task<Handicap?> FindHandicapAsync(IPAddress? address, TieBreaker? quorumd, LocalMachine machine)
     {
         try
         {
-            return FindLinkFault(address) ?? (await FailsHeuristicsAsync(quorumd, machine) ? "fails its heuristics"
-                : await machine.Units.IsShuttingDownAsync(SystemdTimeMax) ? "is shutting down" : null);
+            return FindLinkFault(address) is { } fault ? new(fault, IsOfNetwork: true)
+                : await FailsHeuristicsAsync(quorumd, machine) ? new("fails its heuristics", IsOfNetwork: true)
+                : await machine.Units.IsShuttingDownAsync(SystemdTimeMax) ? new("is shutting down") : null;
         }
         catch (Exception failure) when (Failure.IsExpected(failure) || failure is NetworkInformationException)
         {
-            return $"cannot check itself: {failure.Message}";
+            return new($"cannot check itself: {failure.Message}");
         }
     }
 

@@ -22,6 +22,11 @@ internal sealed record SilenceLog(QuorumTiming Timing)
 
     private ImmutableDictionary<int, Peer> Peers { get; init; } = ImmutableDictionary<int, Peer>.Empty;
 
+    /// <summary>The peers whose last request failed, and when.</summary>
+    private ImmutableDictionary<int, TimeSpan> Unreached { get; init; } = ImmutableDictionary<int, TimeSpan>.Empty;
+
+    private TimeSpan? IsolatedUntil { get; init; }
+
     public SilenceLog WithHeartbeat(NodeHeartbeat heartbeat, TimeSpan now)
     {
         (NodeName, Incarnation) life = (heartbeat.Node, heartbeat.Incarnation);
@@ -47,8 +52,15 @@ internal sealed record SilenceLog(QuorumTiming Timing)
         TimeSpan since = Peers.TryGetValue(peer, out Peer? known) && now - known.AskedAt <= Timing.BeatGap
             ? known.RespondsSince
             : now - Timing.BeatGap;
-        return this with { Peers = Peers.SetItem(peer, new Peer(report, since, askedAt, now)) };
+        return this with
+        {
+            Peers = Peers.SetItem(peer, new Peer(report, since, askedAt, now)),
+            Unreached = Unreached.Remove(peer),
+            IsolatedUntil = Peers.Keys.Append(peer).All(Unreached.ContainsKey) ? Unreached[peer] : IsolatedUntil,
+        };
     }
+
+    public SilenceLog WithoutReport(int peer, TimeSpan now) => this with { Unreached = Unreached.SetItem(peer, now) };
 
     /// <summary>The incarnations that have missed a heartbeat, in a stable order. While there are any, the peers must be asked.</summary>
     public ImmutableArray<NodeSilence> FindSilent(TimeSpan now) =>
@@ -79,7 +91,7 @@ internal sealed record SilenceLog(QuorumTiming Timing)
             }
         }
 
-        return reading with { WitnessedSince = witnessed };
+        return reading with { WitnessedSince = witnessed, IsolatedUntil = IsolatedUntil };
     }
 
     private bool IsForgotten(Heard heard, TimeSpan now) => now - heard.At > Timing.Ttl * HorizonTtls;

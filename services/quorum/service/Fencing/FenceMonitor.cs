@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Data.Common;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
@@ -45,6 +46,7 @@ internal sealed class FenceMonitor(
                 if (requested.Count > 0 || last is not { } before || before.Subject != subject
                     || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
                 {
+                    view.PowerFencing = current.Fencing.RideThrough > TimeSpan.Zero ? await ClassifyAsync(current, stoppingToken) : null;
                     await requests.RespondAsync(requested, await CheckAllAsync(nodes, stoppingToken), stoppingToken);
                     await StoreAsync(stoppingToken);
                     last = (subject, time.GetTimestamp());
@@ -59,6 +61,17 @@ internal sealed class FenceMonitor(
         {
             // The replica is stopping.
         }
+    }
+
+    private async Task<PowerFencing> ClassifyAsync(ClusterConfiguration current, CancellationToken cancellation)
+    {
+        Dictionary<NodeName, bool?> nodes = [];
+        foreach (ClusterNode node in current.Nodes)
+        {
+            nodes[node.Name] = RideThrough.CutsPower(await agents.MethodsOfAsync(node with { KeepsOnLeaseLoss = true }, cancellation));
+        }
+
+        return new(current.Digest, nodes.ToImmutableDictionary());
     }
 
     private Incarnation? OnlineIncarnation(NodeName node) => view.Membership is { IsQuorate: true } membership

@@ -62,7 +62,11 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     private async Task AskAsync(int peer, string self, CancellationToken cancellation)
     {
         TimeSpan askedAt = witness.Now;
-        if (await peers.AskAsync(peer, timing.BeatGap, cancellation) is { } report && report.Replica != self)
+        if (await peers.AskAsync(peer, timing.BeatGap, cancellation) is not { } report)
+        {
+            witness.Miss(peer);
+        }
+        else if (report.Replica != self)
         {
             witness.Take(peer, report, askedAt);
         }

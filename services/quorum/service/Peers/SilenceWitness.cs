@@ -37,6 +37,8 @@ internal sealed class SilenceWitness(
 
     public void Take(int peer, PeerReport report, TimeSpan askedAt) => Change(log => log.WithReport(peer, report, askedAt, Now));
 
+    public void Miss(int peer) => Change(log => log.WithoutReport(peer, Now));
+
     /// <summary>The address of the primary if it is silent for long enough to two replicas.</summary>
     public string? FindLostPrimary() =>
         primary() is { } own && LeaderRelease.IsDue(own, _log.FindRecentReports(Now), timing) ? own.Address : null;

@@ -32,6 +32,7 @@ public static class Doctor
             .. Label("service", cluster.Services.Select(service => OfService(service, cluster)).OfType<Finding>()),
             .. StrayFindings.Of(cluster, nodes),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
+            .. OutageFindings.Of(configuration, nodes),
         ];
         findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];
         return new DoctorView { Status = findings is [{ Severity: not Note } worst, ..] ? worst.Severity : Ok, Findings = findings };

@@ -1,7 +1,9 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
@@ -12,7 +14,7 @@ namespace Quorate.Scheduler.Service.Diagnostics;
 /// <summary>Collects the facts for <see cref="Doctor"/>. Concurrent callers share a run, which bounds the load on the devices.</summary>
 internal sealed class DoctorQuery(
     StatusQuery status, ConfigurationHolder configuration, NodeInspections nodes, FenceChecks fencing, Simulation simulation,
-    IHostApplicationLifetime lifetime)
+    QuorateOptions options, IHostApplicationLifetime lifetime)
 {
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
@@ -30,7 +32,7 @@ internal sealed class DoctorQuery(
 
     private async Task<DoctorView> ExamineAsync(CancellationToken ct)
     {
-        ClusterConfiguration current = configuration.Current;
+        ClusterConfiguration current = RideThrough.WithDefault(configuration.Current, options.RideThroughSeconds);
         ClusterView cluster = await status.ReadAsync(ct);
         if (cluster.ControlPlane?.Database.State == ComponentState.Unreachable)
         {

@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Quorate.Model.Configuration;
+
+namespace Quorate.Model.Fencing;
+
+/// <summary>Which nodes may keep their services for a time without a lease: those that only a power-off can release.</summary>
+internal static class RideThrough
+{
+    /// <summary>What <c>quorate init</c> sets.</summary>
+    public const int SecondsDefault = 120;
+
+    /// <summary>Applies the installation's time where the file has none.</summary>
+    public static ClusterConfiguration WithDefault(ClusterConfiguration configuration, int seconds) =>
+        configuration.Fencing.RideThrough is not null || seconds <= 0 ? configuration
+        : configuration with { Fencing = configuration.Fencing with { RideThrough = TimeSpan.FromSeconds(seconds) } };
+
+    /// <summary>As far as the file shows. A node with a hardware watchdog is also fenced by time, and must stop for that.</summary>
+    public static bool Suits(ClusterNode node, bool hasWatchdog) =>
+        node is { KeepsOnLeaseLoss: false, StopsOnLeaseLoss: false } && !hasWatchdog && AreAllPower(node.FenceMethods, MayCutPower);
+
+    /// <summary>Confirms <see cref="Suits"/> by the agents' metadata.</summary>
+    /// <param name="classified">The node's methods.</param>
+    /// <returns>Null if an agent has no metadata, as on a machine where it is not installed.</returns>
+    public static bool? CutsPower(ImmutableArray<FenceMethod> classified) =>
+        AreAllPower(classified, device => device.CutsPower) ? true
+        : AreAllPower(classified, device => device.CutsPower || device.Metadata is { IsDeclared: false, IsPlainScript: false }) ? null
+        : false;
+
+    private static bool MayCutPower(FenceDevice device) => FenceClassifier.MayCutPower(device.Agent)
+        && !FenceClassifier.IsUntrustedSbd(device) && !FenceClassifier.IsAgent(device, "fence_heuristics");
+
+    /// <summary>After a fabric fence the node would still hold its addresses. After fence_kdump it runs nothing.</summary>
+    private static bool AreAllPower(ImmutableArray<FenceMethod> methods, Func<FenceDevice, bool> cutsPower) =>
+        methods.RemoveAll(method => method.Devices.Any(device => FenceClassifier.IsAgent(device, "fence_kdump"))) is [_, ..] others
+        && others.All(method => method.Devices.Any(device => device.Conflict is null && cutsPower(device)));
+}

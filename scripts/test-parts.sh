@@ -2,7 +2,7 @@
 # Runs the parts of ./test and counts their results. Sourced after test-servers.sh. FILTER is the user's filter or empty; LEVEL is 1, 2,
 # or empty for both.
 
-PART_SECONDS_MAX=1500 # several times what each takes on two free cores
+PART_SECONDS_MAX=2400 # twice what the longest takes on two slow cores
 # The scheduler suites run in memory, and with --long on real servers too. Tests that only real servers can run are marked "always".
 readonly SHORT_RUN='(Run!=long|Run=always)'
 readonly RESULTS="$ROOT/TestResults"

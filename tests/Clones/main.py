@@ -86,11 +86,9 @@ def main() -> int:
         return [seed for seed in seeds if not (options.resume and (RECORDS / f"{name}-{seed}.json").exists())]
 
     with ThreadPoolExecutor() as pool:
-        share = len(options.cases) // 4  # for the lab that also plays the sequences
-        others = [pool.submit(on_pacemaker, due("pacemaker")), pool.submit(on_quorate, [], options.programs, options.cases[share:])]
-        on_quorate(due("quorate"), options.programs, options.cases[:share])
-        for other in others:
-            other.result()
+        peer = pool.submit(on_pacemaker, due("pacemaker"))
+        on_quorate(due("quorate"), options.programs, options.cases)
+        peer.result()
     return 0 if compare(seeds) else 1
 
 

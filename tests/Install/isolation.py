@@ -8,7 +8,7 @@ from shell import Failure
 
 ENGINES = ("etcd", "postgresql", "rabbitmq")
 DOCUMENTED_DUMP = "runuser -u postgres -- env --chdir=/ PGHOST=/run/quorate-postgresql PGPORT=5442 pg_dump quorate >/dev/null"
-TOOL_PORTS = range(35672, 35683)  # of a running rabbitmqctl
+OTHER_PORTS = (4369, *range(35672, 35683))  # of Debian's epmd.socket, and of a running rabbitmqctl
 
 
 def check_accounts(server: Machine, is_granted: bool = False) -> None:
@@ -30,5 +30,5 @@ def check_listeners(machine: Machine) -> None:
     for line in machine.run("ss --no-header --listening --tcp --numeric --processes").splitlines():
         host, _, port = line.split()[3].rpartition(":")
         host = host.strip("[]").replace("*", "::")
-        if host != machine.address and not ipaddress.ip_address(host).is_loopback and int(port) not in TOOL_PORTS:
+        if host != machine.address and not ipaddress.ip_address(host).is_loopback and int(port) not in OTHER_PORTS:
             raise Failure(f"{machine.name} listens on another address: {line}")

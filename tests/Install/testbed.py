@@ -104,7 +104,8 @@ def create(image: str, layout: Layout = THREE, spares: Iterable[str] = ()) -> No
     remove()
     (SHARED / "witness").mkdir(parents=True)
     LAYOUT_FILE.write_text(layout.name)
-    families = ("--ipv6", f"--subnet={SUBNET}.0/24") if IS_IPV6 else ()
+    # Docker filters the IPv4 addresses that it assigns, so they must differ from those of the fence device's links.
+    families = ("--ipv6", f"--subnet={SUBNET}.0/24", f"--ip-range={SUBNET}.128/25") if IS_IPV6 else ()
     run("docker", "network", "create", "--internal", *families, "--subnet", NETWORK, "--gateway", GATEWAY, PROJECT)
     if IS_IPV6:
         network.skip_duplicate_detection()

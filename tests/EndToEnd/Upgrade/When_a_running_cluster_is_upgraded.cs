@@ -9,6 +9,9 @@ namespace Quorate.Tests.EndToEnd.Upgrade;
 [Trait("Level", "2")]
 public sealed class When_a_running_cluster_is_upgraded : IDisposable
 {
+    /// <summary>The lease must outlast an executor's start, which can take 10 s beside the other labs.</summary>
+    private const int TtlMilliseconds = 2 * SharedLab.TtlMilliseconds;
+
     private static readonly TimeSpan BuildTimeout = TimeSpan.FromMinutes(10);
     private static readonly string[] Nodes = ["n1", "n2", "n3"];
     private static readonly string[] Replicas = ["quorum1", "scheduler1", "quorum2", "scheduler2"];
@@ -33,7 +36,7 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
         await CloneBesideOldProcesses.InstallAgentAsync(_programs.FullName);
         await using Lab lab = await Lab.UpAsync(
             new Dictionary<string, string?> { [Lab.ProgramsVariable] = _programs.FullName, ["QUORATE_LAB_AGENTS"] = _programs.FullName },
-            10_000);
+            TtlMilliseconds);
         CloneBesideOldProcesses? clone = addsClone ? new(lab) : null;
         (await lab.QuorateAsync("relocate", "mail", "--node", "n3")).MustSucceed();
         (await lab.QuorateAsync("disable", "batch")).MustSucceed();

@@ -3,6 +3,7 @@
 # or empty for both.
 
 PART_SECONDS_MAX=2400 # twice what the longest takes on two slow cores
+readonly HANG_SECONDS=600 # without the start or end of any test
 # The scheduler suites run in memory, and with --long on real servers too. Tests that only real servers can run are marked "always".
 readonly SHORT_RUN='(Run!=long|Run=always)'
 readonly RESULTS="$ROOT/TestResults"
@@ -49,15 +50,18 @@ run_suite() { # PART [LEVEL]
 
 # Sets STATUS.
 execute_suite() { # PART [LEVEL]
-  local name=$1${2:+-$2} filter=$FILTER
+  local name=$1${2:+-$2} filter=$FILTER blame=()
+  # Names the tests that hang. The simulation may get no CPU time for longer.
+  [[ $1 == Simulation || -n ${QUORATE_TEST_LONG:-} ]] || blame=(--blame-hang-timeout "${HANG_SECONDS}s" --blame-hang-dump-type none)
   [[ -n $FILTER || -n ${QUORATE_TEST_LONG:-} || $1 == Containers ]] || filter=$SHORT_RUN
   case ${2:-} in
     1) filter="${filter:+$filter&}Level!=2" ;;
     2) filter="${filter:+$filter&}Level=2" ;;
   esac
   rm -f "$RESULTS/$name.trx"
+  touch "$RUN/begun.$name"
   run_bounded "$name" dotnet test "$(suite_of "$1")" --nologo --logger "console;verbosity=minimal" \
-    --logger "trx;LogFileName=$name.trx" --results-directory "$RESULTS" ${filter:+--filter "$filter"}
+    --logger "trx;LogFileName=$name.trx" --results-directory "$RESULTS" "${blame[@]}" ${filter:+--filter "$filter"}
 }
 
 # Adds the results of a suite that ended with STATUS.
@@ -69,6 +73,9 @@ count_suite() { # NAME
     mapfile -t -O "${#FAILURES[@]}" FAILURES < <(sed -n '/outcome="Failed"/s/.*<UnitTestResult .*testName="\([^"]*\)".*/\1/p' "$file")
   fi
   ((STATUS == 0 || ${failed:-0} > 0)) || BROKEN=1
+  # Repeated in the summary, because a CI service may keep only the end of the output.
+  mapfile -t -O "${#FAILURES[@]}" FAILURES < <(find "$RESULTS" -name 'Sequence_*.xml' -newer "$RUN/begun.$1" \
+    -exec sed -n '/Completed="False"/s/.*<Test Name="\([^"]*\)".*/\1 did not end/p' {} + | sort -u)
 }
 
 # Runs the second function in the time that the first leaves idle. Its parts must have no clock, so that a delay cannot change a result.
@@ -147,8 +154,8 @@ run_part() { # PART
     Installed)
       if ((EUID == 0)) && docker image inspect "${BASE_IMAGES[0]}" >/dev/null 2>&1; then
         for layout in three pair; do
-          run_check "Installed-$layout" python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" --role primary \
-            --seed 1 --packages "$SCRATCH/packages"
+          run_check "Installed-$layout" /usr/bin/python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" \
+            --role primary --seed 1 --packages "$SCRATCH/packages"
         done
       else
         skip "Installed: it needs root, Docker and the image ${BASE_IMAGES[0]}"

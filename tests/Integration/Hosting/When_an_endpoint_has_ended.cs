@@ -29,7 +29,10 @@ public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixt
         await bus.StartAsync();
         await endpoint.Ready;
 
-        await endpoint.BreakAsync(CancellationToken.None);
+        // A transport that has only just connected can miss the first request to stop.
+        await endpoint.BreakAsync(default).WaitAsync(TimeSpan.FromSeconds(5))
+            .ContinueWith(first => first.IsCompletedSuccessfully ? first : endpoint.BreakAsync(default), TaskScheduler.Default)
+            .Unwrap().WaitAsync(TimeSpan.FromSeconds(30));
 
         // The watch of the bus itself finds it: by the system's clock, since it is the transport's time that counts.
         await Eventually.HoldsAsync("the endpoint consumes again", () => endpoint.Silence is null);

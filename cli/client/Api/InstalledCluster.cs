@@ -35,6 +35,7 @@ internal static class InstalledCluster
         {
             Uri[] addresses = [.. SecretFile.Read(MachinePaths.AddressFile).Split(',').Select(address => new Uri(address))];
             token ??= SecretFile.Read(MachinePaths.TokenFile);
+            SystemAuthorities.ReplaceWith(MachinePaths.AuthorityFile);
             SocketsHttpHandler handler = new() { ConnectTimeout = ConnectTimeout, UseProxy = false };
             handler.SslOptions.CertificateChainPolicy =
                 HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(File.ReadAllText(MachinePaths.AuthorityFile)));

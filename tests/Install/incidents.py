@@ -105,6 +105,16 @@ def low_disk(scene: Scene) -> None:
     judge.client.relocation_targets = ()
 
 
+def damaged_certificates(scene: Scene) -> None:
+    """Each engine must get a whole certificate again, without an operator."""
+    server = scene.server_victim()
+    scene.judge.touch()
+    server.run("cd /etc/quorate; rm rabbitmq/server.pem; : >etcd/server.pem; echo text >setup/postgresql.pem")
+    check = """cd /etc/quorate; for name in etcd postgresql rabbitmq; do
+        cmp setup/$name.pem $name/server.pem && runuser -u quorate-$name -- openssl x509 -noout -in $name/server.pem || exit; done"""
+    scene.judge.expect("certificates", lambda: "one is damaged" if server.attempt(check).returncode else None, DISK_CHECK_SECONDS)
+
+
 def _crash_service(scene: Scene, service: str) -> None:
     judge = scene.judge
     with judge.excusing(service):
@@ -158,6 +168,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "stale-standby": stale_standby,
     "two-return": two_return,
     "low-disk": low_disk,
+    "damaged-certificates": damaged_certificates,
     "leader-loss": partial(faults.power_loss, has_leaders=True),
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,

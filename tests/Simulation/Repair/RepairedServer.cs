@@ -13,6 +13,8 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 {
     private const string Programs = "/usr/lib/postgresql/15/bin";
 
+    private static readonly (string Certificate, string Key) Identity = Certificates.CreateAuthority(SimulatedCluster.Epoch);
+
     private readonly World _world = cluster.World;
     private readonly Dictionary<string, string> _files = [];
 
@@ -54,6 +56,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     {
         _files[MachinePaths.RecordFile] = MachineJson.Write(cluster.Record);
         _files[MachinePaths.StateFile] = MachineJson.Write(new MachineState(Name, Name) { IsComplete = true });
+        Array.ForEach(new MachineLayout(cluster.Record, Name).CertificateFiles, file => _files[file] = Identity.Certificate + Identity.Key);
         Process?.Die();
         Life process = Process = _world.NewProcess($"repair {Name}", Database.Host, Database.Machine);
         Time = new SimulatedTime(_world, process, () => SimulatedCluster.Epoch.AddMilliseconds(_world.Now));
@@ -93,7 +96,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     public bool Exists(string path) =>
         path == EngineUnit.Database.Directory ? Database.HasData
         : path == EngineUnit.Etcd.Directory ? HasEtcdData
-        : _files.ContainsKey(path) || path == $"{Programs}/postgres" || path.EndsWith(".pem", StringComparison.Ordinal);
+        : _files.ContainsKey(path) || path == $"{Programs}/postgres";
 
     public DateTimeOffset WrittenAt(string path) => default;
 

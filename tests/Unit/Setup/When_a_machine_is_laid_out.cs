@@ -91,6 +91,19 @@ public sealed class When_a_machine_is_laid_out
     }
 
     [Fact]
+    public void A_damaged_certificate_is_recognized_and_issued_again()
+    {
+        (string authority, string key) = Certificates.CreateAuthority(Now);
+        ClusterRecord cluster = Cluster("a") with { Authority = authority, Secrets = new(key, "", null, null) };
+
+        Assert.All(["", "text", Certificates.Issue(cluster, "a", Now)[..^50], authority], damaged =>
+        {
+            Assert.False(Certificates.IsWhole(damaged));
+            Assert.True(Certificates.IsWhole(Certificates.Issue(cluster, "a", Now, damaged)));
+        });
+    }
+
+    [Fact]
     public void A_record_without_its_later_fields_is_read()
     {
         ClusterRecord? read = MachineJson.Read<ClusterRecord>(

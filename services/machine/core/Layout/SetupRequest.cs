@@ -29,6 +29,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Renew = "renew";
     public const string Restart = "restart";
     public const string CheckDatabase = "check-database";
+    public const string CheckAddress = "check-address";
     public const string UpgradeDatabase = "upgrade-database";
     public const string ApplyLayout = "apply-layout";
     public const string RepairEtcd = "repair-etcd";
@@ -37,7 +38,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
     public JoinKind? Kind { get; init; }
 
-    /// <summary>The <see cref="MachineState.Address"/> of a joining machine.</summary>
+    /// <summary>The <see cref="MachineState.Address"/> that the sender is about to use.</summary>
     public string? Address { get; init; }
 
     public string? Token { get; init; }

@@ -52,7 +52,7 @@ internal static class Certificates
         }
 
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        if (previous.Length > 0)
+        if (IsWhole(previous))
         {
             key.ImportFromPem(previous);
         }
@@ -70,6 +70,20 @@ internal static class Certificates
 
     public static string Fingerprint(X509Certificate certificate) =>
         Base64Url.EncodeToString(certificate.GetCertHash(HashAlgorithmName.SHA256));
+
+    /// <summary>True if the text has a certificate and its key.</summary>
+    public static bool IsWhole(string pem)
+    {
+        try
+        {
+            X509Certificate2.CreateFromPem(pem, pem).Dispose();
+            return true;
+        }
+        catch (Exception damage) when (damage is CryptographicException or ArgumentException)
+        {
+            return false;
+        }
+    }
 
     public static X509Certificate2 Own() => X509Certificate2.CreateFromPemFile(MachinePaths.CertificateFile);
 

@@ -53,7 +53,8 @@ internal sealed class MachineStore(LocalMachine machine)
         ClusterRecord cluster = await update();
         MachineState state = machine.State;
         Write(new(MachinePaths.RecordFile, MachineJson.Write(cluster), "root"));
-        foreach (string file in new MachineLayout(cluster, state.Node).CertificateFiles.Where(file => !machine.Host.Exists(file)))
+        foreach (string file in new MachineLayout(cluster, state.Node).CertificateFiles
+            .Where(file => !Certificates.IsWhole(machine.Host.Read(file))))
         {
             Write(new(file, Certificates.Issue(cluster, state.Node, machine.Host.Time.GetUtcNow()), "root"));
         }

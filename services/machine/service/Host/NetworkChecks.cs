@@ -67,8 +67,10 @@ internal static class NetworkChecks
             ? role.IsIpv6
             ? "the cluster uses IPv6; give this machine's IPv6 address with --address" : $"the cluster uses IPv4, but {address} is IPv6"
         : address is null ? null
-        : !IsLocal(address) ? $"{address} is not an address of this machine; see ip address"
-        : await CheckBindingAsync(role.Node, address, cancellation);
+        : CheckLocal(address) ?? await CheckBindingAsync(role.Node, address, cancellation);
+
+    public static string? CheckLocal(IPAddress? address) =>
+        address is null || IsLocal(address) ? null : $"{address} is not an address of this machine; see ip address";
 
     /// <summary>Clients connect by name, so the name of a server that listens on one address must resolve to no other.</summary>
     public static async Task<string?> CheckBindingAsync(string name, IPAddress address, CancellationToken cancellation)

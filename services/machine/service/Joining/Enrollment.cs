@@ -81,6 +81,7 @@ internal static class Enrollment
             new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString() },
             machine.Cancellation);
 
+        SetupException.ThrowIfAny([NetworkChecks.CheckLocal(address)]);
         SetupResponse offer = await SendAsync(SetupRequest.Check, node);
         MachineRole role = offer.Role ?? throw new SetupException($"{token.Server} assigned no role");
         SetupException.ThrowIfAny(

@@ -52,7 +52,9 @@ internal static class MachineRefresh
     {
         await (steps.IsDryRun ? Task.CompletedTask : HostsFile.RefreshAsync(machine.Cluster, machine));
         SetupException.ThrowIfAny([await NetworkChecks.CheckOwnAddressAsync(machine.Layout.Role, address, machine.Cancellation)]);
-        await steps.RunAsync($"listen on {address} after the next reboot", async () =>
+        string[] peers = machine.Cluster.RunsReplica(machine.Node) ? machine.Peers.Others(machine.Cluster) : [];
+        await Task.WhenAll(peers.Select(peer => CheckAddressAsync(peer, address, machine)));
+        await steps.RunAsync($"set the address {address}; reboot this machine to complete the change", async () =>
         {
             machine.Store.Save(machine.State with { Address = address.ToString() });
             await machine.Store.RegenerateAsync();
@@ -60,6 +62,20 @@ internal static class MachineRefresh
             // systemd closes a socket whose address has changed.
             await machine.Units.RestartIfRunningAsync("quorate-setup.socket");
         });
+    }
+
+    /// <summary>A server that does not respond is no obstacle, because the previous addresses may no longer work.</summary>
+    private static async Task CheckAddressAsync(string server, IPAddress address, LocalMachine machine)
+    {
+        try
+        {
+            SetupRequest request = new(SetupRequest.CheckAddress, machine.Node, machine.State.Secret) { Address = address.ToString() };
+            await machine.Host.SendAsync(server, request, machine.Cancellation);
+        }
+        catch (SetupException failure) when (failure.IsTransient)
+        {
+            machine.Host.Log(LogEvent.Warning, $"make sure that {server} resolves {machine.Node} to {address}: {failure.Message}");
+        }
     }
 
     /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>

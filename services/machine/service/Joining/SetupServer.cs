@@ -70,6 +70,10 @@ internal static class SetupServer
                     newest => Admit(newest, request, self) with { LeaseMilliseconds = lease });
                 await BrokerUsers.ImportAsync(cluster, machine);
                 return new() { Cluster = cluster.For(request.Node) };
+            case SetupRequest.CheckAddress:
+                await HostsFile.RefreshAsync(cluster, machine);
+                SetupException.ThrowIfAny([await CheckNewcomerAsync(MachineRole.Of(cluster, request.Node), request, machine)]);
+                return new();
             case SetupRequest.CheckDatabase:
                 return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(machine) };
             default:

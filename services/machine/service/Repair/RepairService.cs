@@ -42,6 +42,7 @@ internal static class RepairService
             .. watches.Select(watch => Retry.RepeatAsync(watch.CheckAsync, CheckInterval, machine)),
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
+            Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
             Retry.RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, machine),

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Leaves an installed cluster idle, saturates all cores and its disks, and leaves it idle again.
 
-Exits with 1 if a service stops, a node is lost or fenced, or memory grows by more than 10%. See docs/performance.md.
+It relocates a service every minute, and loses a machine under the load. Exits with 1 if either fails, another service stops, another
+node is lost or fenced, or memory grows by more than 10%. See docs/performance.md.
 """
 
 import argparse
@@ -55,6 +56,17 @@ def compare_memory(first: Figures, last: Figures, minutes: tuple[int, int]) -> l
     return grown
 
 
+def lose_machine(cluster: Installed, disruptions: Disruptions, options: argparse.Namespace) -> None:
+    """The load on the other machines continues until the cluster is redundant again."""
+    cluster.gather_leaders()
+    starts = cluster.time_takeover()
+    print_figures(f"Lost {cluster.victim} under load", {"first start (s)": min(starts), "last start (s)": max(starts)})
+    disruptions.excuse({"restarted services": len(starts), "lost nodes": 1, "fenced nodes": 1})
+    cluster.restore_victim(fails_back=False)
+    stop_load(cluster)
+    start_load(cluster, options.nice, options.writers, options.write_kb)
+
+
 def soak(cluster: Installed, options: argparse.Namespace) -> list[str]:
     """Returns the failures."""
     baseline = min(BASELINE_MINUTE, options.minutes - options.saturate_minutes - 1)
@@ -65,11 +77,16 @@ def soak(cluster: Installed, options: argparse.Namespace) -> list[str]:
     for minute in range(1, options.minutes + 1):
         if saturated and minute == saturated[0]:
             start_load(cluster, options.nice, options.writers, options.write_kb)
+        if saturated and minute == saturated[len(saturated) // 2]:
+            lose_machine(cluster, disruptions, options)
+            began = time.monotonic() - 60 * (minute - 1)
         utilization = Utilization(cluster)
+        relocation = cluster.time_relocation()
+        disruptions.excuse({"stopped services": 1, "restarted services": 1})
         if minute in (baseline, options.minutes):
             memory[minute] = measure_minute(cluster, minute, began + 60 * minute)
         sleep_until(began + 60 * minute)
-        load = utilization.read()
+        load = utilization.read() | {"relocation (s)": relocation}
         if minute in saturated:
             loads.append(load)
             if minute == saturated[-1]:

@@ -1158,6 +1158,7 @@ components:
               name: name in words
               state: state in words
               detail: detail in words
+            activeBroker: activeBroker in words
             databaseHosts:
             - 'n1: it runs there already'
             streamingStandbys: 3
@@ -2764,6 +2765,11 @@ components:
               - name
               - state
               description: The machine that breaks ties between the servers of a pair; omitted if there is none.
+            activeBroker:
+              type:
+              - string
+              - "null"
+              description: The server whose broker is behind the AMQP port of all servers; omitted in other layouts, or if unknown.
             databaseHosts:
               type:
               - array

@@ -71,7 +71,7 @@ install_linters() {
 # What tests/Install needs on the host.
 install_testbed() {
   install_missing python3=/usr/bin/python3 nftables=/usr/sbin/nft e2fsprogs='/*bin/mkfs.ext4' iproute2='/*bin/ip' \
-    openssl=/usr/bin/openssl mmdebstrap=/usr/bin/mmdebstrap
+    openssl=/usr/bin/openssl mmdebstrap=/usr/bin/mmdebstrap python3-pika=/usr/lib/python3/dist-packages/pika/__init__.py
   install_ansible
 }
 

@@ -16,12 +16,20 @@ HARMFUL = "stopped services", "restarted services", "expired leases", "lost node
 class Disruptions:
     def __init__(self, cluster: Installed) -> None:
         self._cluster = cluster
+        self._excused: Figures = {}
         self._began = time.time()
         self._stops, self._starts = cluster.work.stops(), len(cluster.work.starts())
         self._first_timeline, self._first_term = self._read_engines()
 
+    def excuse(self, counts: Figures) -> None:
+        """Leaves out what the benchmark has caused on purpose."""
+        self._excused |= {name: self._excused.get(name, 0) + count for name, count in counts.items()}
+
     def count(self) -> Figures:
         """Since this object was created."""
+        return {name: count - self._excused.get(name, 0) for name, count in self._count_all().items()}
+
+    def _count_all(self) -> Figures:
         work = self._cluster.work
         log = journal.read(self._cluster.machines.values(), self._began, "quorate-quorum", "quorate-node")
         timeline, term = self._read_engines()

@@ -28,7 +28,6 @@ from .workload import MOVED, Workload, agent_script
 INSTALLED_LAYOUTS = {"installed": THREE, "pair": PAIR, "witness": WITNESS}
 REPAIR_SECONDS_MAX = 300
 FENCE_STATE = "/dev/shm/fence-bench"  # writable in a unit with ProtectSystem=strict, unlike the shared directory
-FLUSHES_FIELD = 15  # of /sys/block/*/stat
 
 
 class Installed:
@@ -52,11 +51,11 @@ class Installed:
     def pids(self) -> list[int]:
         return [pid for machine in self.machines.values() for pid in machine.unit_pids()]
 
-    def flushes(self) -> int:
-        """The flush requests that the machines' disks have completed."""
+    def disk_counter(self, field: int) -> int:
+        """The sum over the machines' disks."""
         devices = [machine.disk.directory.stat().st_dev for machine in self.machines.values()]
         files = [Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat") for device in devices]
-        return sum(int(file.read_text().split()[FLUSHES_FIELD]) for file in files)
+        return sum(int(file.read_text().split()[field]) for file in files)
 
     def status(self) -> None:
         self._quorate("status")
@@ -85,14 +84,39 @@ class Installed:
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGSTOP)
 
-    def restore_victim(self) -> None:
+    def restore_victim(self, fails_back: bool = True) -> None:
         machine = self.machines[self.victim]
         machine.lose_power()
         self.work.forget(self.victim)
         network.heal()
         machine.restore_power()
         self._await_redundancy()
-        wait_for("the failback", lambda: self.work.is_placed(self.victim), seconds=900)
+        wait_for("the failback", lambda: self.work.is_placed(self.victim if fails_back else None), seconds=900)
+
+    def time_relocation(self) -> float:
+        """Seconds until the command that moves MOVED has succeeded."""
+        began = time.monotonic()
+        self.relocate(next(node for node in self.work.nodes if node != self.work.owners()[MOVED]))
+        return time.monotonic() - began
+
+    def time_takeover(self) -> list[float]:
+        """Loses the primary's machine. Returns the seconds until each of its services starts, without the fence delay."""
+        self.victim, began = self._redundancy.roles()["primary"].name, time.time()
+        lost = [service for service, node in self.work.owners().items() if node == self.victim]
+        starts = self.work.time_starts(lost, self.lose_victim)
+        if any(at > began and service not in lost for at, _, service in self.work.starts()):
+            raise SystemExit("bench: the loss of a machine restarted the service of another")
+        return [seconds - self.work.fence_delay_of(self.victim) for seconds in starts]
+
+    def gather_leaders(self) -> None:
+        """Makes the loss of the primary's machine the worst case."""
+        self._await_redundancy()
+        leaders.gather(self.api, self._bed, self._redundancy.roles()["primary"])
+
+    def is_healthy(self) -> bool:
+        if self._redundancy.engines() or self._redundancy.nodes_and_services():
+            return False
+        return self._first.attempt("quorate doctor").returncode == 0
 
     def _await_redundancy(self) -> None:
         deadline = time.monotonic() + REPAIR_SECONDS_MAX

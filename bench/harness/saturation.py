@@ -26,6 +26,13 @@ def start_load(cluster: Installed, nice: int, writers: int, write_kilobytes: int
         machine.run(f"systemd-run --unit=bench-load-{number} --nice={priority} python3 {SHARED_MOUNT}/load.py {arguments}")
 
 
+def start_backup(cluster: Installed) -> None:
+    """Each machine keeps writing 1.5 GB through the page cache."""
+    loop = f"while dd if=/dev/zero of={LOAD_FILES}.0 bs=1M count=1500 conv=fsync status=none; do :; done; exit 1"
+    for machine in cluster.machines.values():
+        machine.run(f"systemd-run --unit=bench-load-0 sh -c '{loop}'")
+
+
 def stop_load(cluster: Installed) -> None:
     for machine in cluster.machines.values():
         failed = machine.run("systemctl list-units --failed --plain --no-legend 'bench-load-*'")

@@ -10,6 +10,7 @@ from .processes import cpu_seconds, memory_mb
 from .quorate import Quorate
 
 Cluster = Installed | Quorate | Pacemaker
+SECTORS_FIELD, FLUSHES_FIELD = 6, 15  # of /sys/block/*/stat
 
 
 @dataclass(frozen=True)
@@ -34,7 +35,8 @@ class Meter:
     def _count(self) -> Figures:
         counts: Figures = {"status checks per second": self._cluster.work.checks()}
         if isinstance(self._cluster, Installed):
-            counts["disk flushes per second"] = self._cluster.flushes()
+            counts["disk flushes per second"] = self._cluster.disk_counter(FLUSHES_FIELD)
+            counts["written (GB a day)"] = self._cluster.disk_counter(SECTORS_FIELD) * 512 * 86400 / 1e9
         return counts
 
 

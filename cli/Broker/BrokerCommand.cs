@@ -1,16 +1,18 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Quorate.Machine.Core.Layout;
-using Quorate.Machine.Service.Engines.Broker;
-using Quorate.Machine.Service.Host;
-
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Cli.Files;
+using Quorate.Cli.Setup;
 using Quorate.Contracts;
 using Quorate.Hosting.Access;
+using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Host;
+using Quorate.Machine.Service.Joining;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+
 
 namespace Quorate.Cli.Broker;
 
@@ -18,7 +20,11 @@ namespace Quorate.Cli.Broker;
 internal static class BrokerCommand
 {
     /// <summary>The subcommand with its own one.</summary>
-    public static Command Create() => new("broker", "Prepare a RabbitMQ broker for a cluster.") { Users() };
+    public static Command Create() => new("broker", "Prepare a RabbitMQ broker for a cluster.") { Users(), Separate() };
+
+    private static Command Separate() => SetupCommand.Define(
+        new("separate", "Replace the servers' broker cluster with independent brokers. Services keep running. Run it on a server."),
+        (_, steps, machine) => new BrokerSeparation(steps, machine).RunAsync());
 
     private static Command Users()
     {

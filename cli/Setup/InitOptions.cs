@@ -30,11 +30,20 @@ internal sealed class InitOptions
     private readonly Option<string?> _management =
         Text("--management", "URL|/FILE", "That broker's management API, to create users: https://ADMIN:PASSWORD@HOST:PORT.");
 
-    public IEnumerable<Option> All => [_nodes, _name, _config, _node, _servers, _database, _broker, _brokerNodes, _management];
+    private readonly Option<bool> _replicated = new("--replicated-queues")
+    {
+        Description = "Cluster the brokers of three servers, so that queued messages survive the loss of one. Recovery is slower.",
+    };
+
+    public IEnumerable<Option> All => [.. Texts, _replicated];
+
+    private IEnumerable<Option<string?>> Texts => [_nodes, _name, _config, _node, _servers, _database, _broker, _brokerNodes, _management];
 
     /// <summary>Identifies the given options, so that a repeated init cannot silently ignore different ones; null if none.</summary>
     public string? Digest(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null) ? null
-        : Secrets.Derive(string.Join('\n', All.Cast<Option<string?>>().Select(option => parsed.GetValue(option))), "options");
+        : Secrets.Derive(
+            string.Join('\n', Texts.Select(option => parsed.GetValue(option))) + (parsed.GetValue(_replicated) ? _replicated.Name : ""),
+            "options");
 
     /// <summary>Plans a cluster whose only member is this machine. Changes nothing.</summary>
     public (ClusterRecord Cluster, string Configuration) Plan(ParseResult parsed)
@@ -55,6 +64,7 @@ internal sealed class InitOptions
         CheckBroker(broker, management, parsed.GetValue(_brokerNodes));
         // A pair needs both of its own engines. With only one, two members would tolerate no failure.
         bool isSingle = parsed.GetValue(_servers) is { } count ? count == "1" : nodes.Count == 2 && (database is null) != (broker is null);
+        bool hasStandbys = database is null && broker is null && !isSingle && !parsed.GetValue(_replicated);
         (string authority, string key) = Certificates.CreateAuthority(DateTimeOffset.UtcNow);
         ClusterRecord cluster = new()
         {
@@ -64,6 +74,9 @@ internal sealed class InitOptions
             Servers = [.. nodes.OrderBy(node => node != self).Take(isSingle ? 1 : ClusterRecord.ServersMax)],
             ServersWanted = isSingle ? 1 : ClusterRecord.ServersMax,
             RideThroughSeconds = RideThrough.SecondsDefault,
+            HasStandbyBrokers = hasStandbys,
+            HasTransientHints = hasStandbys,
+            StartsRmtabOnDemand = true,
             UsesExistingDatabase = database is not null,
             Broker = broker,
             BrokerNodes = parsed.GetValue(_brokerNodes),

@@ -35,6 +35,10 @@ public sealed record ControlPlaneView
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ComponentView? Witness { get; init; }
 
+    /// <summary>The server whose broker is behind the AMQP port of all servers; omitted in other layouts, or if unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ActiveBroker { get; init; }
+
     /// <summary>The hosts of the database's connection string; omitted unless there are several.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? DatabaseHosts { get; init; }

@@ -11,6 +11,7 @@ from machine import Machine
 from testbed import Testbed
 
 SCHEDULER_PORT, ETCD_PORT, PATRONI_PORT, AMQP_PORT = 8080, 2389, 8018, 5681
+AMQP_DIRECT_PORT = 5682
 REQUEST_SECONDS_MAX = 3
 
 
@@ -61,10 +62,10 @@ class Api:
                 return content
         raise Unavailable(f"no scheduler serves {path}")
 
-    def greet_broker(self, machine: Machine) -> None:
+    def greet_broker(self, machine: Machine, port: int = AMQP_PORT) -> None:
         try:
             with (
-                socket.create_connection((machine.address, AMQP_PORT), REQUEST_SECONDS_MAX) as plain,
+                socket.create_connection((machine.address, port), REQUEST_SECONDS_MAX) as plain,
                 self._context.wrap_socket(plain) as connection,
             ):
                 connection.sendall(b"AMQP\x00\x00\x09\x01")

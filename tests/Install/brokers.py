@@ -3,7 +3,7 @@
 import time
 
 import network
-from scene import Scene
+from scene import Scene, Skipped
 
 NOTICE_SECONDS_MAX = 8  # the tick time is 3 s, and closing a full TLS connection without a timeout takes 10 s more
 EXPIRY_SECONDS = 60
@@ -25,6 +25,8 @@ BOUND = """[Name || Queue <- rabbit_amqqueue:list(), Resource = {_, _, _, Name} 
 
 def broker_loss(scene: Scene) -> None:
     """A busy broker is lost. The others must notice it in time, and unbind the queues of its machine before they expire."""
+    if not scene.testbed.has_broker_cluster():
+        raise Skipped("it needs --replicated-queues")
     judge, victim = scene.judge, scene.victim()
     survivor = scene.testbed.machines[scene.others(victim)[0]]
 

@@ -12,6 +12,7 @@ import network
 import planned
 import shutdowns
 import split_pair
+import standby_brokers
 import survivors
 import switch
 import two_servers
@@ -115,6 +116,21 @@ def damaged_certificates(scene: Scene) -> None:
     scene.judge.expect("certificates", lambda: "one is damaged" if server.attempt(check).returncode else None, DISK_CHECK_SECONDS)
 
 
+def first_export(scene: Scene) -> None:
+    """The rmtab service runs on no node before a configuration has an export, and then on all."""
+    nodes = [scene.testbed.machines[name] for name in scene.layout.nodes]
+
+    def stopped() -> list[str]:
+        return [node.name for node in nodes if node.attempt("systemctl is-active quorate-rmtab").returncode]
+
+    if len(stopped()) < len(nodes):
+        scene.judge.report("quorate-rmtab runs without an export")
+    nodes[0].run("quorate service add export autostart=0")
+    nodes[0].run("quorate resource add export heartbeat:exportfs directory=/srv clientspec=127.0.0.1 fsid=1")
+    scene.judge.expect("rmtab", lambda: f"it does not run on {stopped()}" if stopped() else None, scene.judge.bounds.takeover_seconds)
+    nodes[0].run("quorate service remove export")
+
+
 def _crash_service(scene: Scene, service: str) -> None:
     judge = scene.judge
     with judge.excusing(service):
@@ -128,6 +144,8 @@ _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fe
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
     THREE: {
         "broker-loss": brokers.broker_loss,
+        "active-broker-loss": standby_brokers.active_broker_loss,
+        "separate-brokers": standby_brokers.separate,
         "brief-standby": brief_standby,
         "fence-needed-server": fence_rules.fence_needed_server,
         "network-135s": partial(switch.outage, seconds=135),
@@ -169,6 +187,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "two-return": two_return,
     "low-disk": low_disk,
     "damaged-certificates": damaged_certificates,
+    "first-export": first_export,
     "leader-loss": partial(faults.power_loss, has_leaders=True),
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,

@@ -72,13 +72,13 @@ def _address_option(name: str) -> str:
     return f" --address {ADDRESSES[name]}" if BINDING else ""
 
 
-def install(testbed: Testbed, package: Path) -> None:
+def install(testbed: Testbed, package: Path, has_replicated_queues: bool = False) -> None:
     layout, first = testbed.layout, testbed.servers[0]
     options = f"--nodes {','.join(layout.nodes)}" + (" --servers 1" if layout == ONE_SERVER else "")
     if layout == PAIR:
         first.run("cat >/root/cluster.conf", stdin=_pair_configuration())
         options = "--config /root/cluster.conf"
-    output = form_cluster(testbed, package, options)
+    output = form_cluster(testbed, package, options + " --replicated-queues" * has_replicated_queues)
     if layout.has_two_servers:
         _await_engines(testbed)
     for service in WITNESS_SERVICES:
@@ -111,14 +111,15 @@ def update(testbed: Testbed, package: Path) -> None:
         say(f"{machine.name}: quorate node refresh: exit status {refresh.returncode}\n{refresh.stdout}{refresh.stderr}".rstrip())
     restart = "systemctl daemon-reload; systemctl restart --no-block"
     testbed.on_each(lambda machine: operate(machine, f"{restart} {_units(layout, machine.name)}"), layout.members)
+    testbed.on_each(lambda machine: machine.run("systemctl try-restart --no-block quorate-{amqp,repair,rmtab}"), layout.members)
 
 
 def _units(layout: Layout, name: str) -> str:
     if name in layout.witnesses:
         return "quorate-{etcd,quorum}"
     if name not in layout.servers:
-        return "quorate-{rmtab,node}"
-    return "quorate-{etcd,postgresql,rabbitmq,quorum,scheduler,rmtab,node}" + (" quorate-pair" if layout.has_two_servers else "")
+        return "quorate-node"
+    return "quorate-{etcd,postgresql,rabbitmq,quorum,scheduler,node}" + (" quorate-pair" if layout.has_two_servers else "")
 
 
 def _pair_configuration() -> str:

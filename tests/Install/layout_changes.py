@@ -35,6 +35,10 @@ def _remove_gamma(bed: Testbed) -> None:
         operate(gamma, "quorate node remove gamma")
 
 
+def _separate_brokers(bed: Testbed) -> None:
+    operate(bed.servers[0], "quorate broker separate")
+
+
 def _shrink(bed: Testbed) -> None:
     _remove_gamma(bed)
     operate(bed.servers[0], "quorate node pair")
@@ -45,7 +49,9 @@ STEPS = {
     "witness": Step(PAIR, WITNESS, lambda bed: _join(bed, "gamma", "quorate join --witness")),
     "pair-from-witness": Step(WITNESS, PAIR, _remove_gamma),
     "three": Step(PAIR, THREE, lambda bed: _join(bed, "gamma", "quorate join")),
+    "separate": Step(THREE, THREE, _separate_brokers),
     "pair-from-three": Step(THREE, PAIR, _shrink),
+    "three-with-proxies": Step(PAIR, THREE, lambda bed: _join(bed, "gamma", "quorate join")),
 }
 
 

@@ -1,5 +1,6 @@
-"""Moves the leadership of etcd and of the quorum queues to one machine, whose loss is then the worst case."""
+"""Moves the leadership of etcd and of the brokers to one machine, whose loss is then the worst case."""
 
+import base64
 import time
 
 from api import ETCD_PORT, Api, Unavailable
@@ -8,6 +9,7 @@ from shell import Failure
 from testbed import Testbed
 
 ETCD_SECONDS_MAX = 30
+BROKER_SETTLE_SECONDS = 12
 
 # Prints the number of queues with a member on this broker, and how many of them another broker still leads. A queue can expire.
 GATHER_QUEUES = """
@@ -27,9 +29,19 @@ end,
 
 def gather(api: Api, testbed: Testbed, target: Machine) -> int:
     """Returns the number of queues that the target leads. Independent brokers have no leaders to move."""
-    queues = 0 if testbed.layout.has_two_servers else _gather_queues(target)
+    queues = _gather_queues(target) if testbed.has_broker_cluster() else 0
+    if target.active_broker() not in (None, target.name):
+        _activate_broker(api, target)
     _gather_etcd(api, {name: testbed.machines[name] for name in testbed.layout.voters}, target)
     return queues
+
+
+def _activate_broker(api: Api, target: Machine) -> None:
+    key, value = (base64.b64encode(text.encode()).decode() for text in ("/service/quorate-brokers/active", target.name))
+    api.request(target, ETCD_PORT, "/v3/kv/put", {"key": key, "value": value})
+    time.sleep(BROKER_SETTLE_SECONDS)
+    if target.active_broker() != target.name:
+        raise Failure(f"the broker on {target.name} did not stay active")
 
 
 def _gather_queues(target: Machine) -> int:

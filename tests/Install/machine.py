@@ -89,6 +89,13 @@ class Machine:
                     members.append(pid)
         return members
 
+    def active_broker(self) -> str | None:
+        """The server to which its quorate-amqp leads; None if that does not run."""
+        try:
+            return Path(f"/proc/{self.pid}/root/run/quorate-amqp/active").read_text()
+        except OSError:
+            return None
+
     def create(self, image: str) -> None:
         self.disk.create(image)
         run(

@@ -46,12 +46,13 @@ def parse_arguments() -> argparse.Namespace:
     judged.add_argument(
         "--first-start-seconds", type=float, metavar="S", help="the bound from a power loss to a start, without the fence delay")
     judged.add_argument("--pause-seconds", type=float, metavar="S", help="the bound on a pause during planned work (default: none)")
+    judged.add_argument("--replicated-queues", action="store_true", help="install three servers with a broker cluster")
     judged.add_argument("--keep", action="store_true", help="leave the machines running")
     judged.add_argument("--reuse", action="store_true", help="use kept machines, and keep them")
     shaped = argparse.ArgumentParser(add_help=False)
     shaped.add_argument("--layout", choices=REDUNDANT_LAYOUTS, help="default: three, or that of the kept machines")
     parser = argparse.ArgumentParser(prog="./test --installed", description=__doc__)
-    parser.set_defaults(layout=None, device=None)
+    parser.set_defaults(layout=None, device=None, replicated_queues=False)
     actions = parser.add_subparsers(dest="action", required=True)
     blowing = actions.add_parser("storm", parents=[judged, shaped], help="inject random faults")
     blowing.add_argument("--minutes", type=float, default=30)
@@ -166,7 +167,7 @@ def run_test(options: argparse.Namespace) -> bool:
         if options.reuse:
             bed.reset_faults()
         elif package:
-            installation.install(bed, images.package(options.old_packages) if is_upgrade else package)
+            installation.install(bed, images.package(options.old_packages) if is_upgrade else package, options.replicated_queues)
         if judge_cluster(bed, options, package):
             if options.action == "incident" and options.ansible:
                 ansible_stories.take_over(bed)

@@ -5,9 +5,9 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from api import ETCD_PORT, PATRONI_PORT, Api, Refused, Unavailable
+from api import AMQP_DIRECT_PORT, ETCD_PORT, PATRONI_PORT, Api, Refused, Unavailable
 from engines import PSQL
-from layout import NAMES, PAIR, THREE, WITNESS_SERVICES
+from layout import NAMES, PAIR, WITNESS_SERVICES
 from machine import Machine
 from testbed import Testbed
 
@@ -63,9 +63,12 @@ class Redundancy:
                 return self._two_servers()
             for machine in self._testbed.servers:
                 self._api.greet_broker(machine)
+                if machine.active_broker() is not None:
+                    self._api.greet_broker(machine, AMQP_DIRECT_PORT)
         except Unavailable as error:
             return str(error)
-        return None
+        choices = {machine.active_broker() for machine in self._testbed.servers}
+        return None if len(choices) == 1 else f"the servers use the brokers {choices}"
 
     def etcd_and_database(self, machine: Machine) -> str | None:
         try:
@@ -120,10 +123,14 @@ class Redundancy:
 
     def brokers(self) -> str | None:
         """Costs several seconds of CPU time."""
-        return self._clustered_brokers() if self._testbed.layout == THREE else self._independent_brokers()
+        return self._clustered_brokers() if self._testbed.has_broker_cluster() else self._independent_brokers()
 
     def _independent_brokers(self) -> str | None:
         for machine in self._testbed.servers:
+            if machine.active_broker():  # engines() has greeted this broker, and its file lists the members
+                members = machine.attempt("cat /var/lib/quorate-rabbitmq/data/*/cluster_nodes.config").stdout
+                if [name for name in NAMES if name in members] == [machine.name]:
+                    continue
             result = machine.attempt("quorate-rabbitmqctl cluster_status --formatter json", seconds=TOOL_SECONDS_MAX)
             try:
                 status = json.loads(result.stdout)

@@ -44,6 +44,10 @@ class Testbed:
     def servers(self) -> list[Machine]:
         return [self.machines[name] for name in self.layout.servers]
 
+    def has_broker_cluster(self) -> bool:
+        server = next(machine for machine in self.servers if machine.is_running)
+        return self.layout == THREE and server.run("jq .hasStandbyBrokers /etc/quorate/setup/cluster.json").strip() != "true"
+
     def record_layout(self, layout: Layout) -> None:
         self.layout = layout
         LAYOUT_FILE.write_text(layout.name)

@@ -18,7 +18,7 @@ internal static class LocalSurvey
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReportAgeMax = TimeSpan.FromSeconds(30);
-    private static readonly string[] Units = ["etcd", "postgresql", "rabbitmq", "pair", "repair", "quorum", "scheduler", "node"];
+    private static readonly string[] Units = ["etcd", "postgresql", "rabbitmq", "amqp", "pair", "repair", "quorum", "scheduler", "node"];
 
     /// <summary>Null unless commands go to this machine's cluster, and the user may read its files.</summary>
     public static async Task<LocalView?> ReadAsync(CancellationToken cancellation)

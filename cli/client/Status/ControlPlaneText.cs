@@ -14,6 +14,7 @@ internal static class ControlPlaneText
         $"  Schedulers:      {List(plane.Schedulers)}",
         $"  Database:        {List([plane.Database])}",
         $"  Brokers:         {List(plane.Brokers)}",
+        .. plane.ActiveBroker is { } active ? [$"  Active broker:   {active}"] : (string[])[],
         $"  Failsafe:        {plane.Failsafe}"
             + (plane.FailsafeNodes.Count > 0 ? $" (extending the leases of {string.Join(", ", plane.FailsafeNodes)})" : ""),
     ];

@@ -48,9 +48,11 @@ internal sealed class BrokerNodes(QuorateOptions options)
     public void Repeat() => _next = _next > 0 ? _next - 1 : options.BusNodeList().Count;
 
     /// <summary>After a working connection to another broker has ended, the next attempt goes to this machine's own.</summary>
+    /// <remarks>So it does after any connection to a proxy, which ends them all when another broker becomes active.</remarks>
     public void ReturnFrom(AmqpTcpEndpoint broker)
     {
-        if (!RabbitMqHost.IsLocal(options, broker) && RabbitMqHost.IsLocal(options, RabbitMqHost.Factory(options).Endpoint))
+        if ((options.BusNodesAreProxies || !RabbitMqHost.IsLocal(options, broker))
+            && RabbitMqHost.IsLocal(options, RabbitMqHost.Factory(options).Endpoint))
         {
             _next = 0;
         }

@@ -18,6 +18,7 @@ internal sealed class BusSession : IAsyncDisposable
     private readonly TaskCompletionSource<string> _failure = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<string, HostReceiveEndpointHandle> _consuming = new(StringComparer.Ordinal);
     private readonly string _prefix;
+    private readonly bool _areHintsTransient;
     private readonly BusStart _start;
     private IConnection? _connection;
     private int _connects;
@@ -27,7 +28,7 @@ internal sealed class BusSession : IAsyncDisposable
     /// <param name="loggers">For MassTransit's log.</param>
     public BusSession(QuorateOptions options, AmqpTcpEndpoint? broker, ILoggerFactory loggers)
     {
-        (_prefix, Broker) = (options.BusPrefix, broker);
+        (_prefix, _areHintsTransient, Broker) = (options.BusPrefix, options.BusHintsAreTransient, broker);
         LogContext.ConfigureCurrentLogContext(new TransportLoggerFactory(loggers, Failure));
         Control = broker is null
             ? MassTransit.Bus.Factory.CreateUsingInMemory(NameExchanges)
@@ -86,6 +87,7 @@ internal sealed class BusSession : IAsyncDisposable
                 {
                     observe(context);
                     context.MessageId = messageId;
+                    context.Durable &= !(_areHintsTransient && message is NodeHeartbeat or NodeInventory or MembershipChanged);
                     if (exchange is not null && context is RabbitMqSendContext rabbit)
                     {
                         rabbit.Mandatory = isMandatory;

@@ -153,7 +153,7 @@ public sealed class EndpointBuilder
             }
             else
             {
-                RabbitMqHost.Durable(rabbit, bus.Prefixed(Queue), AreHints);
+                RabbitMqHost.Durable(rabbit, bus.Prefixed(Queue), AreHints, bus.Options);
             }
             if ((IsTemporary || ExpiresAfter is not null) && RabbitMqHost.IsCluster(bus.Options))
             {

@@ -43,7 +43,8 @@ internal static class RabbitMqHost
     /// <summary>In a cluster, how long the queue of one process outlives its consumer.</summary>
     private static readonly TimeSpan TemporaryExpiry = TimeSpan.FromMinutes(1);
 
-    public static bool IsCluster(QuorateOptions options) => HasOthers(options) && !options.BusNodesAreStandbys;
+    public static bool IsCluster(QuorateOptions options) =>
+        HasOthers(options) && options is { BusNodesAreStandbys: false, BusNodesAreProxies: false };
 
     /// <summary>True if there is another broker to turn to, in a cluster or as a standby.</summary>
     public static bool HasOthers(QuorateOptions options) => options.BusNodeList().Count > 0;
@@ -111,10 +112,19 @@ internal static class RabbitMqHost
     /// <param name="configurator">Of the endpoint.</param>
     /// <param name="queue">Its name with prefix.</param>
     /// <param name="areHints">What waits too long in it is dropped.</param>
-    public static void Durable(IRabbitMqReceiveEndpointConfigurator configurator, string queue, bool areHints)
+    /// <param name="options">May ask for a classic queue for hints, because a quorum queue flushes every message.</param>
+    public static void Durable(IRabbitMqReceiveEndpointConfigurator configurator, string queue, bool areHints, QuorateOptions options)
     {
-        configurator.SetQuorumQueue();
-        configurator.SetQueueArgument("x-delivery-limit", DeliveryLimit);
+        if (areHints && options.BusHintsAreTransient)
+        {
+            configurator.SetQueueArgument("x-queue-type", "classic");
+        }
+        else
+        {
+            configurator.SetQuorumQueue();
+            configurator.SetQueueArgument("x-delivery-limit", DeliveryLimit);
+        }
+
         configurator.SetQueueArgument("x-max-length", LengthMax);
         if (areHints)
         {

@@ -21,6 +21,15 @@ public sealed class QuorateOptions
     /// <summary>The brokers of <see cref="Bus"/> and <see cref="BusNodes"/> are independent; one at a time accepts connections.</summary>
     public bool BusNodesAreStandbys { get; set; }
 
+    /// <summary>The addresses of <see cref="Bus"/> and <see cref="BusNodes"/> all lead to the same broker.</summary>
+    public bool BusNodesAreProxies { get; set; }
+
+    /// <summary>Queues of repeated messages are classic queues. All replicas must agree, from the broker's first start.</summary>
+    public bool BusHintsAreTransient { get; set; }
+
+    /// <summary>The systemd unit that the executor starts when a configuration has an NFS export; empty for none.</summary>
+    public string RmtabUnit { get; set; } = "";
+
     /// <summary>Put before every queue and exchange name, so that several clusters can share one broker; 0 to 40 of a-z 0-9 - _ .</summary>
     public string BusPrefix { get; set; } = "";
 

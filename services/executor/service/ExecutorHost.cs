@@ -53,7 +53,7 @@ public static class ExecutorHost
         services.AddSingleton<ExecutorBus>();
         services.AddSingleton<IExecutorBus>(provider => provider.GetRequiredService<ExecutorBus>());
         services.AddSingleton(provider => new QuorumEndpoints(settings.QuorumUrls, settings.TokenFile));
-        services.AddSingleton(provider => PartsOf(provider, settings, guard));
+        services.AddSingleton(provider => PartsOf(provider, settings, guard, options.RmtabUnit));
         services.AddSingleton<ExecutorLoop>();
         services.AddSingleton<IGaugeSource, LeaseGauge>();
 
@@ -81,22 +81,25 @@ public static class ExecutorHost
         ? new ExecutorView(session.Incarnation, session.Lease.IsValidAt(BootClock.Kernel.Now), session.MayRun)
         : new ExecutorView(null, HasLease: false, []);
 
-    private static SessionParts PartsOf(IServiceProvider provider, ExecutorSettings settings, GuardClient guard)
+    private static SessionParts PartsOf(IServiceProvider provider, ExecutorSettings settings, GuardClient guard, string rmtabUnit)
     {
         ILogger logger = provider.GetRequiredService<ILoggerFactory>().CreateLogger($"Quorate.Executor.{settings.Node}");
         IExecutorBus bus = provider.GetRequiredService<IExecutorBus>();
         Instruments instruments = provider.GetRequiredService<Instruments>();
+        Exports.RmtabUnit? rmtab = rmtabUnit.Length > 0 ? new(rmtabUnit, logger) : null;
         return new SessionParts
         {
             Settings = settings,
             Clock = BootClock.Kernel,
+            TimeOfDay = TimeProvider.System,
+            Rmtab = rmtab,
             Disk = new ExecutorDisk(settings.StateDirectory, logger),
             Guard = guard,
             Instruments = instruments,
             Bus = bus,
             Quorum = provider.GetRequiredService<QuorumEndpoints>(),
             Health = new NodeHealth(logger),
-            Configurations = new ConfigurationCache(settings.StateDirectory, logger),
+            Configurations = new ConfigurationCache(settings.StateDirectory, logger) { OnRead = result => rmtab?.Prepare(result) },
             Messages = new MessageRaiser(settings.Node, bus, instruments, provider.GetRequiredService<TimeProvider>(), logger),
             Crash = provider.GetRequiredService<ICrashPoint>(),
             Logger = logger,

@@ -189,4 +189,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1350, Level = LogLevel.Error, Message = "Configuration version {Version} does not match its digest {Digest} and is dropped")]
     public static partial void ConfigurationDamaged(this ILogger logger, int version, string digest);
+
+    [LoggerMessage(EventId = 1389, Level = LogLevel.Warning, Message = "Cannot start {Unit}, which NFS exports need: {Reason}")]
+    public static partial void RmtabNotStarted(this ILogger logger, string unit, string reason);
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Quorate.Hosting.Processes;
+using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Joining;
 using Quorate.Machine.Service.Pair;
@@ -31,6 +32,7 @@ internal static class MachineProgram
             {
                 ["repair"] => RepairService.RunAsync(machine, ReportReady),
                 ["watch-peer"] => new PairService(machine).RunAsync(ReportReady),
+                ["proxy"] => BrokerProxy.RunAsync(machine, ReportReady),
                 ["serve"] => SetupServer.ServeAsync(machine),
                 ["maintain"] => MachineRefresh.MaintainAsync(machine),
                 ["check-term"] => TermCheck.RunAsync(machine),
@@ -40,7 +42,8 @@ internal static class MachineProgram
                 ["hand-over", var kind] =>
                     Array.Find(IEngine.Of(machine), engine => engine.Unit.Kind == kind && !engine.Unit.IsSuspended(machine))
                     ?.HandOverAsync() ?? Task.CompletedTask,
-                _ => throw new SetupException("usage: quorate-machine repair|watch-peer|serve|maintain|check-term|depart|hand-over ENGINE"),
+                _ => throw new SetupException(
+                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check-term|depart|hand-over ENGINE"),
             });
             return 0;
         }

@@ -75,6 +75,9 @@ public sealed record QuorumTiming
     /// <summary>How often the membership is published unchanged; ttl.</summary>
     public TimeSpan RepublishInterval => Ttl;
 
+    /// <summary>How long a replica collects heartbeats for one commit; ttl/150, at most 20 ms.</summary>
+    internal TimeSpan GatherTime => Shorter(Ttl / 150, TimeSpan.FromMilliseconds(20));
+
     /// <summary>The times that follow from a lease's length. Ask <see cref="FindProblems"/> before using them.</summary>
     public static QuorumTiming For(TimeSpan ttl) => new()
     {

@@ -53,6 +53,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         _outage = new OutageLog(logger, "Storing node heartbeats", time);
     }
 
+    /// <summary>How long a heartbeat waits for those that the other nodes sent at the same time, to share their commit.</summary>
+    public TimeSpan GatherTime { get; set; }
+
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
     public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
     {
@@ -91,6 +94,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         {
             while (await _waiting.Reader.WaitToReadAsync(stoppingToken))
             {
+                await Task.Delay(GatherTime, TimeProvider.System, stoppingToken);
                 batch.Clear();
                 while (batch.Count < BatchMax && _waiting.Reader.TryRead(out PendingHeartbeat? pending))
                 {

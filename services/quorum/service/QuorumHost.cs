@@ -84,10 +84,12 @@ public static class QuorumHost
         services.AddSingleton<PositionKeeper>();
         services.AddSingleton<IDegradation>(static provider => provider.GetRequiredService<PositionKeeper>());
         services.AddSingleton<IGaugeSource, QuorumGauges>();
-        services.AddSingleton(static provider =>
+        services.AddSingleton(provider =>
         {
             BusProbe? probe = provider.GetService<BusProbe>();
-            return ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe is { IsAlive: true });
+            HeartbeatIntake intake = ActivatorUtilities.CreateInstance<HeartbeatIntake>(provider, () => probe is { IsAlive: true });
+            intake.GatherTime = timing.GatherTime;
+            return intake;
         });
         AddFencing(services, options);
         PeerServices.Add(services, options);

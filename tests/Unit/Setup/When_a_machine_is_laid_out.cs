@@ -17,11 +17,16 @@ public sealed class When_a_machine_is_laid_out
     [InlineData("a x", "a b", "", "repair pair")]
     [InlineData("a b", "a b c", "pair", "repair postgresql rabbitmq")]
     [InlineData(null, "a b c", "", "")]
-    public void A_change_touches_only_the_units_that_differ(string? before, string servers, string removed, string changed)
+    [InlineData(null, "a b c", "", "repair rabbitmq amqp", true)]
+    [InlineData("a b", "a b c", "pair", "repair postgresql rabbitmq amqp", true)]
+    [InlineData(MachineLayout.ProxiesKey, "a b", "amqp", "repair rabbitmq pair postgresql", true)]
+    [InlineData(MachineLayout.ProxiesKey, "a b c", "", "", true)]
+    public void A_change_touches_only_the_units_that_differ(
+        string? before, string servers, string removed, string changed, bool hasStandbys = false)
     {
         static string Text(string[] units) => string.Join(' ', units).Replace("quorate-", "");
 
-        var difference = new MachineLayout(Cluster(servers), "a").DifferenceFrom(before);
+        var difference = new MachineLayout(Cluster(servers) with { HasStandbyBrokers = hasStandbys }, "a").DifferenceFrom(before);
 
         Assert.Equal((removed, changed), (Text(difference.Removed), Text(difference.Changed)));
     }

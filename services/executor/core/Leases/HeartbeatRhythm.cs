@@ -16,6 +16,8 @@ public static class HeartbeatRhythm
     /// <summary>How often the bus is tested while HTTP renews the lease: a third of the silence after which a node reconnects.</summary>
     public static readonly TimeSpan BusCheckInterval = LeaseState.BusSilenceMin / 3;
 
+    private static readonly TimeSpan EarlinessMax = TimeSpan.FromMilliseconds(8);
+
     /// <summary>
     /// True if a heartbeat is also sent over the bus, where it costs the broker a replicated write. That is skipped only while the
     /// previous heartbeat was granted over HTTP and a recent one was answered over the bus.
@@ -41,6 +43,13 @@ public static class HeartbeatRhythm
         TimeSpan knock = FirstKnock * Math.Clamp(beatsSent, 1, (int)(LastKnock / FirstKnock));
         return knock < beat ? knock : beat;
     }
+
+    /// <summary>Shortens a pause so that nodes with the same time of day send together, and their renewals share a commit.</summary>
+    /// <remarks>
+    /// No pause grows, so a wrong clock cannot cost a lease. A timer that fires a little early causes no extra heartbeat.
+    /// </remarks>
+    internal static TimeSpan Align(TimeSpan pause, DateTimeOffset now) =>
+        pause - TimeSpan.FromTicks(now.UtcTicks % pause.Ticks) is var rest && rest > EarlinessMax ? rest : pause;
 
     /// <summary>The next sequence: the boottime in milliseconds, so that it goes on growing when the executor is started anew, and always above the last.</summary>
     public static long NextSequence(long last, long now) => Math.Max(last + 1, now);

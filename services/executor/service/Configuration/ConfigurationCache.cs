@@ -30,6 +30,9 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger) 
     private readonly Dictionary<string, long> _askedAt = new(StringComparer.Ordinal);
     private volatile InitialFile? _initial;
 
+    /// <summary>Called for each configuration that this node comes to use.</summary>
+    public Action<ConfigurationResult>? OnRead { get; init; }
+
     public ConfigurationResult? Find(string digest)
     {
         if (_read.TryGetValue(digest, out ConfigurationResult? known))
@@ -81,6 +84,7 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger) 
         if (_initial is { Result.Configuration.Version: var version } initial && initial.Digest == digest)
         {
             _read[digest] = initial.Result;
+            OnRead?.Invoke(initial.Result);
             Take(new ConfigurationPublished { Version = version, Digest = digest, Text = initial.Text });
             return initial.Result;
         }
@@ -167,7 +171,9 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger) 
             _read.Clear();
         }
 
-        return _read[digest] = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
+        ConfigurationResult result = ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn);
+        OnRead?.Invoke(result);
+        return _read[digest] = result;
     }
 
     private void Store(ConfigurationPublished published)

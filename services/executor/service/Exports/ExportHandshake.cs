@@ -34,6 +34,9 @@ internal sealed class ExportHandshake(NodeName node, Incarnation incarnation, IE
     /// <summary>Services with a directory about which no answer came. Until one does, their other exports are asked about and not waited for.</summary>
     private readonly ConcurrentDictionary<ServiceName, string> _unanswered = new();
 
+    /// <summary>Null unless the executor starts the rmtab service.</summary>
+    public RmtabUnit? Unit { get; init; }
+
     /// <summary>From now on the service runs by this tree.</summary>
     /// <param name="service">Which.</param>
     /// <param name="epoch">Of the order that started it here.</param>
@@ -58,6 +61,7 @@ internal sealed class ExportHandshake(NodeName node, Incarnation incarnation, IE
         {
             // Whatever becomes of it: one that fails may have exported something.
             _runs.GetValueOrDefault(service)?.Up.Add((run.Resource, directory));
+            await (Unit?.StartAsync().WaitAsync(cancellation) ?? Task.CompletedTask);
             await TakeAsync(service, directory, cancellation);
         }
     }

@@ -98,7 +98,9 @@ internal sealed class HeartbeatLoop(
                 // A late response still extends the lease, and a timeout costs a busy replica another TLS handshake.
                 sending.Add(SendAsync(heartbeat, state.Ttl, cancellation));
                 sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));
-                await parts.Clock.WaitAsync(hurry, HeartbeatRhythm.Pause(state, beats), cancellation);
+                TimeSpan pause = HeartbeatRhythm.Pause(state, beats);
+                pause = state.IsAdmitted && parts.TimeOfDay is { } time ? HeartbeatRhythm.Align(pause, time.GetUtcNow()) : pause;
+                await parts.Clock.WaitAsync(hurry, pause, cancellation);
                 Review();
             }
         }

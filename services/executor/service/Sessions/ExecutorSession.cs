@@ -54,7 +54,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             parts.Guard, parts.Clock, _greeting, reason => EndIncarnation(reason, isQuorumLost: true), TakeOnLeaseLoss, _work.Token);
         _store = new OperationStore(parts.Disk.OpenOperations(_greeting.Incarnation));
         _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
-        ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger);
+        ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger) { Unit = parts.Rmtab };
         _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
         AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports) { Clones = OpenClones() };
         _context = new ActorContext

@@ -16,6 +16,12 @@ internal sealed record SessionParts
 
     public required BootClock Clock { get; init; }
 
+    /// <summary>Heartbeats are aligned with it. Null leaves their phase to chance, as unsynchronized clocks do.</summary>
+    public TimeProvider? TimeOfDay { get; init; }
+
+    /// <summary>Null if the rmtab service is started in another way.</summary>
+    public Exports.RmtabUnit? Rmtab { get; init; }
+
     public required IExecutorDisk Disk { get; init; }
 
     public required GuardClient Guard { get; init; }

@@ -44,4 +44,15 @@ internal static class BrokerAccounts
         BusParty.Rmtab => cluster.RmtabPassword,
         _ => cluster.RequireSecrets().For($"broker {party}"),
     };
+
+    /// <summary>True for the name of a user that Quorate creates in its own broker.</summary>
+    public static bool IsGenerated(string? user) => Enum.GetValues<BusParty>().Any(party => user == BusPermissions.NameOf(party, null))
+        || IsOfNode(user);
+
+    /// <summary>True for the user of a node that is no longer a member.</summary>
+    public static bool IsObsolete(ClusterRecord cluster, string user) =>
+        IsOfNode(user) && cluster.Members.All(member => Grant(cluster, BusParty.Executor, member.Name).User != user);
+
+    private static bool IsOfNode(string? user) =>
+        user?.StartsWith($"{BusPermissions.NameOf(BusParty.Executor, null)}.", StringComparison.Ordinal) == true;
 }

@@ -43,6 +43,15 @@ internal sealed partial record ClusterRecord
     /// <summary>Applies where cluster.conf has no ride_through. It is 0 in a cluster that was set up before 0.4.0.</summary>
     public int RideThroughSeconds { get; init; }
 
+    /// <summary>The brokers are independent also when the servers are not a pair.</summary>
+    public bool HasStandbyBrokers { get; init; }
+
+    /// <summary>Only init sets this, because a queue cannot change its type.</summary>
+    public bool HasTransientHints { get; init; }
+
+    /// <summary>False in a cluster that was set up before 0.4.0, where monitoring may expect the service.</summary>
+    public bool StartsRmtabOnDemand { get; init; }
+
     public bool UsesExistingDatabase { get; init; }
 
     /// <summary>The major version of the private PostgreSQL cluster. A standby cannot replicate from another.</summary>
@@ -68,7 +77,14 @@ internal sealed partial record ClusterRecord
     public int Term => ForcedStart?.Term ?? 0;
 
     [JsonIgnore]
-    public bool HasBrokerCluster => Broker is null && !IsPair;
+    public bool HasBrokerCluster => Broker is null && !HasIndependentBrokers;
+
+    [JsonIgnore]
+    public bool HasIndependentBrokers => IsPair || HasStandbyBrokers;
+
+    /// <summary>etcd names the active broker, and quorate-amqp on each server leads to it.</summary>
+    [JsonIgnore]
+    public bool HasBrokerProxies => HasStandbyBrokers && !IsPair;
 
     [JsonIgnore]
     public bool HasOwnEngines => !UsesExistingDatabase && Broker is null;
@@ -201,6 +217,11 @@ internal sealed partial record ClusterRecord
             : throw new SetupException(
                 "a pair needs exactly two machines that are servers, with their own database and broker. "
                 + "To make a node a server, run there: quorate join --server TOKEN");
+
+    /// <summary>Returns this instance if it has them.</summary>
+    public ClusterRecord WithStandbyBrokers() => HasStandbyBrokers ? this
+        : HasOwnEngines && ServersWanted > 1 ? this with { Revision = Revision + 1, HasStandbyBrokers = true }
+        : throw new SetupException("independent brokers need several servers that run their own database and broker");
 
     public ClusterRecord Without(string node) => this with
     {

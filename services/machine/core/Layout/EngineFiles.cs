@@ -35,8 +35,8 @@ internal static class EngineFiles
 
     public static GeneratedFile[] Broker(ClusterRecord cluster, MachineState machine, string user, EngineSettings settings)
     {
-        string listener = cluster.IsPair ? $"127.0.0.1:{Ports.AmqpLocal}"
-            : machine.Address is { } address ? $"{address}:{Ports.Amqp}" : $"{Ports.Amqp}";
+        int port = cluster.HasIndependentBrokers ? Ports.AmqpDirect : Ports.Amqp;
+        string listener = (cluster.IsPair ? "127.0.0.1" : machine.Address) is { } address ? $"{address}:{port}" : $"{port}";
         string cookie = machine.BrokerFormation == 0 ? "erlang cookie" : $"erlang cookie {machine.BrokerFormation}";
         const string Tls = $$"""{cacertfile, "{{Authority}}"}, {certfile, "{{RabbitCertificate}}"}, {verify, verify_peer}""";
         return
@@ -140,6 +140,8 @@ internal static class EngineFiles
         # Only servers have certificates of this authority, and a server may connect from any of its addresses.
         ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
         ETCD_AUTO_COMPACTION_RETENTION=1
+        # Patroni updates its keys every second. They are durable in the log, so the database file need not follow at once.
+        ETCD_BACKEND_BATCH_INTERVAL=10s
         {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
         ETCD_LOGGER=zap

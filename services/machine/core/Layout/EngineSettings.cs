@@ -40,6 +40,9 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     public string Etcd =>
         $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true\nETCD_SNAPSHOT_COUNT=10000";
 
+    /// <summary>How long the active broker may be silent. Its successor is then ready before a lost node is fenced.</summary>
+    public TimeSpan BrokerSilenceMax => TimeSpan.FromMilliseconds(Scale(1200));
+
     /// <summary>A line for rabbitmq.conf. RabbitMQ 3.10 declares no queue until the tick has found a silent broker.</summary>
     public string BrokerTick => $"net_ticktime = {Scale(3)}";
 

@@ -33,10 +33,7 @@ internal static class MachineFiles
     {
         string node = machine.Node;
         Member member = cluster.Get(node);
-        string certificate = read(MachinePaths.CertificateFile);
-        // A joining server starts its engines before it fetches cluster.conf.
-        EngineSettings settings = new(machine.IsComplete || cluster.LeaseMilliseconds is not { } lease
-            ? Lease(read) : TimeSpan.FromMilliseconds(lease), cluster.IsPairWithoutWitness);
+        string certificate = read(MachinePaths.CertificateFile);        EngineSettings settings = Settings(cluster, machine, read);
         return
         [
             new(MachinePaths.AuthorityFile, cluster.Authority),
@@ -58,6 +55,11 @@ internal static class MachineFiles
         ];
     }
 
+    /// <summary>A joining server starts its engines before it fetches cluster.conf.</summary>
+    public static EngineSettings Settings(ClusterRecord cluster, MachineState machine, Func<string, string> read) => new(
+        machine.IsComplete || cluster.LeaseMilliseconds is not { } lease ? Lease(read) : TimeSpan.FromMilliseconds(lease),
+        cluster.IsPairWithoutWitness);
+
     public static TimeSpan Lease(Func<string, string> read) =>
         EngineSettings.LeaseOf(read(MachinePaths.ClusterConf), read("/etc/quorate/environment"));
 
@@ -73,7 +75,11 @@ internal static class MachineFiles
     /// </summary>
     private static GeneratedFile OfNode(ClusterRecord cluster, string node)
     {
-        GeneratedFile file = DropIn(cluster, node, "node", $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}");
+        GeneratedFile file = DropIn(cluster, node, "node",
+        [
+            $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}",
+            .. MachineLayout.When(cluster.StartsRmtabOnDemand, $"Quorate__RmtabUnit={MachineLayout.RmtabUnit}"),
+        ]);
         return cluster.IsPair ? file : file with { Text = $"{file.Text}[Unit]\nWants=quorate-control.target\n" };
     }
 
@@ -132,6 +138,8 @@ internal static class MachineFiles
         [
             $"Quorate__Node={node}", .. settings, $"Quorate__BusNodes={BrokerAccounts.OtherBrokers(cluster, node)}",
             .. MachineLayout.When(cluster.IsPair, "Quorate__BusNodesAreStandbys=true"),
+            .. MachineLayout.When(cluster.HasBrokerProxies, "Quorate__BusNodesAreProxies=true"),
+            .. MachineLayout.When(cluster.HasTransientHints, "Quorate__BusHintsAreTransient=true"),
             .. MachineLayout.When(cluster.RideThroughSeconds > 0, $"{RideThroughVariable}{cluster.RideThroughSeconds}"),
             "SSL_CERT_DIR=/etc/quorate/trust:/etc/ssl/certs",
         ];

@@ -5,18 +5,23 @@ internal sealed record MachineLayout(ClusterRecord Cluster, string Node)
 {
     public const string PairUnit = "quorate-pair";
     public const string RepairUnit = "quorate-repair";
+    public const string ProxyUnit = "quorate-amqp";
+    public const string RmtabUnit = "quorate-rmtab";
+    public const string ProxiesKey = "broker-proxies";
 
     public MachineRole Role => MachineRole.Of(Cluster, Node);
 
     /// <summary>Differs between two records if a running server must change. The server stores it when it has.</summary>
-    public string? Key => Cluster.IsPair ? string.Join(' ', Cluster.WithWitness(Cluster.Servers)) : null;
+    public string? Key => Cluster.IsPair ? string.Join(' ', Cluster.WithWitness(Cluster.Servers))
+        : Cluster.HasBrokerProxies ? ProxiesKey : null;
 
     /// <summary>The units to enable and start. Without a witness, quorate-pair starts etcd.</summary>
     public string[] Units =>
     [
         .. Role.Engines().Where(engine => engine != EngineUnit.Etcd || !Cluster.IsPairWithoutWitness).Select(engine => engine.Name),
-        .. When(Role.IsPair, PairUnit), .. When(Role.IsServer, RepairUnit), .. Replicas.Select(replica => replica.Unit),
-        .. When(!Role.IsWitness, "quorate-rmtab", "quorate-node"), "quorate-refresh.timer",
+        .. When(Role.IsPair, PairUnit), .. When(Role.HasProxy, ProxyUnit), .. When(Role.IsServer, RepairUnit),
+        .. Replicas.Select(replica => replica.Unit), .. When(!Role.IsWitness && !Cluster.StartsRmtabOnDemand, RmtabUnit),
+        .. When(!Role.IsWitness, "quorate-node"), "quorate-refresh.timer",
     ];
 
     /// <summary>The replicas of the control plane, with the ports of their health checks.</summary>
@@ -35,9 +40,15 @@ internal sealed record MachineLayout(ClusterRecord Cluster, string Node)
     /// <summary>Each unit with what it has read from the layout at its start. The broker frees a port that quorate-pair needs.</summary>
     private (string Unit, string? Setting)[] Wiring => Cluster.IsPair
         ? [(RepairUnit, Key), (EngineUnit.Broker.Name, "independent"), (PairUnit, Key), (EngineUnit.Database.Name, EtcdOfPatroni)]
+        : Cluster.HasBrokerProxies
+        ? [(RepairUnit, Key), (EngineUnit.Database.Name, EtcdOfPatroni), (EngineUnit.Broker.Name, "proxied"), (ProxyUnit, Key)]
         : [(RepairUnit, Key), (EngineUnit.Database.Name, EtcdOfPatroni), (EngineUnit.Broker.Name, "clustered")];
 
     public static T[] When<T>(bool isNeeded, params T[] items) => isNeeded ? items : [];
+
+    /// <summary>A client reaches the active broker by the name of any server, so the broker's certificate has them all.</summary>
+    public string[] AliasesOf(string certificateFile) =>
+        Cluster.HasBrokerProxies && certificateFile == EngineUnit.Broker.CertificateFile ? [.. Cluster.Servers.Except([Node])] : [];
 
     /// <summary>The other machines that run an engine.</summary>
     public string[] PeersOf(EngineUnit engine) =>
@@ -50,7 +61,7 @@ internal sealed record MachineLayout(ClusterRecord Cluster, string Node)
     {
         MachineLayout before = new(key?.Split(' ') is [var first, var second, .. var witness]
             ? Cluster with { IsPair = true, Servers = [first, second], Witness = witness.FirstOrDefault() }
-            : Cluster with { IsPair = false, Witness = null }, Node);
+            : Cluster with { IsPair = false, Witness = null, HasStandbyBrokers = key == ProxiesKey }, Node);
         return ([.. before.Wiring.Select(each => each.Unit).Except(Wiring.Select(each => each.Unit))],
             [.. Wiring.Except(before.Wiring).Select(each => each.Unit)]);
     }

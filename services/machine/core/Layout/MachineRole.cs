@@ -16,6 +16,9 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     /// <summary>It is a server of a pair.</summary>
     public bool IsPair { get; init; }
 
+    /// <summary>It runs quorate-amqp.</summary>
+    public bool HasProxy { get; init; }
+
     /// <summary>The ports that this machine must reach on a server.</summary>
     public IReadOnlyList<int> ServerPorts { get => field ?? []; init; } = [];
 
@@ -27,6 +30,7 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
         IsIpv6 = cluster.IsIpv6,
         IsWitness = cluster.Witness == node,
         IsPair = cluster.IsPair && cluster.IsServer(node),
+        HasProxy = cluster.HasBrokerProxies && cluster.IsServer(node),
 
         // The broker's port of a pair is open on one server only, and the ports of quorate-pair may not be open yet.
         ServerPorts =
@@ -34,7 +38,10 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
             Ports.Scheduler, Ports.Quorum,
             .. MachineLayout.When(
                 cluster.Broker is null && !cluster.IsPair && cluster.Find(node) is not { ChangedLayout: true }, Ports.Amqp),
-            .. MachineLayout.When(cluster.RunsBroker(node) && !cluster.IsPair, Ports.Epmd, Ports.Erlang),
+            .. MachineLayout.When(cluster.RunsBroker(node) && cluster.HasBrokerCluster, Ports.Epmd, Ports.Erlang),
+            .. MachineLayout.When(
+                cluster.RunsBroker(node) && cluster.HasBrokerProxies
+                    && cluster.Find(node) is not { ChangedLayout: true }, Ports.AmqpDirect),
             .. MachineLayout.When(cluster.RunsEtcd(node), Ports.Etcd, Ports.EtcdPeer, Ports.Postgres, Ports.Patroni),
         ],
     };
@@ -51,7 +58,8 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     [
         .. MachineLayout.When(IsServer || IsWitness, Ports.Quorum, Ports.QuorumLocal, Ports.Setup),
         .. MachineLayout.When(IsServer, Ports.Scheduler, Ports.SchedulerLocal),
-        .. MachineLayout.When(IsPair, Ports.Pair, Ports.EtcdRoute, Ports.AmqpLocal),
+        .. MachineLayout.When(IsPair, Ports.Pair, Ports.EtcdRoute),
+        .. MachineLayout.When(IsPair || HasProxy, Ports.AmqpDirect),
         .. MachineLayout.When(RunsDatabase || IsWitness, Ports.Etcd, Ports.EtcdPeer),
         .. MachineLayout.When(RunsDatabase, Ports.Postgres, Ports.Patroni),
         .. MachineLayout.When(RunsBroker, Ports.Amqp, Ports.Erlang),

@@ -17,7 +17,7 @@ internal static class Ports
     public const int Postgres = 5442;
     public const int Patroni = 8018;
     public const int Amqp = 5681;
-    public const int AmqpLocal = 5682;
+    public const int AmqpDirect = 5682;
     public const int Erlang = 25682;
     public const int Epmd = 4379;
 }

@@ -44,4 +44,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public string? Token { get; init; }
 
     public ClusterRecord? Cluster { get; init; }
+
+    /// <summary>The sender's release keeps the fields that 0.4.0 added to the cluster record.</summary>
+    public bool KnowsProxies { get; init; }
 }

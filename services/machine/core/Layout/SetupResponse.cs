@@ -18,6 +18,9 @@ internal sealed record SetupResponse
     /// <summary>After a check or a fetch, true if the server's release supports pairs and witnesses.</summary>
     public bool KnowsPairs { get; init; }
 
+    /// <summary>After a fetch, true if the server can use independent brokers: its release has them, and its broker its own key.</summary>
+    public bool KnowsProxies { get; init; }
+
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
     public ClusterRecord? Cluster { get; init; }
 

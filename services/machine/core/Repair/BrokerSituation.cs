@@ -44,7 +44,7 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
 
     public bool IsSuspended { get; init; }
 
-    /// <summary>The broker of a pair. It has no peers, and can start again without its data at any time.</summary>
+    /// <summary>The broker has no peers, and can start again without its data at any time.</summary>
     public bool IsIndependent { get; init; }
 
     public long FreeBytes { get; init; } = long.MaxValue;

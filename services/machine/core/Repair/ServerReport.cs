@@ -12,6 +12,8 @@ internal sealed record ServerReport(string Server, string[] Servers, string[] En
     public bool IsPair { get; init; }
 
     public string? Witness { get; init; }
+
+    public string? ActiveBroker { get; init; }
 }
 
 /// <param name="Kind">An engine's kind, or disk, certificate or restart.</param>

@@ -34,7 +34,7 @@ internal static class Certificates
 
     /// <summary>A server's certificate and its key in one PEM text.</summary>
     /// <remarks>A renewal keeps the previous key, so that a reader cannot combine the old certificate with a new key.</remarks>
-    public static string Issue(ClusterRecord cluster, string server, DateTimeOffset now, string previous = "")
+    public static string Issue(ClusterRecord cluster, string server, DateTimeOffset now, string previous = "", params string[] aliases)
     {
         using X509Certificate2 authority = X509Certificate2.CreateFromPem(cluster.Authority, cluster.RequireSecrets().AuthorityKey);
         if (now - ClockSkewMax < authority.NotBefore || now.AddYears(ServerYears) > authority.NotAfter)
@@ -43,12 +43,15 @@ internal static class Certificates
         }
 
         SubjectAlternativeNameBuilder names = new();
-        names.AddDnsName(server);
         names.AddDnsName("localhost");
         names.AddIpAddress(IPAddress.Loopback);
-        if (IPAddress.TryParse(server, out IPAddress? address))
+        foreach (string name in aliases.Prepend(server))
         {
-            names.AddIpAddress(address);
+            names.AddDnsName(name);
+            if (IPAddress.TryParse(name, out IPAddress? address))
+            {
+                names.AddIpAddress(address);
+            }
         }
 
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -66,6 +69,12 @@ internal static class Certificates
         using X509Certificate2 issued =
             request.Create(authority, authority.NotBefore, now.AddYears(ServerYears), RandomNumberGenerator.GetBytes(SerialBytes));
         return $"{issued.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
+    public static bool HasName(string pem, string name)
+    {
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
+        return certificate.MatchesHostname(name);
     }
 
     public static string Fingerprint(X509Certificate certificate) =>

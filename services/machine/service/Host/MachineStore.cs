@@ -20,6 +20,15 @@ internal sealed class MachineStore(LocalMachine machine)
         machine.Host.Time.GetUtcNow() - machine.Host.WrittenAt(PairStatus.Path) < PairStatus.AgeMax
             ? Read<PairStatus>(PairStatus.Path) : null;
 
+    /// <summary>The server to which quorate-amqp leads. Empty if there is none yet, and null unless that service runs.</summary>
+    public string? FindActiveBroker() =>
+        machine.Host.Time.GetUtcNow() - machine.Host.WrittenAt(MachinePaths.ActiveBrokerFile) < PairStatus.AgeMax
+            ? machine.Host.Read(MachinePaths.ActiveBrokerFile) : null;
+
+    /// <summary>True if this server's broker is known not to be the active one.</summary>
+    public bool IsBrokerStandby() =>
+        FindPair() is { IsBrokerActive: false } || (FindActiveBroker() is [_, ..] active && active != machine.Node);
+
     public MachineState NewState(string node, string secret) =>
         new(node, secret) { HadClusterConf = FindState()?.HadClusterConf ?? machine.Host.Exists(MachinePaths.ClusterConf) };
 
@@ -53,15 +62,22 @@ internal sealed class MachineStore(LocalMachine machine)
         ClusterRecord cluster = await update();
         MachineState state = machine.State;
         Write(new(MachinePaths.RecordFile, MachineJson.Write(cluster), "root"));
-        foreach (string file in new MachineLayout(cluster, state.Node).CertificateFiles
-            .Where(file => !Certificates.IsWhole(machine.Host.Read(file))))
+        MachineLayout layout = new(cluster, state.Node);
+        foreach (string file in layout.CertificateFiles.Where(file => !Certificates.IsWhole(machine.Host.Read(file))
+            || !layout.AliasesOf(file).All(name => Certificates.HasName(machine.Host.Read(file), name))))
         {
-            Write(new(file, Certificates.Issue(cluster, state.Node, machine.Host.Time.GetUtcNow()), "root"));
+            Write(Issue(layout, file));
         }
 
         await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read)]);
         return cluster;
     }
+
+    /// <summary>A new certificate for one of the layout's files.</summary>
+    public GeneratedFile Issue(MachineLayout layout, string file) => new(
+        file,
+            Certificates.Issue(layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), machine.Host.Read(file), layout.AliasesOf(file)),
+        "root");
 
     public Task RegenerateAsync() => UpdateAsync(() => Task.FromResult(machine.Cluster));
 

@@ -36,7 +36,8 @@ internal static class NetworkChecks
     }
 
     /// <summary>Connects to a port and, with <paramref name="isTls"/>, verifies its certificate against the system's authorities.</summary>
-    public static async Task<string?> CheckPortAsync(string host, int port, bool isTls, CancellationToken cancellation)
+    public static async Task<string?> CheckPortAsync(
+        string host, int port, bool isTls, CancellationToken cancellation, bool mayBeClosed = false)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(ConnectTimeout);
@@ -50,6 +51,10 @@ internal static class NetworkChecks
                 await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host }, limit.Token);
             }
 
+            return null;
+        }
+        catch (SocketException refusal) when (mayBeClosed && refusal.SocketErrorCode == SocketError.ConnectionRefused)
+        {
             return null;
         }
         catch (Exception failure) when (Failure.IsExpected(failure) || failure is OperationCanceledException)

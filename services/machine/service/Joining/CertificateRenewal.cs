@@ -13,9 +13,7 @@ internal static class CertificateRenewal
     {
         await machine.Store.UpdateAsync(async () =>
         {
-            DateTimeOffset now = machine.Host.Time.GetUtcNow();
-            await machine.Store.WriteAsync([.. machine.Layout.CertificateFiles.Select(file =>
-                new GeneratedFile(file, Certificates.Issue(machine.Cluster, machine.Node, now, machine.Host.Read(file)), "root"))]);
+            await machine.Store.WriteAsync([.. machine.Layout.CertificateFiles.Select(file => machine.Store.Issue(machine.Layout, file))]);
             return machine.Cluster;
         });
         // Quorate's daemons check the file at each handshake.

@@ -14,7 +14,7 @@ internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
         if (machine.Cluster.IsServer(machine.Node))
         {
             // This also ends a repair in progress. The new process begins none while the lock is held.
-            string[] units = [MachineLayout.RepairUnit, MachineLayout.PairUnit];
+            string[] units = [MachineLayout.RepairUnit, MachineLayout.PairUnit, MachineLayout.ProxyUnit];
             await steps.RunAsync("restart the repair service", () => machine.Units.RestartIfRunningAsync(units));
         }
 

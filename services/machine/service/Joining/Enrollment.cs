@@ -78,7 +78,7 @@ internal static class Enrollment
         string secret = machine.Store.FindState()?.Secret ?? AccessToken.NewSecret();
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
             new(token.Server, Ports.Setup), SetupChannel.Trusting(token),
-            new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString() },
+            new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString(), KnowsProxies = true },
             machine.Cancellation);
 
         SetupException.ThrowIfAny([NetworkChecks.CheckLocal(address)]);

@@ -83,9 +83,9 @@ internal sealed class LayoutChange(SetupSteps steps, LocalMachine machine)
         }
 
         await HostsFile.RefreshAsync(layout.Cluster, machine);
-        if (removed.Length > 0)
+        await (removed.Length > 0 ? machine.Units.DisableAsync(removed) : Task.CompletedTask);
+        if (!layout.Cluster.IsPair)
         {
-            await machine.Units.DisableAsync(removed);
             PairMachine.Forget(machine);
         }
 
@@ -95,7 +95,8 @@ internal sealed class LayoutChange(SetupSteps steps, LocalMachine machine)
             await (Array.Find(IEngine.Of(machine), engine => engine.Unit.Name == unit)?.AdaptAsync() ?? machine.Units.RestartAsync(unit));
         }
 
-        if (layout.Cluster.JoinedServers().Length > 1)
+        // The settings for a broker cluster also work with proxies.
+        if (layout.Cluster.JoinedServers().Length > 1 && (machine.State.Layout, layout.Key) is not (null, MachineLayout.ProxiesKey))
         {
             machine.Host.Write(new(Daemons.OutdatedFile, ""));
         }

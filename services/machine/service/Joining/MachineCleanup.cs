@@ -7,7 +7,9 @@ internal static class MachineCleanup
 {
     /// <summary>In stop order.</summary>
     private static readonly string[] Units =
-        ["refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "pair", "rabbitmq", "etcd", "setup.socket"];
+    [
+        "refresh.timer", "repair", "node", "rmtab", "scheduler", "quorum", "postgresql", "pair", "amqp", "rabbitmq", "etcd", "setup.socket",
+    ];
 
     public static async Task StopAsync(LocalMachine machine)
     {

@@ -66,10 +66,10 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
     private async Task JoinAsync(EngineUnit unit)
     {
         await IEngine.Of(machine).Single(engine => engine.Unit == unit).JoinAsync(Member.Sponsor);
-        if (role.IsPair && unit == EngineUnit.Etcd)
+        if ((role.IsPair && unit == EngineUnit.Etcd) || (role.HasProxy && unit == EngineUnit.Broker))
         {
             machine.Store.Save(machine.State with { Layout = machine.Layout.Key });
-            await machine.Units.EnableAsync(MachineLayout.PairUnit);
+            await machine.Units.EnableAsync(role.IsPair ? MachineLayout.PairUnit : MachineLayout.ProxyUnit);
         }
     }
 

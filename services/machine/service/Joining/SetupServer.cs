@@ -42,7 +42,7 @@ internal static class SetupServer
             return new()
             {
                 Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null, KnowsPairs = true,
-                Term = machine.Standing.Term,
+                Term = machine.Standing.Term, KnowsProxies = !EngineAccounts.IsShared(EngineUnit.Broker, machine.Host.Read),
             };
         }
 
@@ -99,6 +99,8 @@ internal static class SetupServer
     {
         ClusterRecord after = request.Kind == JoinKind.Server ? cluster.Promote(request.Node, request.Secret, self)
             : cluster.Admit(request.Node, request.Secret, self, isWitness: request.Kind == JoinKind.Witness);
+        bool isTooOld = after.HasStandbyBrokers && after.RunsReplica(request.Node) && !request.KnowsProxies;
+        SetupException.ThrowIfAny([isTooOld ? "this cluster needs release 0.4.0 or later on the joining machine" : null]);
         return request.Kind is not null || !(cluster.IsPair || after.IsPair) ? after
             : throw new SetupException("this cluster needs release 0.3.0 or later on the joining machine");
     }

@@ -39,7 +39,7 @@ internal sealed class PairService(LocalMachine machine)
         PairNames names = new(node, cluster.Servers.Single(server => server != node));
         FenceAgents agents = new(AgentSettings());
         PeerFacts facts = new(names, agents, running);
-        PairSockets sockets = new(machine.State.Address);
+        ServerSockets sockets = new(machine.State.Address);
         await using Forwarder route = new(sockets, Ports.EtcdRoute, holds: true);
         await using Forwarder local = new(sockets, Ports.EtcdRoute, holds: true, IPAddress.Loopback);
         await using PeerChannel channel = new(names.Peer, running);

@@ -13,7 +13,7 @@ internal sealed class PeerChannel(string peer, LocalMachine machine) : IAsyncDis
     private const int ConnectionsMax = 16;
     private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(20);
 
-    private readonly PairSockets _sockets = new(machine.State.Address);
+    private readonly ServerSockets _sockets = new(machine.State.Address);
     private SslStream? _stream;
 
     /// <summary>This server's address in the last connection to the peer.</summary>

@@ -4,7 +4,7 @@ using Quorate.Machine.Service.Engines.Etcd;
 
 namespace Quorate.Machine.Service.Repair;
 
-/// <summary>The checks of a cluster with fewer than three servers: quorate-pair, the witness, and what a layout lacks.</summary>
+/// <summary>The checks that depend on the layout: quorate-pair, quorate-amqp, the witness, and what a layout lacks.</summary>
 internal sealed class LayoutWatch(LocalMachine machine)
 {
     private const string WitnessKind = "witness";
@@ -26,12 +26,13 @@ internal sealed class LayoutWatch(LocalMachine machine)
 
     public IEnumerable<ServerProblem> Problems(ClusterRecord cluster) =>
         cluster.IsPair ? [.. OfPair(), .. OfDaemons(), .. _witness is { } witness ? [witness] : Array.Empty<ServerProblem>()]
-        : OfLayout(cluster) is { } problem ? [problem] : OfDaemons();
+        : [.. OfLayout(cluster) is { } problem ? [problem] : OfDaemons(), .. cluster.HasBrokerProxies ? OfProxy() : []];
 
     public async Task CheckAsync()
     {
         ClusterRecord cluster = machine.Cluster;
-        await (cluster.IsPair ? RestartHungServiceAsync() : Task.CompletedTask);
+        await (cluster.IsPair ? RestartIfHungAsync(MachineLayout.PairUnit, PairStatus.Path, machine.Store.FindPair() is not null)
+            : RestartIfHungAsync(MachineLayout.ProxyUnit, MachinePaths.ActiveBrokerFile, machine.Store.FindActiveBroker() is not null));
         _witness = cluster.Witness is { } witness ? await CheckWitnessAsync(witness) : null;
     }
 
@@ -51,17 +52,24 @@ internal sealed class LayoutWatch(LocalMachine machine)
                 $"Run on {machine.Node}: systemctl start {MachineLayout.PairUnit}"),
         ]);
 
-    private async Task RestartHungServiceAsync()
+    private ServerProblem[] OfProxy() => machine.Store.FindActiveBroker() is not null || _sinceStatus.Elapsed < StartTimeMax ? [] :
+    [
+        new("proxy", ServerProblem.Down, $"{MachineLayout.ProxyUnit} does not run on {machine.Node}, so its broker cannot become active",
+            $"Run on {machine.Node}: "
+            + (machine.State.Layout == MachineLayout.ProxiesKey ? $"systemctl start {MachineLayout.ProxyUnit}" : "quorate node refresh")),
+    ];
+
+    private async Task RestartIfHungAsync(string unit, string statusFile, bool responds)
     {
-        if (machine.Store.FindPair() is not null)
+        if (responds)
         {
             _sinceStatus = machine.Mark();
         }
-        else if (_sinceStatus.Elapsed > HangTimeMax && machine.Host.Exists(PairStatus.Path))
+        else if (_sinceStatus.Elapsed > HangTimeMax && machine.Host.Exists(statusFile))
         {
-            machine.Host.Log(LogEvent.Repair, $"restarting {MachineLayout.PairUnit}, which hangs");
-            machine.Host.Delete(PairStatus.Path);
-            await machine.Units.KillAsync(MachineLayout.PairUnit);
+            machine.Host.Log(LogEvent.Repair, $"restarting {unit}, which hangs");
+            machine.Host.Delete(statusFile);
+            await machine.Units.KillAsync(unit);
         }
     }
 

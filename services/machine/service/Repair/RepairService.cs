@@ -1,5 +1,6 @@
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Etcd;
 
@@ -19,6 +20,7 @@ internal static class RepairService
         EngineWatch[] watches = [.. engines.Select(engine => new EngineWatch(engine.CreateRepair(), machine))];
         MachineChecks checks = new([.. engines.Select(engine => engine.Unit)], machine);
         LayoutWatch layout = new(machine);
+        DefinitionWatch definitions = new(machine);
         onReady();
 
         Task ReportAsync()
@@ -27,12 +29,15 @@ internal static class RepairService
             ServerProblem[] problems =
             [
                 .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(),
-                .. watches.Select(watch => watch.Problem).OfType<ServerProblem>(),
+                .. watches.Select(watch => watch.Problem).Append(definitions.Problem).OfType<ServerProblem>(),
             ];
             string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
-            ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems);
-            machine.Host.Write(
-                new(MachinePaths.ReportFile, MachineJson.Write(report with { IsPair = cluster.IsPair, Witness = cluster.Witness })));
+            ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems)
+            {
+                IsPair = cluster.IsPair, Witness = cluster.Witness,
+                ActiveBroker = machine.Store.FindActiveBroker() is [_, ..] active ? active : null,
+            };
+            machine.Host.Write(new(MachinePaths.ReportFile, MachineJson.Write(report)));
             return Task.CompletedTask;
         }
 
@@ -43,6 +48,7 @@ internal static class RepairService
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
+            Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
             Retry.RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, machine),

@@ -12,7 +12,7 @@ internal static class ControlPlaneLoss
     /// <summary>Why recovery would stop, and the remedy; null if it would continue.</summary>
     public static (string Effect, string Remedy)? Of(NodeName node, ClusterView cluster) => cluster.ControlPlane is not { } plane ? null
         : plane.IsPair == true ? OfPair(node, plane.Servers ?? []) ?? OfOutage(cluster, plane)
-        : OfServers(node, plane.Servers ?? [])
+        : OfServers(node, plane.Servers ?? [], plane.ActiveBroker is not null)
             ?? (ReplicaHosts.EffectOfLosing(node, plane) is { } effect ? (effect, ThreeMachines) : OfStandbys(node, plane))
             ?? OfOutage(cluster, plane);
 
@@ -30,7 +30,7 @@ internal static class ControlPlaneLoss
         return cause is null ? null : ($"recovery stops: {cause.Text}", cause.Remedy ?? "");
     }
 
-    private static (string, string)? OfServers(NodeName node, IReadOnlyList<ServerView> servers)
+    private static (string, string)? OfServers(NodeName node, IReadOnlyList<ServerView> servers, bool hasProxies)
     {
         if (servers.FirstOrDefault(server => IsHost(server.Name, node)) is not { } lost)
         {
@@ -43,10 +43,11 @@ internal static class ControlPlaneLoss
         [
             (Problems.Etcd, majority, "no etcd majority"),
             (Problems.Database, 2, "no database primary with a standby"),
-            (Problems.Broker, majority, "no broker majority"),
+            hasProxies ? (Problems.Broker, 1, "no broker") : (Problems.Broker, majority, "no broker majority"),
+            (Problems.Proxy, hasProxies ? majority : 0, "no majority to choose a broker"),
             (Problems.Quorum, majority, "no majority of the quorum replicas"),
         ];
-        var unmet = needs.Where(need => (need.Component == Problems.Quorum || lost.Engines.Contains(need.Component))
+        var unmet = needs.Where(need => (need.Component is Problems.Quorum or Problems.Proxy || lost.Engines.Contains(need.Component))
             && others.Count(server => !server.Problems.Any(problem => Problems.Disables(problem, need.Component))) < need.Needed).ToList();
         if (unmet.Count == 0)
         {

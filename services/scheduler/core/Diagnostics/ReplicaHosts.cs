@@ -11,7 +11,8 @@ internal static class ReplicaHosts
         plane is null ? null
         : HostsAll(node, "quorum", plane.QuorumReplicas) ? "no quorum replica remains, so all leases expire"
         : HostsAll(node, "scheduler", plane.Schedulers) ? "no scheduler remains, so no service fails over"
-        : EndsMajority(node, plane.Brokers) ? "no majority of the brokers remains, so no service fails over"
+        : plane.ActiveBroker is null && EndsMajority(node, plane.Brokers)
+            ? "no majority of the brokers remains, so no service fails over"
         : null;
 
     private static bool EndsMajority(NodeName node, IReadOnlyList<ComponentView> brokers)

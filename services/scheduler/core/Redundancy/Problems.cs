@@ -13,6 +13,9 @@ public static class Problems
     public const string Etcd = "etcd";
     public const string Database = "database";
     public const string Broker = "broker";
+
+    /// <summary>The service that passes a server's AMQP connections to the active broker.</summary>
+    internal const string Proxy = "proxy";
     public const string Quorum = "quorum";
 
     /// <summary>The server of a pair would not take over from the other.</summary>

@@ -71,6 +71,10 @@ public sealed class ReportHistory
     /// <summary>True if the servers are a pair.</summary>
     public bool IsPair() => Authorities().Any(report => report.IsPair);
 
+    /// <summary>According to the most recent report that names one.</summary>
+    internal string? ActiveBroker() => _entries.Where(entry => !entry.IsSilent).OrderBy(entry => entry.Rounds)
+        .Select(entry => entry.Report.Server?.ActiveBroker).OfType<string>().FirstOrDefault();
+
     /// <summary>The pair's witness as the servers see it; null if there is none.</summary>
     public ComponentView? Witness() => Authorities().Select(report => report.Witness).OfType<string>().FirstOrDefault() is not { } name
         ? null

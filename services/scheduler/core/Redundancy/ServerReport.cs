@@ -15,4 +15,7 @@ public sealed record ServerReport(
 
     /// <summary>The pair's witness, if it has one.</summary>
     public string? Witness { get; init; }
+
+    /// <summary>The server to whose broker the reporting server passes connections, if it does.</summary>
+    public string? ActiveBroker { get; init; }
 }

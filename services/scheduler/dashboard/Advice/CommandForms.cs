@@ -57,7 +57,8 @@ internal static class CommandForms
             "config history", "config rollback", "service set", "service remove", "resource add", "resource set", "resource remove",
             "domain add", "domain set", "domain remove"),
 
-        .. Shell(OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair"),
+        .. Shell(
+            OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate"),
         .. Shell(OnServer, "broker users", "fence NODE --force", "fence ack NODE --start-alone", "database grant", "database revoke"),
         .. Shell(OnMachine, "init", "join", "node refresh", "health", "import pacemaker"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo", "attributes", "attributes set", "attributes delete"),

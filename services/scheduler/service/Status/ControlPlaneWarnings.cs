@@ -59,7 +59,7 @@ internal static class ControlPlaneWarnings
             yield return SinglePoint("database", "The database", "without it no service is recovered. Add a synchronous standby");
         }
         // Quorum queues need a majority of the brokers.
-        if (CountUp(plane.Brokers) == (plane.Brokers.Count / 2) + 1)
+        if (plane is not { ActiveBroker: not null, Brokers.Count: > 1 } && CountUp(plane.Brokers) == (plane.Brokers.Count / 2) + 1)
         {
             yield return SinglePoint(
                 "broker", plane.Brokers.Count == 1 ? "The only configured broker" : "Each working broker",

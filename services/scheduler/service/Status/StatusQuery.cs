@@ -45,6 +45,7 @@ internal sealed class StatusQuery(
                 is [_, ..] servers ? servers : null,
             IsPair = redundancy.IsPair() ? true : null,
             Witness = redundancy.Witness(),
+            ActiveBroker = redundancy.ActiveBroker(),
             DatabaseHosts = hosts.Count > 1 ? hosts : null,
             StreamingStandbys = stored.Standbys?.Count(standby => standby.IsStreaming),
         };

@@ -63,9 +63,12 @@ internal static class BrokerDefinitions
         return document.ToArray();
     }
 
-    private static string HashOf(string password)
+    public static bool IsHashOf(string password, string hash) =>
+        HashOf(password, [.. Convert.FromBase64String(hash).Take(SaltBytes)]) == hash;
+
+    private static string HashOf(string password, byte[]? salt = null)
     {
-        byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        salt ??= RandomNumberGenerator.GetBytes(SaltBytes);
         return Convert.ToBase64String([.. salt, .. SHA256.HashData([.. salt, .. Encoding.UTF8.GetBytes(password)])]);
     }
 

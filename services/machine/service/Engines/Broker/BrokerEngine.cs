@@ -54,8 +54,8 @@ internal sealed class BrokerEngine(LocalMachine machine) : IEngine
 
     public Task ReloadCertificateAsync() => _broker.ReloadCertificateAsync();
 
-    public Task HandOverAsync() => HandOver.TryAsync("the queue leaders", machine, async limited =>
-        int.TryParse(await limited.RunAsync([RabbitCluster.Control, "eval", MoveQueues]), out int moved) && moved > 0);
+    public Task HandOverAsync() => HandOver.TryAsync("the queue leaders", machine, async limited => machine.Cluster.HasBrokerCluster
+        && int.TryParse(await limited.RunAsync([RabbitCluster.Control, "eval", MoveQueues]), out int moved) && moved > 0);
 
     public Task ForgetAsync(string node) => machine.Cluster.HasBrokerCluster ? _broker.RemoveAsync(node) : Task.CompletedTask;
 

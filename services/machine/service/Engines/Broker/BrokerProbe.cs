@@ -9,13 +9,16 @@ using RabbitMQ.Client.Exceptions;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
-/// <summary>Tests one broker by storing a message in a replicated queue. It keeps its connection between tests.</summary>
+/// <summary>Tests one broker by publishing a message. It keeps its connection between tests.</summary>
 internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncDisposable
 {
     private const string Queue = BrokerInspection.ProbeQueue;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>An independent broker has no majority to lose, so most tests spare its disk.</summary>
+    private static readonly TimeSpan StoreInterval = TimeSpan.FromSeconds(10);
 
     private static readonly Dictionary<string, object?> Arguments = new()
     {
@@ -25,6 +28,14 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private IConnection? _connection;
     private IChannel? _channel;
     private volatile bool _isBlocked;
+    private bool _isIndependent;
+    private Moment? _sinceStored;
+
+    /// <summary>False if no test may wait for the broker's disk.</summary>
+    public bool Stores { get; init; } = true;
+
+    /// <summary>Tests the port that clients use, whichever broker is behind it.</summary>
+    public bool IsPublic { get; init; }
 
     /// <summary>The version of the broker that was last connected.</summary>
     public Version? Version { get; private set; }
@@ -42,8 +53,10 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         try
         {
             IChannel channel = _channel is { IsOpen: true } ? _channel : await ConnectAsync(limit.Token);
-            await channel.BasicPublishAsync("", Queue, mandatory: true, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
+            bool stores = Stores && !(_isIndependent && _sinceStored?.Elapsed < StoreInterval);
+            await channel.BasicPublishAsync("", stores ? Queue : "", mandatory: stores, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
                 .WaitAsync(limit.Token);
+            _sinceStored = stores ? machine.Mark() : _sinceStored;
 
             // A broker that was never active lacks the queue, and each attempt would cost a new connection.
             LacksConsumers = countsConsumers && await CountConsumersAsync(channel, QueueNames.Scheduler, limit.Token) == 0;
@@ -113,25 +126,30 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private async Task<IChannel> ConnectAsync(CancellationToken cancellation)
     {
         await DisposeAsync();
-        _isBlocked = false;
+        (_isBlocked, _sinceStored, _isIndependent) = (false, null, machine.Cluster.HasIndependentBrokers);
         IConnection connection = _connection = await Factory(BusParty.Scheduler).CreateConnectionAsync(cancellation);
         Connections++;
         string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);
         Version = Version.TryParse(text, out Version? version) ? version : null;
         connection.ConnectionBlockedAsync += (_, _) => Task.FromResult(_isBlocked = true);
         IChannel channel = await connection.CreateChannelAsync(new(true, publisherConfirmationTrackingEnabled: true), cancellation);
+        if (!Stores)
+        {
+            return _channel = channel;
+        }
+
         await channel.QueueDeclareAsync(
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
-        if (machine.Cluster.IsPair)
+        if (_isIndependent)
         {
-            // The processes of a pair also use classic queues, whose storage can be damaged on its own.
+            // Its clients also use classic queues, whose storage can be damaged on its own.
             await channel.QueueDeclareAsync($"{Queue}.{Guid.NewGuid():N}", cancellationToken: cancellation);
         }
 
         return _channel = channel;
     }
 
-    /// <summary>The broker of a pair is reached directly, because its public port is closed while it is inactive.</summary>
+    /// <summary>An independent broker is reached directly, because the public port leads only to the active one.</summary>
     private ConnectionFactory Factory(BusParty party)
     {
         ClusterRecord cluster = machine.Cluster;
@@ -141,7 +159,8 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
             AutomaticRecoveryEnabled = false, RequestedConnectionTimeout = Timeout, HandshakeContinuationTimeout = Timeout,
             ContinuationTimeout = Timeout,
         };
-        (factory.HostName, factory.Port) = cluster.IsPair ? ("127.0.0.1", Ports.AmqpLocal) : (factory.HostName, factory.Port);
+        factory.HostName = cluster.IsPair ? "127.0.0.1" : factory.HostName;
+        factory.Port = cluster.HasIndependentBrokers && !IsPublic ? Ports.AmqpDirect : factory.Port;
         factory.Ssl.ServerName = server;
         factory.Ssl.CertificateValidationCallback = (_, certificate, _, errors) => IsTrusted(certificate, errors);
         return factory;

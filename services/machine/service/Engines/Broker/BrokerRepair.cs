@@ -31,11 +31,11 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
 
     private long OwnFormation => machine.State.BrokerFormation;
 
-    private bool IsIndependent => machine.Cluster.IsPair;
+    private bool IsIndependent => machine.Cluster.HasIndependentBrokers;
 
     private string[] Peers => IsIndependent ? [] : machine.Layout.PeersOf(Unit);
 
-    public async Task<bool> WorksAsync(string server) => IsIndependent && server != machine.Node
+    public async Task<bool> WorksAsync(string server) => machine.Cluster.IsPair && server != machine.Node
         ? machine.Store.FindPair() is { PeerBrokerWorks: true }
         : await Probe(server).TestAsync(machine.Cancellation) == BrokerState.Works;
 
@@ -45,7 +45,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
         string[] servers = [machine.Node, .. Peers];
-        bool isUsed = machine.Store.FindPair() is not { IsBrokerActive: false };
+        bool isUsed = !machine.Store.IsBrokerStandby();
         BrokerState[] states = await Task.WhenAll(servers.Select(server => Probe(server).TestAsync(machine.Cancellation, isUsed)));
         await InspectAsync(servers, states, mayChange);
         bool isStarting = states[0] == BrokerState.Down && await machine.Units.ShowAsync(Unit.Name) == "activating";

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorate.Hosting.Access;
 
 namespace Quorate.Machine.Service.Engines.Broker;
@@ -8,12 +9,7 @@ internal static class BrokerUsers
     /// <summary>Creates all users, and sets the permissions that this release needs.</summary>
     public static async Task ImportAsync(ClusterRecord cluster, LocalMachine machine)
     {
-        BrokerUser[] users =
-        [
-            .. Enum.GetValues<BusParty>().Where(party => party != BusParty.Executor).Select(party => User(cluster, party, "")),
-            .. cluster.Members.Select(member => User(cluster, BusParty.Executor, member.Name)),
-        ];
-        byte[] definitions = BrokerDefinitions.Of(users, BrokerAccounts.VirtualHost(cluster), "");
+        byte[] definitions = BrokerDefinitions.Of(All(cluster), BrokerAccounts.VirtualHost(cluster), "");
         if (cluster.Broker is null)
         {
             await new RabbitCluster(machine).ImportAsync(definitions);
@@ -37,6 +33,18 @@ internal static class BrokerUsers
                 management, HttpMethod.Delete, $"users/{Uri.EscapeDataString(user)}", null, machine.Cancellation);
         }
     }
+
+    /// <summary>True if a broker's export has every user, with its password and permissions.</summary>
+    public static bool AreIn(JsonNode export, ClusterRecord cluster) => All(cluster).All(user =>
+        EngineApi.Items(export["permissions"]).Any(each => $"{each["user"]}" == user.Grant.User)
+        && EngineApi.Items(export["users"]).Any(each =>
+            $"{each["name"]}" == user.Grant.User && BrokerDefinitions.IsHashOf(user.Password, $"{each["password_hash"]}")));
+
+    private static BrokerUser[] All(ClusterRecord cluster) =>
+    [
+        .. Enum.GetValues<BusParty>().Where(party => party != BusParty.Executor).Select(party => User(cluster, party, "")),
+        .. cluster.Members.Select(member => User(cluster, BusParty.Executor, member.Name)),
+    ];
 
     private static BrokerUser User(ClusterRecord cluster, BusParty party, string node) =>
         new(BrokerAccounts.Grant(cluster, party, node), BrokerAccounts.Password(cluster, party, node), "", "");

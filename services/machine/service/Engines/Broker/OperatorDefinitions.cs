@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Quorate.Hosting.Access;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
@@ -18,7 +17,7 @@ internal static class OperatorDefinitions
     /// <remarks>Quorate's own users are left out, so that a removed node's user does not return.</remarks>
     public static JsonObject? Select(JsonNode export)
     {
-        if (!EngineApi.Items(export["users"]).Any(user => IsGenerated((string?)user["name"])))
+        if (!EngineApi.Items(export["users"]).Any(user => BrokerAccounts.IsGenerated((string?)user["name"])))
         {
             return null;
         }
@@ -26,7 +25,8 @@ internal static class OperatorDefinitions
         JsonObject selected = [];
         foreach ((string section, string? field) in Sections)
         {
-            var added = EngineApi.Items(export[section]).Where(item => field is null || !IsGenerated((string?)item[field]));
+            var added = EngineApi.Items(export[section])
+                .Where(item => field is null || !BrokerAccounts.IsGenerated((string?)item[field]));
             selected[section] = new JsonArray([.. added.Select(item => item.DeepClone())]);
         }
 
@@ -56,7 +56,4 @@ internal static class OperatorDefinitions
             machine.Host.Log(LogEvent.Warning, $"correct {Copy}.refused, and import it with quorate-rabbitmqctl: {failure.Message}");
         }
     }
-
-    private static bool IsGenerated(string? user) => Enum.GetValues<BusParty>().Any(party => user == BusPermissions.NameOf(party, null))
-        || user?.StartsWith($"{BusPermissions.NameOf(BusParty.Executor, null)}.", StringComparison.Ordinal) == true;
 }

@@ -82,7 +82,7 @@ internal sealed class RabbitCluster(LocalMachine machine, string? server = null)
 
     /// <summary>Null if the broker is unavailable.</summary>
     public async Task<JsonNode?> TryExportAsync() =>
-        await machine.TryRunAsync([Control, "export_definitions", "-", "--silent"], TimeMax) is { } text
+        await machine.TryRunAsync(["nice", Control, "export_definitions", "-", "--silent"], TimeMax) is { } text
             ? JsonNode.Parse(text) : null;
 
     /// <summary>Removes a stopped broker and its queue replicas.</summary>
@@ -115,9 +115,13 @@ internal sealed class RabbitCluster(LocalMachine machine, string? server = null)
         EngineApi.Items(JsonNode.Parse(await RunAsync("cluster_status", "--formatter", "json"))?["disk_nodes"])
             .Any(name => (string?)name == EngineFiles.BrokerName(node));
 
-    private Task<string> RunAsync(params string[] arguments) =>
+    public Task<string> RunAsync(params string[] arguments) =>
         RepeatAsync(
-            [Control, .. arguments, .. server is null ? [] : (string[])["--node", EngineFiles.BrokerName(server)], "--silent"], null);
+            [
+                Control, .. arguments.TakeWhile(word => word != "--"),
+                .. server is null ? [] : (string[])["--node", EngineFiles.BrokerName(server)], "--silent",
+                .. arguments.SkipWhile(word => word != "--"),
+            ], null);
 
     // The broker allows 2 s for a connection (net_setuptime), which its tools can miss on a busy machine.
     private async Task<string> RepeatAsync(string[] command, byte[]? input, int attemptsLeft = AttemptsMax)

@@ -7,18 +7,21 @@ namespace Quorate.Machine.Service.Engines.Etcd;
 /// <summary>Uses the private etcd cluster through one of its members.</summary>
 internal sealed class EtcdCluster(Uri member, LocalMachine machine, TimeSpan? timeout)
 {
-    public EtcdCluster(string server, LocalMachine machine)
-        : this(new($"https://{server}:{Ports.Etcd}"), machine, null)
+    public EtcdCluster(string server, LocalMachine machine, TimeSpan? timeout = null)
+        : this(new Uri($"https://{server}:{Ports.Etcd}"), machine, timeout)
     {
     }
 
     public EtcdClient Client => Connect(EngineApi.ResponseTimeout);
 
+    /// <summary>See <see cref="EtcdClient.Scope"/>.</summary>
+    public string Scope { get; init; } = "quorate";
+
     /// <summary>The member that this server's Patroni uses.</summary>
-    public static EtcdCluster OfPatroni(LocalMachine machine) => new(new($"https://{machine.Layout.EtcdOfPatroni}"), machine, null);
+    public static EtcdCluster OfPatroni(LocalMachine machine) => new(new Uri($"https://{machine.Layout.EtcdOfPatroni}"), machine, null);
 
     public static EtcdCluster Local(LocalMachine machine, TimeSpan timeout) =>
-        new(new($"https://127.0.0.1:{Ports.Etcd}"), machine, timeout);
+        new(new Uri($"https://127.0.0.1:{Ports.Etcd}"), machine, timeout);
 
     /// <summary>Null unless the member votes and has a majority: only then does it serve a linearizable read.</summary>
     public Task<PatroniKeys?> TryReadAsync() => Connect(EngineApi.ProbeTimeout).ReadAsync().OrNullAsync();
@@ -48,5 +51,6 @@ internal sealed class EtcdCluster(Uri member, LocalMachine machine, TimeSpan? ti
         return peer is null || !isGone;
     }, machine);
 
-    private EtcdClient Connect(TimeSpan usual) => new(machine.Host.Http, member, timeout ?? usual, machine.Host.Time, machine.Cancellation);
+    private EtcdClient Connect(TimeSpan usual) =>
+        new(machine.Host.Http, member, timeout ?? usual, machine.Host.Time, machine.Cancellation) { Scope = Scope };
 }

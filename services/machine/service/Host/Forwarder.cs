@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Quorate.Machine.Service.Pair;
+namespace Quorate.Machine.Service.Host;
 
 /// <summary>Passes TCP connections on to a target that can change. TLS is between the client and the target.</summary>
 /// <param name="holds">Without a target, connections wait for one. Otherwise they are refused.</param>
 /// <param name="instead">Listened on in place of the server's address.</param>
-internal sealed class Forwarder(PairSockets sockets, int port, bool holds, IPAddress? instead = null) : IAsyncDisposable
+internal sealed class Forwarder(ServerSockets sockets, int port, bool holds, IPAddress? instead = null) : IAsyncDisposable
 {
     private const int ConnectionsMax = 1000;
     private const int BufferBytes = 16 * 1024;
@@ -17,6 +17,9 @@ internal sealed class Forwarder(PairSockets sockets, int port, bool holds, IPAdd
     private volatile Period _period = new(null);
     private TcpListener? _listener;
     private Task _accepting = Task.CompletedTask;
+
+    /// <summary>How long a client whose target is unreachable waits for another one.</summary>
+    public TimeSpan SuccessorWait { get; init; }
 
     public bool IsOpen => _period.Target is not null;
 
@@ -80,22 +83,38 @@ internal sealed class Forwarder(PairSockets sockets, int port, bool holds, IPAdd
     {
         try
         {
-            if (hasRoom && await AwaitTargetAsync() is { Target: { } target } period)
+            if (hasRoom && await AwaitTargetAsync() is var period && !await TryPassAsync(client, period) && SuccessorWait > TimeSpan.Zero)
             {
-                using Socket server = sockets.For(target.Host);
-                client.NoDelay = true;
-                client.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-                await server.ConnectAsync(target, period.End.Token).AsTask().WaitAsync(ConnectTimeout);
-                await Task.WhenAny(CopyAsync(client, server, period.End.Token), CopyAsync(server, client, period.End.Token));
+                await Task.Delay(SuccessorWait, period.End.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await TryPassAsync(client, _period);
             }
-        }
-        catch (Exception failure) when (failure is SocketException or TimeoutException or OperationCanceledException)
-        {
-            // The client sees its connection end, as if the target had closed it.
         }
         finally
         {
             client.Dispose();
+        }
+    }
+
+    /// <summary>False if the target was not reached. Nothing has then been read from the client.</summary>
+    private async Task<bool> TryPassAsync(Socket client, Period period)
+    {
+        if (period.Target is not { } target)
+        {
+            return false;
+        }
+
+        try
+        {
+            using Socket server = sockets.For(target.Host);
+            client.NoDelay = true;
+            client.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            await server.ConnectAsync(target, period.End.Token).AsTask().WaitAsync(ConnectTimeout);
+            await Task.WhenAny(CopyAsync(client, server, period.End.Token), CopyAsync(server, client, period.End.Token));
+            return true;
+        }
+        catch (Exception failure) when (failure is SocketException or TimeoutException or OperationCanceledException)
+        {
+            return false;
         }
     }
 

@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
 
-namespace Quorate.Machine.Service.Pair;
+namespace Quorate.Machine.Service.Host;
 
-/// <summary>Opens the sockets of quorate-pair on this server's address.</summary>
-internal sealed class PairSockets(string? address)
+/// <summary>Opens sockets on this server's address.</summary>
+internal sealed class ServerSockets(string? address)
 {
     private const int IpLevel = 0;
     private const int FreeBind = 15;
@@ -24,7 +24,7 @@ internal sealed class PairSockets(string? address)
         return listener;
     }
 
-    /// <summary>An unconnected socket for the peer or for loopback.</summary>
+    /// <summary>An unconnected socket for another server or for loopback.</summary>
     public Socket For(string host) =>
         new(IPAddress.TryParse(host, out IPAddress? literal) ? literal.AddressFamily : Family, SocketType.Stream, ProtocolType.Tcp)
         {

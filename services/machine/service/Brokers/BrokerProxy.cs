@@ -1,0 +1,119 @@
+using Quorate.Machine.Core.Brokers;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Engines.Etcd;
+
+namespace Quorate.Machine.Service.Brokers;
+
+/// <summary>
+/// quorate-amqp.service: passes this server's AMQP connections to the broker that etcd names, and replaces one that fails.
+/// </summary>
+/// <remarks>Without etcd, it keeps the broker that it knows.</remarks>
+internal sealed class BrokerProxy : IAsyncDisposable
+{
+    private const int TestsPerSilence = 3;
+
+    /// <summary>After so many failed reads from the local member of etcd, the others are asked too.</summary>
+    private const int LocalAttempts = 3;
+
+    private static readonly TimeSpan ReviewInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(5);
+
+    private readonly LocalMachine _machine;
+    private readonly TimeSpan _silenceMax;
+    private readonly Forwarder _port;
+    private readonly OwnBroker _own;
+    private readonly ActiveBrokerWatch _watch;
+    private volatile BrokerChoice? _choice;
+    private (string Text, Moment At)? _written;
+    private Moment? _sinceRead;
+    private int _failedReads;
+
+    private BrokerProxy(LocalMachine machine)
+    {
+        _machine = machine;
+        _silenceMax = MachineFiles.Settings(machine.Cluster, machine.State, machine.Host.Read).BrokerSilenceMax;
+        _port = new(new(machine.State.Address), Ports.Amqp, holds: false) { SuccessorWait = _silenceMax };
+
+        // No command is discarded before etcd has said that another broker is active.
+        _own = new(machine) { IsActive = true };
+        _watch = new(_silenceMax, machine);
+    }
+
+    public static async Task RunAsync(LocalMachine machine, Action onReady)
+    {
+        await using BrokerProxy proxy = new(machine);
+        onReady();
+        await await Task.WhenAny(
+            Retry.RepeatAsync(proxy._own.TestAsync, CheckInterval, machine),
+            Retry.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
+            Retry.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _port.DisposeAsync();
+        await _own.DisposeAsync();
+        await _watch.DisposeAsync();
+    }
+
+    private bool Complains(BrokerChoice choice) => choice.Active == _machine.Node ? _own.KeepsFailing : _watch.HasFailed(choice);
+
+    private async Task ReviewAsync()
+    {
+        string status = _choice?.Active ?? "";
+        if (_written?.Text != status || _written?.At.Elapsed > StatusInterval)
+        {
+            _machine.Host.Write(new(MachinePaths.ActiveBrokerFile, status));
+            _written = (status, _machine.Mark());
+        }
+
+        if (_sinceRead?.Elapsed < CheckInterval && _choice is { } known && !Complains(known))
+        {
+            return;
+        }
+
+        // A request that etcd has forwarded to its lost leader gets no response, so the first attempts are short.
+        string[] servers = _machine.Cluster.JoinedServers();
+        (string member, TimeSpan timeout) =
+            _failedReads < LocalAttempts ? (_machine.Node, _silenceMax / 2) : (servers[_failedReads % servers.Length], _silenceMax * 2);
+        EtcdCluster etcd = new(member, _machine, timeout) { Scope = BrokerChoice.Scope };
+        if (await etcd.TryReadAsync() is not { } keys)
+        {
+            _failedReads++;
+            return;
+        }
+
+        (_failedReads, _sinceRead) = (0, _machine.Mark());
+        BrokerChoice choice = new(keys, servers);
+        Follow(choice);
+        if (choice.Decide(_machine.Node, Complains(choice), _own.IsReady) is { } change
+            && (choice.Active is not null || !(await Task.WhenAll(servers.Select(HasPreviousLayoutAsync))).Contains(true)))
+        {
+            _sinceRead = null;
+            await etcd.TryChangeAsync(change);
+        }
+    }
+
+    private void Follow(BrokerChoice choice)
+    {
+        _own.IsActive = choice.Active == _machine.Node;
+        _port.Use(choice.Active is null ? null : new(choice.Active, Ports.AmqpDirect));
+        if (choice.Active is not null && choice.Active != _choice?.Active)
+        {
+            _machine.Host.Log(LogEvent.ActiveBroker, $"the broker on {choice.Active} is active");
+        }
+
+        _choice = choice;
+    }
+
+    /// <summary>During a change of the layout, clients stay with the previous brokers until the last of them has changed.</summary>
+    private async Task<bool> HasPreviousLayoutAsync(string server)
+    {
+        await using BrokerProbe front = new(server, _machine) { Stores = false, IsPublic = true };
+        await using BrokerProbe direct = new(server, _machine) { Stores = false };
+        return await front.TestAsync(_machine.Cancellation, countsConsumers: false) == BrokerState.Works
+            && await direct.TestAsync(_machine.Cancellation, countsConsumers: false) == BrokerState.Down;
+    }
+}

@@ -1,0 +1,53 @@
+using Quorate.Machine.Core.Brokers;
+using Quorate.Machine.Service.Brokers;
+using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Engines.Etcd;
+
+namespace Quorate.Machine.Service.Joining;
+
+/// <summary><c>quorate broker separate</c>. This server's broker is the last to leave the cluster, and so keeps all messages.</summary>
+internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
+{
+    public async Task RunAsync()
+    {
+        ClusterRecord cluster = await machine.Peers.RefreshAsync();
+        cluster.RequireSecrets();
+        if (cluster.WithStandbyBrokers().IsPair || machine.State.Layout == MachineLayout.ProxiesKey)
+        {
+            machine.Host.Log(LogEvent.Progress, "The brokers are already independent.");
+            return;
+        }
+
+        string[] servers = [.. cluster.JoinedServers().OrderBy(server => server == machine.Node)];
+        SetupException.ThrowIfAny(await Task.WhenAll(servers.Select(FindObstacleAsync)));
+        await (cluster.HasStandbyBrokers ? Task.CompletedTask : steps.RunAsync("save the users, queues and bindings", async () =>
+        {
+            await Retry.UntilAsync("RabbitMQ", () => new DefinitionWatch(machine).TryCopyAsync(), machine);
+            await machine.Peers.ChangeAsync(newest => newest.WithStandbyBrokers());
+        }));
+        await new LayoutChange(steps, machine).AdaptAsync(servers);
+        await steps.RunAsync($"make the broker on {machine.Node} active", () => Retry.UntilAsync("etcd", TryActivateAsync, machine));
+        if (!steps.IsDryRun)
+        {
+            machine.Host.Log(LogEvent.Progress, "The brokers are independent. A machine's processes write less after their next restart.");
+        }
+    }
+
+    private async Task<string?> FindObstacleAsync(string server)
+    {
+        await using BrokerRepair brokers = new(machine);
+        return !(await machine.Peers.SendAsync(server, SetupRequest.Fetch)).KnowsProxies
+            ? $"upgrade {server} first, and run there: quorate node refresh --restart"
+            : machine.Cluster.HasBrokerCluster && !await brokers.WorksAsync(server)
+            ? $"RabbitMQ on {server} does not work; repeat this command when quorate doctor reports no lost redundancy"
+            : await NetworkChecks.CheckPortAsync(server, Ports.AmqpDirect, isTls: false, machine.Cancellation, mayBeClosed: true);
+    }
+
+    private async Task<bool> TryActivateAsync()
+    {
+        EtcdCluster etcd = new(machine.Node, machine) { Scope = BrokerChoice.Scope };
+        BrokerChoice choice = new(await etcd.Client.ReadAsync(), machine.Cluster.JoinedServers());
+        await (choice.Active == machine.Node ? Task.CompletedTask : etcd.TryChangeAsync(choice.Activate(machine.Node)));
+        return machine.Store.FindActiveBroker() == machine.Node;
+    }
+}

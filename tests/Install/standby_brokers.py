@@ -1,0 +1,95 @@
+"""Incidents of independent brokers, as an outside AMQP client sees them."""
+
+import contextlib
+import ssl
+from urllib.parse import urlsplit
+
+import pika
+
+from api import AMQP_PORT
+from installation import operate
+from scene import Scene, Skipped
+from shell import Failure
+
+QUEUE = "observer.-a \"queue\". é"
+EXCHANGE = "CommandAnswered"
+USER = ("guest of honour", "secret")
+COPY_SECONDS_MAX = 90
+
+
+@contextlib.contextmanager
+def _channel(machine, user=None):
+    """Verifies the certificate against the machine's name, whichever broker presents it."""
+    url = urlsplit(machine.run("cat /etc/quorate/secrets/observer").strip())
+    tls = pika.SSLOptions(ssl.create_default_context(cadata=machine.run("cat /etc/quorate/trust/ca.pem")), machine.name)
+    login = pika.PlainCredentials(*(user or (url.username, url.password)))
+    try:
+        with pika.BlockingConnection(pika.ConnectionParameters(machine.address, AMQP_PORT, "/", login, ssl_options=tls)) as connection:
+            yield connection.channel()
+    except (pika.exceptions.AMQPError, OSError) as error:
+        raise Failure(f"AMQP on {machine.name}: {error!r}") from error
+
+
+def _subscribe(machine, administered):
+    with _channel(machine) as channel:
+        channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum", "x-max-length": 5000})
+        channel.queue_bind(QUEUE, EXCHANGE, "a key")
+    control = "quorate-rabbitmqctl"
+    operate(administered, f"{control} add_user '{USER[0]}' {USER[1]}; {control} set_permissions '{USER[0]}' '^observer' '' '^observer'")
+
+
+def _count(machine):
+    with _channel(machine, USER) as channel:
+        return channel.queue_declare(QUEUE, passive=True).method.message_count
+
+
+def _expect_copies(scene, expected):
+    """`expected` tells for some texts whether each broker's definitions have them."""
+    for server in scene.testbed.servers:
+
+        def defect(server=server):
+            export = server.attempt("quorate-rabbitmqctl export_definitions - --silent").stdout
+            found = {text: text in export for text in expected}
+            return None if export and found == expected else f"it has {found}"
+
+        scene.judge.expect(f"copy on {server.name}", defect, COPY_SECONDS_MAX, poll=5)
+
+
+def active_broker_loss(scene: Scene) -> None:
+    """Nobody declares anything twice. What is deleted while a server is down does not return with it."""
+    if scene.testbed.has_broker_cluster():
+        raise Skipped("the brokers are a cluster")
+    judge, victim = scene.judge, scene.testbed.machines[scene.testbed.servers[0].active_broker()]
+    first, second = (scene.testbed.machines[name] for name in scene.others(victim))
+    _subscribe(first, second)
+    _expect_copies(scene, {"a key": True, '"^observer"': True})
+    judge.touch(victim.name)
+    victim.lose_power()
+    judge.expect_service([victim.name])
+    judge.expect("events", lambda: None if _count(first) and _count(second) else "the queue is empty", COPY_SECONDS_MAX)
+    with _channel(first) as channel:
+        channel.queue_delete(QUEUE)
+    operate(first, f"quorate-rabbitmqctl delete_user '{USER[0]}'")
+    victim.restore_power()
+    judge.expect_redundancy()
+    _expect_copies(scene, {"a key": False, "observer.-a": False, USER[0]: False})
+
+
+def separate(scene: Scene) -> None:
+    """No service stops, and a subscriber keeps its user, its queue and the messages in it."""
+    if not scene.testbed.has_broker_cluster():
+        raise Skipped("it needs --replicated-queues")
+    judge, (first, second, third) = scene.judge, scene.testbed.servers
+    _subscribe(first, third)
+    judge.expect("events", lambda: None if _count(first) else "the queue is empty", COPY_SECONDS_MAX)
+    with _channel(first) as channel:
+        oldest = channel.basic_get(QUEUE)[2]
+    operate(second, "quorate broker separate")
+    judge.expect_service()
+    _expect_copies(scene, {"a key": True, '"^observer"': True})
+    with _channel(third, USER) as channel:
+        if channel.basic_get(QUEUE)[2] != oldest:
+            judge.report("the conversion lost a subscriber's message")
+        channel.queue_delete(QUEUE)
+    operate(second, f"quorate-rabbitmqctl delete_user '{USER[0]}'")
+    _expect_copies(scene, {"a key": False, USER[0]: False})

@@ -12,7 +12,7 @@ from contextlib import ExitStack
 from functools import partial
 
 from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, print_medians, run_main
-from harness.installed import INSTALLED_LAYOUTS, installed
+from harness.installed import INSTALLED_LAYOUTS, Installed, installed
 from harness.pacemaker import Pacemaker
 from harness.processes import HARNESS, memory_mb, run
 from harness.quorate import Quorate
@@ -77,14 +77,16 @@ def measure_loss(name: str, cluster: Cluster, role: str) -> Figures:
     return figures
 
 
-def measure_losses(name: str, cluster: Cluster, roles: list[str], results: list[Figures]) -> None:
+def measure_losses(name: str, cluster: Cluster, roles: list[str], results: list[Figures], refresh_every: int | None) -> None:
     """Adds the figures of every role to each of the runs."""
     own_roles = {role: PACEMAKER_ROLES[role] if isinstance(cluster, Pacemaker) else role for role in roles}
     is_whole, titles = True, TWO_NODE_LOSSES if len(cluster.work.nodes) == 2 else LOSSES
-    for figures in results:
+    for number, figures in enumerate(results, start=1):
         for own_role in dict.fromkeys(own_roles.values()):
             if not is_whole and not isinstance(cluster, Quorate):
                 cluster.restore_victim()
+            if refresh_every and number % refresh_every == 0 and isinstance(cluster, Installed):
+                cluster.restart_engines()
             loss, is_whole = measure_loss(name, cluster, own_role), False
             for role in (role for role in roles if own_roles[role] == own_role):
                 figures |= {f"{titles[role]}, {figure}": value for figure, value in loss.items()}
@@ -123,7 +125,7 @@ def measure_cluster(name: str, options: argparse.Namespace, runs: int) -> list[F
             figures |= commands
         if any(at > placed_at and service != MOVED for at, _, service in cluster.work.starts()):
             raise SystemExit("bench: a healthy service was restarted, so the run does not count")
-        measure_losses(name, cluster, roles, results)
+        measure_losses(name, cluster, roles, results, options.refresh_every)
     return results
 
 
@@ -135,6 +137,7 @@ def main() -> None:
     add_release(parser)
     parser.add_argument("--runs", type=positive, default=3, help="runs; in the lab, each has new clusters")
     parser.add_argument("--lose", nargs="+", choices=THREE.server_roles, help="the machines that a run loses; if not given, each server")
+    parser.add_argument("--refresh-every", type=positive, metavar="N", help="restart a server's engines before the losses of each Nth run")
     parser.add_argument("--warm-up", type=positive, default=45, help="seconds before the idle measurement")
     parser.add_argument("--idle", type=positive, default=2 * CHECK_SECONDS, help="seconds of each idle measurement")
     parser.add_argument("--skip-idle", action="store_true", help="skip the warm-up and the idle measurement")

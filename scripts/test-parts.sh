@@ -154,7 +154,7 @@ run_part() { # PART
     Installed)
       if ((EUID == 0)) && docker image inspect "${BASE_IMAGES[0]}" >/dev/null 2>&1; then
         for layout in three pair; do
-          run_check "Installed-$layout" python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" \
+          run_check "Installed-$layout" /usr/bin/python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" \
             --role primary --seed 1 --packages "$SCRATCH/packages"
         done
       else

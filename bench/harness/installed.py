@@ -13,6 +13,7 @@ import images
 import installation
 import leaders
 import network
+import planned
 import testbed
 from api import Api
 from layout import NAMES, PAIR, SHARED, SHARED_MOUNT, THREE, WITNESS, Layout
@@ -92,6 +93,11 @@ class Installed:
         machine.restore_power()
         self._await_redundancy()
         wait_for("the failback", lambda: self.work.is_placed(self.victim if fails_back else None), seconds=900)
+
+    def restart_engines(self) -> None:
+        """On the primary's machine, as after an update of their packages."""
+        planned.restart_engines(self._redundancy.roles()["primary"])
+        self._await_redundancy()
 
     def time_relocation(self) -> float:
         """Seconds until the command that moves MOVED has succeeded."""

@@ -34,8 +34,12 @@ def drain(scene: Scene) -> None:
 
 def refresh(scene: Scene) -> None:
     with _planned_work(scene, scene.server_victim()) as server:
-        server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
-        operate(server, "quorate node refresh --restart")
+        restart_engines(server)
+
+
+def restart_engines(server: Machine) -> None:
+    server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
+    operate(server, "quorate node refresh --restart")
 
 
 @contextlib.contextmanager

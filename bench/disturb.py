@@ -10,11 +10,19 @@ from harness.processes import memory_mb, wait_for
 from harness.saturation import start_backup, stop_load
 from harness.usage import Meter, memory_totals, print_programs
 
+PARTS = "idle", "network", "backup"
 OUTAGE_SECONDS = 5, 45
 IDLE_SECONDS = 40
 BACKUP_LEAD_SECONDS = 15
 COMMAND_SAMPLES = 7
 FENCE_DELAY_SECONDS = 5
+FLUSH_PROBE = """
+import os, time, timeit
+file = os.open("/var/lib/bench-flush", os.O_CREAT | os.O_WRONLY | os.O_DSYNC)
+for _ in range(20):
+    time.sleep(0.3)
+    print(timeit.timeit(lambda: os.pwrite(file, bytes(4096), 0), number=1))
+"""
 
 
 def measure_idle(cluster: Installed) -> Figures:
@@ -44,12 +52,14 @@ def measure_backup(cluster: Installed) -> Figures:
     cluster.gather_leaders()
     start_backup(cluster)
     time.sleep(BACKUP_LEAD_SECONDS)
+    flushes = list(map(float, cluster.machines[cluster.victim].run("python3 -", stdin=FLUSH_PROBE).split()))
     commands = [cluster.time_relocation() for _ in range(COMMAND_SAMPLES)]
     takeover = max(cluster.time_takeover())
+    stop_load(cluster, without=cluster.victim)
     cluster.restore_victim(fails_back=False)
-    stop_load(cluster)
     return {
         "backup, median command (s)": statistics.median(commands), "backup, slowest command (s)": max(commands),
+        "backup, mean flush (s)": statistics.mean(flushes), "backup, slowest flush (s)": max(flushes),
         "backup, takeover (s)": takeover,
     }
 
@@ -58,17 +68,18 @@ def main() -> None:
     parser = parser_for(__doc__, services=2, accepts_package=True)
     parser.add_argument("--layout", choices=["installed", "pair"], default="installed", help="three servers, or two")
     parser.add_argument("--warm-up", type=positive, default=90, help="seconds before the idle measurement")
+    parser.add_argument("--only", choices=PARTS, nargs="+", default=PARTS, help="what to measure")
     add_release(parser)
     options = begin(parser, accepts_package=True)
     layout = INSTALLED_LAYOUTS[options.layout]
     with installed(options, layout, FENCE_DELAY_SECONDS * layout.has_two_servers) as cluster:
         cluster.start_services(None)
-        time.sleep(options.warm_up)
-        figures = measure_idle(cluster)
-        for seconds in OUTAGE_SECONDS:
+        time.sleep(options.warm_up if "idle" in options.only else 0)
+        figures = measure_idle(cluster) if "idle" in options.only else {}
+        for seconds in OUTAGE_SECONDS if "network" in options.only else ():
             figures |= measure_outage(cluster, seconds)
         print_figures("So far", figures)
-        print_medians({"Quorate": [figures | measure_backup(cluster)]})
+        print_medians({"Quorate": [figures | (measure_backup(cluster) if "backup" in options.only else {})]})
 
 
 if __name__ == "__main__":

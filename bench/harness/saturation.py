@@ -33,8 +33,8 @@ def start_backup(cluster: Installed) -> None:
         machine.run(f"systemd-run --unit=bench-load-0 sh -c '{loop}'")
 
 
-def stop_load(cluster: Installed) -> None:
-    for machine in cluster.machines.values():
+def stop_load(cluster: Installed, without: str | None = None) -> None:
+    for machine in (machine for machine in cluster.machines.values() if machine.name != without):
         failed = machine.run("systemctl list-units --failed --plain --no-legend 'bench-load-*'")
         if failed:
             raise SystemExit(f"bench: the load on {machine.name} ended early, so the run does not count:\n{failed}")

@@ -8,6 +8,7 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Model.Failsafe;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
 
@@ -77,7 +78,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
             + "AND ((quorum_lease.granted_in = 0 AND beat.has_held = 0) OR quorum_lease.granted_in = q.formed_at)";
-        await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(
+        SqlMapper.GridReader results = await connection.QueryMultipleAsync(
             $"""
             WITH beat (node, incarnation, sequence, failsafe,
                 stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held,
@@ -107,10 +108,12 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             RETURNING {LeaseRecord.Columns};
             SELECT {StateRecord.ColumnsWithoutMembership} FROM quorum_state WHERE id = 1;
             SELECT {LeaseRecord.Columns} FROM quorum_lease WHERE is_current = 1 AND node IN ({nodes});
-            {dialect.AwaitStandby}
+            {(transaction is null ? SharedCommit.Release(dialect) : dialect.AwaitStandby)}
             """,
             values, transaction);
-        return await ReadRenewalsAsync(results);
+        Renewals renewals = await ReadRenewalsAsync(results);
+        await (transaction is null ? SharedCommit.ConfirmAsync(connection, dialect) : Task.CompletedTask);
+        return renewals;
     }
 
     /// <summary>Ends, or loses, an incarnation, if it still is as it was seen.</summary>
@@ -271,14 +274,14 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
         """,
         new { at, what, stored.Era, stored.Sequence, HighestEra = highest.Era, HighestSequence = highest.Sequence, reason }, transaction);
 
-    private async Task<Renewals> ReadRenewalsAsync(SqlMapper.GridReader results)
+    private static async Task<Renewals> ReadRenewalsAsync(SqlMapper.GridReader reader)
     {
+        await using SqlMapper.GridReader results = reader;
         Renewals renewals = new(
             Rows(await results.ReadAsync<LeaseRecord>()), (await results.ReadSingleAsync<StateRecord>()).ToState(),
             Rows(await results.ReadAsync<LeaseRecord>()));
         // The outcome of the commit follows the last result.
-        await results.ReadAsync<int>();
-        CommitConfirmation.Require(connection);
+        await results.ReadAsync<string>();
         return renewals;
     }
 

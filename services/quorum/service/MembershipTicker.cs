@@ -141,7 +141,7 @@ internal sealed class MembershipTicker(
         }
 
         // At once, for the beat holds the one row that every replica needs: should this process be frozen before, all would wait for it.
-        await work.CommitAsync(cancellationToken);
+        await (hasGoneBack ? work.CommitAsync(cancellationToken) : work.CommitSharedAsync(cancellationToken));
         if (hasGoneBack)
         {
             await SayItWentBackAsync(beaten, highest, cancellationToken);

@@ -180,6 +180,25 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_renewal_that_waits_for_the_standby_holds_no_lock()
+    {
+        await using QuorumReplica replica = await QuorumReplica.StartAsync(database: Options.Database);
+        await replica.FormAsync();
+        await replica.PassAsync(200);
+        await First.SetAsync("synchronous_standby_names", "*");
+        await Second.StopAsync();
+
+        Task renewal = replica.BeatAsync("n1", "a");
+
+        await Eventually.HoldsAsync("it waits without the lease's row", () => First.QueryAsync<bool>("""
+            SELECT bool_and(pid NOT IN (SELECT pid FROM pg_locks WHERE relation = 'quorum_lease'::regclass))
+            FROM pg_stat_activity WHERE wait_event = 'SyncRep' HAVING count(*) > 0
+            """));
+        await Assert.ThrowsAsync<HttpRequestException>(() => renewal);
+        await Second.StartAsync();
+    }
+
+    [Fact]
     public async Task A_copy_of_a_heartbeat_is_not_granted_from_a_commit_without_the_standby()
     {
         await using QuorumReplica replica = await QuorumReplica.StartAsync(database: Options.Database);

@@ -55,6 +55,10 @@ internal sealed class MachineStore(LocalMachine machine)
         return held is null;
     }
 
+    /// <summary>True while a command on another server may be adapting the servers, which must happen in its order.</summary>
+    public bool IsLayoutChanging() => machine.State.Layout != machine.Layout.Key
+        && (machine.Host.Time.GetUtcNow() - machine.Host.WrittenAt(MachinePaths.RecordFile)).Duration() < TimeSpan.FromMinutes(10);
+
     /// <summary>Stores the record that <paramref name="update"/> returns, and regenerates the files, all under one lock.</summary>
     public async Task<ClusterRecord> UpdateAsync(Func<Task<ClusterRecord>> update)
     {
@@ -76,7 +80,7 @@ internal sealed class MachineStore(LocalMachine machine)
     /// <summary>A new certificate for one of the layout's files.</summary>
     public GeneratedFile Issue(MachineLayout layout, string file) => new(
         file,
-            Certificates.Issue(layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), machine.Host.Read(file), layout.AliasesOf(file)),
+        Certificates.Issue(layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), machine.Host.Read(file), layout.AliasesOf(file)),
         "root");
 
     public Task RegenerateAsync() => UpdateAsync(() => Task.FromResult(machine.Cluster));

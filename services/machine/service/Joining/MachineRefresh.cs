@@ -18,7 +18,7 @@ internal static class MachineRefresh
         await steps.RunAsync("update settings and credentials", async () =>
         {
             await HostsFile.RefreshAsync(machine.Cluster, machine);
-            await UpdateServerAsync(await machine.Peers.RefreshAsync(), machine);
+            await UpdateServerAsync(await machine.Peers.RefreshAsync(), adapts: true, machine);
         });
         // A broker that cannot join the others yet gets the permissions when it does.
         if (machine.Cluster is var cluster && cluster.IsServer(machine.Node) && !EngineUnit.Broker.IsSuspended(machine))
@@ -37,6 +37,7 @@ internal static class MachineRefresh
     public static async Task MaintainAsync(LocalMachine machine)
     {
         await HostsFile.RefreshAsync(machine.Cluster, machine);
+        bool isInChange = machine.Store.IsLayoutChanging();
         ClusterRecord? newest = (await machine.Peers.FetchAsync()).Newest;
         if (newest is null && machine.Cluster.Secrets is not null)
         {
@@ -44,7 +45,7 @@ internal static class MachineRefresh
             await MachineCleanup.StopAsync(machine);
         }
 
-        await UpdateServerAsync(await machine.Peers.StoreAsync(newest), machine);
+        await UpdateServerAsync(await machine.Peers.StoreAsync(newest), adapts: !isInChange, machine);
     }
 
     /// <summary><c>quorate node refresh --address</c>. The processes read it at their start.</summary>
@@ -79,7 +80,7 @@ internal static class MachineRefresh
     }
 
     /// <summary>Starts the repair service, which a server of an earlier release lacks, and saves what a repair cannot derive.</summary>
-    private static async Task UpdateServerAsync(ClusterRecord cluster, LocalMachine machine)
+    private static async Task UpdateServerAsync(ClusterRecord cluster, bool adapts, LocalMachine machine)
     {
         await CertificateRenewal.RenewIfDueAsync(machine);
         MachineState state = machine.State;
@@ -89,7 +90,7 @@ internal static class MachineRefresh
         }
 
         // Completes a change of the layout that this server missed.
-        if (cluster.IsServer(state.Node) && state.IsComplete && state.Layout != machine.Layout.Key)
+        if (adapts && cluster.IsServer(state.Node) && state.IsComplete && state.Layout != machine.Layout.Key)
         {
             await LayoutChange.ApplyAsync(machine);
         }

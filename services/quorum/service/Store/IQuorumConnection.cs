@@ -17,6 +17,9 @@ internal interface IQuorumConnection : IAsyncDisposable
     /// <summary>Commits the transaction. From then on, each statement commits by itself.</summary>
     Task CommitAsync(CancellationToken cancellationToken);
 
+    /// <summary>The same, as a <see cref="SharedCommit"/>.</summary>
+    Task CommitSharedAsync(CancellationToken cancellationToken) => CommitAsync(cancellationToken);
+
     Task<TickRows> ReadTickAsync();
 
     Task RefreshAsync(ActiveConfiguration configuration);

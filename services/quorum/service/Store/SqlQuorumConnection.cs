@@ -27,6 +27,13 @@ internal sealed class SqlQuorumConnection(IDatabase database, DbConnection conne
         _isCommitted = true;
     }
 
+    public async Task CommitSharedAsync(CancellationToken cancellationToken)
+    {
+        await connection.ExecuteAsync(SharedCommit.Release(database.Dialect), transaction: Transaction);
+        await CommitAsync(cancellationToken);
+        await SharedCommit.ConfirmAsync(connection, database.Dialect);
+    }
+
     public Task<TickRows> ReadTickAsync() => TickRows.ReadAsync(connection);
 
     public Task RefreshAsync(ActiveConfiguration configuration) =>

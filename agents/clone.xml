@@ -17,7 +17,8 @@
   <attribute name="max_restarts" default="0" />
   <attribute name="restart_expire_time" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />
-  <attribute name="priority" default="0" />
+  <attribute name="priority" is="reconfigurable" default="0" />
+  <attribute name="uses" is="reconfigurable" />
   <action name="start" timeout="5s" />
   <action name="stop" timeout="5s" />
   <action name="reconfig" timeout="5s" />

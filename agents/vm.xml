@@ -16,7 +16,7 @@
   <note>`status_program` is a shell command. A start waits until it succeeds, and checks of depth 10 run it.</note>
   <note>`migration_uri` defaults to `qemu+ssh://%s/system` for QEMU. `%s` is the target node, or its host in `migration_mapping`
     (`node:host,node:host`). `migrate="pause"` omits `--live`, `tunnelled` adds `--tunnelled --p2p`, and `migrate_options` is passed to
-    `virsh migrate`. After a failed migration the guest keeps running on its owner.</note>
+    `virsh migrate`, with the target in place of `%n`. After a failed migration the guest keeps running on its owner.</note>
   <attribute name="name" is="primary" />
   <attribute name="domain" is="reconfigurable" />
   <attribute name="autostart" is="reconfigurable" default="1" />
@@ -44,6 +44,7 @@
   <attribute name="where" is="reconfigurable" />
   <attribute name="prefer_where" is="reconfigurable" />
   <attribute name="move_where" is="reconfigurable" />
+  <attribute name="uses" is="reconfigurable" />
   <action name="start" timeout="300s" />
   <action name="stop" timeout="120s" />
   <action name="status monitor" every="30s" timeout="30s" />

@@ -14,12 +14,13 @@ namespace Quorate.Bench;
 public static class LargeCluster
 {
     /// <summary>Its <c>cluster.conf</c>.</summary>
-    public static string Text(int services, int nodes)
+    public static string Text(int services, int nodes, bool hasCapacity = false)
     {
+        (string capacity, string uses) = hasCapacity ? ("capacity=\"cpu=9999 memory=99999999\"", "uses=\"cpu=2 memory=4096\"") : ("", "");
         StringBuilder text = new("<cluster name=\"large\" config_version=\"1\"><clusternodes>");
         for (int node = 0; node < nodes; node++)
         {
-            text.Append(CultureInfo.InvariantCulture, $"<clusternode name=\"n{node}\" nodeid=\"{node + 1}\"/>\n");
+            text.Append(CultureInfo.InvariantCulture, $"<clusternode name=\"n{node}\" nodeid=\"{node + 1}\" {capacity}/>\n");
         }
 
         text.Append("</clusternodes><rm><failoverdomains>");
@@ -37,7 +38,7 @@ public static class LargeCluster
         text.Append("</failoverdomains><resources/>");
         for (int service = 0; service < services; service++)
         {
-            text.Append(CultureInfo.InvariantCulture, $"<service name=\"s{service}\" domain=\"d{service % nodes}\">");
+            text.Append(CultureInfo.InvariantCulture, $"<service name=\"s{service}\" domain=\"d{service % nodes}\" {uses}>");
             text.Append(CultureInfo.InvariantCulture, $"<ip address=\"10.{service / 65536}.{service / 256 % 256}.{service % 256}\"/>");
             text.Append(CultureInfo.InvariantCulture, $"<script name=\"script{service}\" file=\"/etc/init.d/s{service}\"/></service>\n");
         }
@@ -46,9 +47,10 @@ public static class LargeCluster
     }
 
     /// <summary>The planner's input after the first node was lost and fenced; service i ran on node i modulo the number of nodes.</summary>
-    public static PlacementSituation OneNodeLost(int services, int nodes)
+    public static PlacementSituation OneNodeLost(int services, int nodes, bool hasCapacity = false)
     {
-        ClusterConfiguration configuration = ClusterConfigurationReader.Read(Text(services, nodes), ResourceTypeCatalog.BuiltIn).Configuration
+        ClusterConfiguration configuration =
+            ClusterConfigurationReader.Read(Text(services, nodes, hasCapacity), ResourceTypeCatalog.BuiltIn).Configuration
             ?? throw new InvalidOperationException("the generated configuration is unreadable");
         DateTimeOffset now = DateTimeOffset.UnixEpoch;
         return new PlacementSituation

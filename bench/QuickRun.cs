@@ -21,6 +21,14 @@ internal static class QuickRun
             Measure($"planner {services}x{nodes}, all start", Repetitions, () => Planner.Plan(stopped, new PlacementEvent.QuorumFormed()).Services.Length);
         }
 
+        foreach (bool hasCapacity in (bool[])[false, true])
+        {
+            PlacementSituation lost = LargeCluster.OneNodeLost(10_000, 100, hasCapacity), stopped = LargeCluster.AllStopped(lost);
+            string title = hasCapacity ? "with capacities" : "planner 10000x100";
+            Measure($"{title}, one node lost", 10 * Repetitions, () => Planner.Plan(lost, LargeCluster.Loss(lost)).Services.Length);
+            Measure($"{title}, all start", Repetitions, () => Planner.Plan(stopped, new PlacementEvent.QuorumFormed()).Services.Length);
+        }
+
         string text = LargeCluster.Text(2000, 32);
         Measure("read cluster.conf, 2000 services", 5,
             () => ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration?.Services.Length ?? 0);

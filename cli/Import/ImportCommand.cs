@@ -6,7 +6,6 @@ using Quorate.Cli.Import.Verification;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Host;
 using Quorate.Model;
-using Quorate.Model.Configuration;
 
 namespace Quorate.Cli.Import;
 
@@ -14,14 +13,14 @@ namespace Quorate.Cli.Import;
 internal static class ImportCommand
 {
     private const int Unreadable = 3;
-    private const int CharactersMax = 64 * 1024 * 1024;
     private const string LocalCorosync = "/etc/corosync/corosync.conf";
 
     public static Command Create()
     {
         Argument<string?> cib = new("CIB")
         {
-            Description = "The output of cibadmin --query or pcs cluster cib; - reads standard input. Default: ask the local Pacemaker.",
+            Description = "The output of cibadmin --query or pcs cluster cib, or a scheduler input (.bz2); - reads standard input. "
+                + "Default: ask the local Pacemaker.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> corosync = new("--corosync")
@@ -44,15 +43,18 @@ internal static class ImportCommand
         string? cibFile, string? corosyncFile, bool verifies, bool asJson, CancellationToken cancellation)
     {
         corosyncFile ??= cibFile is null && File.Exists(LocalCorosync) ? LocalCorosync : null;
-        string source = cibFile ?? "the local Pacemaker";
+        string source =
+            cibFile ?? (Console.IsInputRedirected ? "the local Pacemaker (to read a pipe, give -)" : "the local Pacemaker");
         try
         {
             string text = cibFile is null
                 ? await SystemProgram.RunAsync([Find("cibadmin"), "--query"], cancellation, TimeSpan.FromMinutes(1))
-                : await ReadAsync(cibFile, cancellation);
+                : await ImportInput.ReadAsync(cibFile, cancellation);
             CibDocument cib = CibDocument.Parse(text, DateTimeOffset.UtcNow);
             source = corosyncFile ?? source;
-            CorosyncFile? corosync = corosyncFile is null ? null : CorosyncFile.Parse(await ReadAsync(corosyncFile, cancellation));
+            CorosyncFile? corosync =
+                corosyncFile is null ? null : CorosyncFile.Parse(await ImportInput.ReadAsync(corosyncFile, cancellation));
+            source = "the converted configuration";
             PacemakerImport import = PacemakerImport.Of(cib, corosync);
             source = "--verify";
             Comparison? comparison = verifies ? await VerifyAsync(cib, import, cancellation) : null;
@@ -70,36 +72,10 @@ internal static class ImportCommand
         }
     }
 
-    private static Task<Comparison> VerifyAsync(CibDocument cib, PacemakerImport import, CancellationToken cancellation)
-    {
-        ClusterConfiguration configuration = import.Configuration
-            ?? throw new SetupException("the converted file is invalid; run the import without --verify to see why");
-        return new PlacementComparison(cib, configuration, import.Services, Find("crm_simulate")).CompareAsync(cancellation);
-    }
+    private static Task<Comparison> VerifyAsync(CibDocument cib, PacemakerImport import, CancellationToken cancellation) =>
+        new PlacementComparison(cib, import.Configuration, import.Services, Find("crm_simulate")).CompareAsync(cancellation);
 
     private static string Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
             .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists)
         ?? SystemProgram.Find(program) ?? throw new SetupException($"{program} is missing; install the package pacemaker-cli-utils");
-
-    /// <summary>Reads up to a bound, because a pipe has no length.</summary>
-    private static async Task<string> ReadAsync(string path, CancellationToken cancellation)
-    {
-        if (path.Length == 0 || Directory.Exists(path))
-        {
-            throw new IOException("this is not a file; name one, or - for standard input");
-        }
-
-        using StreamReader reader = path == "-" ? new(Console.OpenStandardInput()) : new(path);
-        StringBuilder text = new();
-        char[] buffer = new char[64 * 1024];
-        while (await reader.ReadAsync(buffer, cancellation) is > 0 and int count)
-        {
-            if (text.Append(buffer, 0, count).Length > CharactersMax)
-            {
-                throw new IOException("it is larger than 64 MiB");
-            }
-        }
-
-        return text.ToString();
-    }
 }

@@ -14,10 +14,11 @@ namespace Quorate.Cli.Import;
 /// <param name="Services">Its services and clones.</param>
 /// <param name="Report">What was not converted exactly.</param>
 internal sealed record PacemakerImport(
-    string Text, ClusterConfiguration? Configuration, List<ImportedService> Services, ImportReport Report)
+    string Text, ClusterConfiguration Configuration, List<ImportedService> Services, ImportReport Report)
 {
     /// <summary>Converts, validates the result, and repeats that without the services that validation rejects.</summary>
     /// <remarks>Each repetition rejects at least one more primitive, so their number bounds the loop.</remarks>
+    /// <exception cref="FormatException">The result is invalid, and leaving services out does not help.</exception>
     public static PacemakerImport Of(CibDocument cib, CorosyncFile? corosync)
     {
         Dictionary<string, string> rejected = new(StringComparer.Ordinal);
@@ -29,10 +30,14 @@ internal sealed record PacemakerImport(
             ConfigurationResult read =
                 UnusableName.RefuseNew(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn), active: null);
             int known = rejected.Count;
-            Review(text, read, rejected, report);
+            Review(text, read, services, rejected, report);
             if (rejected.Count == known)
             {
-                return new(ConfText.Of(cluster, report.Findings), read.Configuration, services, report);
+                text = ConfText.Of(cluster, report.Findings);
+                string? error = text.Length > ConfigurationLimits.TextLengthMax ? ConfigurationLimits.TooLarge
+                    : read.Diagnostics.FirstOrDefault(problem => problem.Severity == ConfigSeverity.Error)?.PublicText;
+                return error is null && read.Configuration is { } valid ? new(text, valid, services, report)
+                    : throw new FormatException(error);
             }
         }
     }
@@ -46,6 +51,7 @@ internal sealed record PacemakerImport(
         foreach (CibResource resource in resources.Where(refused.ContainsKey))
         {
             string members = string.Join(", ", resource.Members.Select(member => member.Id));
+            Usage.Mark(resource.Element);
             report.Refuse(
                 resource.Id, refused[resource] + (resource.Kind == "primitive" || members.Length == 0 ? "" : $"; left out: {members}"));
         }
@@ -69,21 +75,29 @@ internal sealed record PacemakerImport(
         FenceMethods fencing = new(cib, resources, new(cib, constraints, new ImportReport()), report);
         ClusterFindings.Report(cib, fencing, report);
         Membership membership = new(cib, corosync, report);
+        Capacities capacities = new(cib, services, report);
         XElement devices = new("fencedevices", fencing.Definitions());
         XElement cluster = new(
-            "cluster", new XAttribute("name", membership.ClusterName), new XAttribute("config_version", 1), membership.Elements(fencing),
-            devices.HasElements ? devices : null, new ServiceElements(cib, services, choice, report).Create(fencing.CoversAllNodes));
+            "cluster", new XAttribute("name", membership.ClusterName), new XAttribute("config_version", 1),
+            membership.Elements(fencing, capacities), devices.HasElements ? devices : null,
+            new ServiceElements(cib, services, choice, capacities, report).Create(fencing.CoversAllNodes));
+        constraints.Locations.GroupBy(location => location.Element)
+            .Where(all => all.All(each => refused.ContainsKey(each.Subject.First.Top)))
+            .ToList().ForEach(all => Usage.Mark(all.Key));
+        new UnreadParts(cib, report).Report();
+        CorosyncFindings.Report(corosync, report);
         return (cluster, services);
     }
 
     /// <summary>An error in a service rejects it. Every other finding of the validation is reported.</summary>
-    private static void Review(string text, ConfigurationResult read, Dictionary<string, string> rejected, ImportReport report)
+    private static void Review(
+        string text, ConfigurationResult read, List<ImportedService> services, Dictionary<string, string> rejected, ImportReport report)
     {
         XElement[] named = [.. XDocument.Parse(text, LoadOptions.SetLineInfo).Descendants().Where(element => NameOf(element) is not null)];
         foreach (ConfigProblem problem in read.Diagnostics.Where(problem => problem.Code != ProblemCode.NoFenceDevice))
         {
             XElement? element = named.LastOrDefault(element => ((IXmlLineInfo)element).LineNumber <= problem.Line);
-            XElement? service = element?.AncestorsAndSelf().FirstOrDefault(parent => parent.Name.LocalName is "service" or "clone");
+            XElement? service = element?.AncestorsAndSelf().FirstOrDefault(parent => parent.Name.LocalName is "service" or "clone" or "vm");
             string id = NameOf(service ?? element) ?? "cluster.conf", reason = $"{problem.PublicText} [{problem.Code}]";
             if (problem.Severity != ConfigSeverity.Error && problem.Code != ProblemCode.AgentCannotWork)
             {
@@ -92,9 +106,10 @@ internal sealed record PacemakerImport(
             }
 
             report.Refuse(id, reason);
-            IEnumerable<XElement> culprits =
-                service is null ? [] : element is { } resource && resource.Parent == service ? [resource] : service.Elements();
-            foreach (string member in culprits.Select(NameOf).OfType<string>())
+            IEnumerable<XElement> culprits = service is null ? []
+                : service.Name == "vm" ? [.. services.Find(each => each.Id == id)?.Members.Select(each => each.Element) ?? []]
+                : element is { } resource && resource.Parent == service ? [resource] : service.Elements();
+            foreach (string member in culprits.Select(culprit => NameOf(culprit) ?? (string?)culprit.Attribute("id")).OfType<string>())
             {
                 rejected.TryAdd(member, reason);
             }

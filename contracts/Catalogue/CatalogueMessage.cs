@@ -409,6 +409,9 @@ public enum CatalogueMessage
     /// <summary>#1069: An agent cannot work as it is configured.</summary>
     AgentCannotWork = 1069,
 
+    /// <summary>#1070: A capacity or its use cannot be applied.</summary>
+    AmountsInvalid = 1070,
+
     /// <summary>#1080: A device in an unfence section cannot be used as written.</summary>
     UnfenceInvalid = 1080,
 

@@ -299,6 +299,11 @@ internal static class ConfigurationMessages
             "The agent needs a clone, promotion or notifications that its resource does not have, or a feature that Quorate lacks.",
             "Configure it as the finding says, or use another agent."),
 
+        new(CatalogueMessage.AmountsInvalid, Error, Configuration,
+            "a capacity or its use cannot be applied", [],
+            "The value of capacity or uses cannot be read, and is ignored. An amount that no node offers is only a warning.",
+            "Write pairs such as `cpu=4 memory=8192`, with the same names on nodes and services. Only a vm can use `libvirt`."),
+
         new(CatalogueMessage.HeuristicUnusable, Warning, Configuration,
             "a quorumd heuristic cannot work as configured", [],
             "A heuristic has no program, there are more than ten heuristics, or min_score exceeds the sum of their scores.",

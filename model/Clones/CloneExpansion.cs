@@ -54,6 +54,7 @@ internal sealed class CloneExpansion(
                 Domain = primaryDomain,
                 Where = primaryWhere,
                 MoveWhere = primaryMoveWhere,
+                Uses = null,
                 IsAutostart = true,
                 Dependencies = [],
                 Hosts = [new(clone.Name, StopsFirst: true)],

@@ -68,8 +68,11 @@ public sealed record ClusterConfiguration
     /// <summary>The instances of a clone, in the order of their nodes.</summary>
     public IEnumerable<ServiceDefinition> InstancesOf(string clone) => Lookup.Instances[clone];
 
-    /// <summary>True if there is a clone, or a rule on node attributes.</summary>
+    /// <summary>True if there is a clone, a rule on node attributes, or an agent that has the tools to set them.</summary>
     public bool UsesAttributes => Lookup.UsesAttributes;
+
+    /// <summary>True if a service uses capacity.</summary>
+    internal bool UsesCapacity => Lookup.UsesCapacity;
 
     /// <summary>The length of a service's longest chain of preferences; null if that chain reaches a cycle.</summary>
     public int? PreferenceDepthOf(ServiceName name) => Lookup.Depths.TryGetValue(name, out int depth) ? depth : null;
@@ -131,7 +134,10 @@ public sealed record ClusterConfiguration
             field ??= _services.Where(service => service.InClone is { IsRole: false }).ToLookup(service => service.InClone?.Name);
 
         public bool UsesAttributes { get; } =
-            configuration.Services.Any(service => service is not { InClone: null, Where: null, PreferWhere: null, MoveWhere: null });
+            configuration.Services.Any(service => service is not { InClone: null, Where: null, PreferWhere: null, MoveWhere: null }
+                || HasTools(service.Tree));
+
+        public bool UsesCapacity { get; } = configuration.Services.Any(service => service.Uses is not null);
 
         public FrozenDictionary<ServiceName, int> Depths => field ??= PreferenceDepths.Of(_services);
 
@@ -139,6 +145,8 @@ public sealed record ClusterConfiguration
 
         public bool IsFor(ClusterConfiguration other) =>
             _services == other.Services && _nodes == other.Nodes && _domains == other.FailoverDomains;
+
+        private static bool HasTools(ResourceNode node) => AgentCall.HasTools(node) || node.Children.Any(HasTools);
 
         private static IEnumerable<ServiceName> HostsOf(ServiceDefinition service) =>
             service.Hosts.SelectMany(host => host.Except is { } role ? host.Hosts.Add(role) : host.Hosts).Distinct();

@@ -21,6 +21,9 @@ public sealed record ClusterNode(NodeName Name, int Id, int Votes)
     /// <summary>The file says <c>on_lease_loss="stop"</c>, which overrides ride-through.</summary>
     internal bool StopsOnLeaseLoss { get; init; }
 
+    /// <summary>What it offers to services; null if nothing is configured.</summary>
+    internal Amounts? Capacity { get; init; }
+
     /// <summary>True when at least one method can be tried.</summary>
     public bool HasFenceDevice => !FenceMethods.IsEmpty;
 

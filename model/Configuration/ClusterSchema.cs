@@ -65,7 +65,7 @@ public static class ClusterSchema
         ElementSchema device = Element("device", "name action option") with { HasAgentOptions = true };
         ElementSchema node = Element(
             "clusternode",
-            "name nodeid votes on_lease_loss",
+            "name nodeid votes on_lease_loss capacity",
             Element("fence", "", Element("method", "name", device)),
             Element("unfence", "", device),
             Unused("altname", NoCorosync),

@@ -36,6 +36,7 @@ internal static class NodesReader
                 node = fencing.WithUnfencing(element, node);
                 nodes.Add(node with
                 {
+                    Capacity = AmountsReader.CapacityOf(element, problems),
                     KeepsOnLeaseLoss = KeepsOnLeaseLoss(element, node, problems),
                     StopsOnLeaseLoss = element.Text("on_lease_loss")?.Trim().ToLowerInvariant() is not (null or "keep"),
                 });

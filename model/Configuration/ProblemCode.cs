@@ -69,6 +69,7 @@ public static class ProblemCode
     public const string BadClone = "Q1067";
     public const string BadNodeRule = "Q1068";
     public const string AgentCannotWork = "Q1069";
+    public const string BadAmounts = "Q1070";
     public const string HeuristicUnusable = "Q1085";
 
     public const string ResourceNotInstalled = "Q1090";

@@ -54,6 +54,9 @@ public sealed record ServiceDefinition
     /// <summary>Ranks the nodes. The service moves to a better one, also while it runs.</summary>
     internal NodeRanking? MoveWhere { get; init; }
 
+    /// <summary>What it takes of its node's capacity; null for nothing.</summary>
+    internal Amounts? Uses { get; init; }
+
     /// <summary>For a member of a clone: its <c>ocf</c> resources.</summary>
     internal IEnumerable<ResourceNode> CloneAgents =>
         InClone is null ? [] : ResourceOrder.Start(Tree).Where(node => node.InClone is not null);

@@ -25,6 +25,7 @@ internal static class ServicesReader
             ClusterConfigurationReader.Section(rm, "resource-defaults", problems), ClusterConfigurationReader.Section(rm, "resources", problems));
         ImmutableArray<ServiceDefinition>.Builder services = ImmutableArray.CreateBuilder<ServiceDefinition>();
         Dictionary<string, int> lines = new(StringComparer.Ordinal);
+        AmountsReader amounts = new(nodes, problems);
         CloneExpansion clones = new(nodes, domains, problems);
         foreach (XElement element in rm.Elements())
         {
@@ -36,7 +37,8 @@ internal static class ServicesReader
                     if (trees.ReadRoot(element) is { } tree && IsFirst(tree, lines, problems))
                     {
                         RootAttributes root = new(tree, element, problems);
-                        ServiceDefinition service = Service(element, tree, root, domains, problems);
+                        ServiceDefinition service =
+                            Service(element, tree, root, domains, problems) with { Uses = amounts.UsesOf(element, root.Text("uses")) };
                         ReportIneffectivePolicies(element, service, problems);
                         services.AddRange(tree.Type.Name == CloneMember.CloneType
                             ? clones.Declare(

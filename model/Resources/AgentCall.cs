@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Model.Resources;
 
@@ -39,6 +40,10 @@ public sealed record AgentCall(AgentClass Class, string Provider, string Type, I
     /// <summary>True if the agent gets the resource id and the temporary directory that it has under Pacemaker.</summary>
     public static bool HasPacemakerEnvironment(ResourceNode node) =>
         node.Type.Agent is { AgentAttribute.Length: > 0 } && IsPacemaker(node.Attributes);
+
+    /// <summary>True if the agent can call the attribute tools, also outside a clone.</summary>
+    internal static bool HasTools(ResourceNode node) => HasPacemakerEnvironment(node)
+        || (node.Type.Name == "vm" && Amounts.Parse(node.Attributes.GetValueOrDefault("uses", "")) is { AsksLibvirt: true });
 
     private static bool IsPacemaker(ImmutableSortedDictionary<string, string> attributes) =>
         attributes.GetValueOrDefault(EnvironmentAttribute) == "pacemaker";

@@ -1,5 +1,7 @@
 """Stories with a libvirt guest."""
 
+from xml.etree import ElementTree
+
 from cluster import Cluster
 from machines import Guest, check, parallel, wait
 
@@ -12,6 +14,13 @@ BOOT_SECTOR = bytes.fromhex("0f31 66a30005 fb f4 66ff060405 ebf8").ljust(510, b"
 # libvirt refuses to migrate a guest with a local disk. Both nodes have a copy, and the guest never writes to it.
 DEFINITION = """<vm name="tiny" domain="guests" autostart="{autostart}" path="/etc/guests" migrate_options="--unsafe">
     <action name="stop" timeout="20"/><action name="status" depth="*" interval="10"/></vm>"""
+CIB = """<cib><configuration><nodes><node id="1" uname="alpha"/><node id="2" uname="beta"/></nodes><resources>
+  <primitive id="moved" class="ocf" provider="heartbeat" type="VirtualDomain">
+    <instance_attributes><nvpair name="config" value="/etc/guests/tiny.xml"/><nvpair name="migration_transport" value="ssh"/>
+      <nvpair name="migrate_options" value="--unsafe"/></instance_attributes>
+    <meta_attributes><nvpair name="allow-migrate" value="true"/></meta_attributes>
+    <operations><op name="monitor" interval="10s"/><op name="stop" timeout="20s"/><op name="migrate_to" timeout="200s"/></operations>
+  </primitive></resources></configuration></cib>"""
 
 
 def prepare(node: Guest) -> None:
@@ -81,3 +90,25 @@ def adoption(cluster: Cluster) -> None:
     beta.type("virsh destroy tiny")
     cluster.command("disable", "vm:tiny")
     check("alpha runs no guest", not alpha.run("virsh list --name"))
+
+
+def imported(cluster: Cluster) -> None:
+    """A guest that VirtualDomain has started is imported and adopted, reports its size, and migrates live."""
+    alpha, beta = cluster.guests
+    parallel(cluster.guests, prepare)
+    beta.type("env OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=moved OCF_RESKEY_config=/etc/guests/tiny.xml "
+              "/usr/lib/ocf/resource.d/heartbeat/VirtualDomain start")
+    boot = await_boot(beta)
+    cluster.server.write("/root/cib.xml", CIB)
+    guest = ElementTree.fromstring(cluster.server.run("quorate import pacemaker cib.xml 2>/dev/null || test $? = 1")).find("rm/vm")
+    guest.attrib |= {"uses": "libvirt", "domain": "guests"}
+    cluster.configure(ElementTree.tostring(guest, encoding="unicode"))
+    cluster.await_service("vm:moved", beta)
+    check_only_copy(cluster, beta, boot)
+    wait("its size is known", lambda: "cpu=1 memory=16" in cluster.server.run("quorate attributes"))
+    cluster.command("migrate", "vm:moved", alpha)
+    check_only_copy(cluster, alpha, boot)
+    cluster.command("disable", "vm:moved")
+    cluster.command("enable", "vm:moved", beta)
+    await_boot(beta)
+    cluster.command("disable", "vm:moved")

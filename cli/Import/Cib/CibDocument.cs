@@ -6,7 +6,7 @@ using Quorate.Model;
 namespace Quorate.Cli.Import.Cib;
 
 /// <summary>A cluster node, or a remote or guest node.</summary>
-internal sealed record CibNode(string Id, string Name, bool IsRemote, Options Permanent, Options Transient);
+internal sealed record CibNode(string Id, string Name, bool IsRemote, Options Permanent, Options Transient, Options Utilization);
 
 /// <summary>A CIB with its nodes and cluster options.</summary>
 internal sealed class CibDocument
@@ -37,12 +37,21 @@ internal sealed class CibDocument
 
     public bool IsFencingEnabled => Properties.Flag("fencing-enabled", "stonith-enabled") ?? true;
 
+    public bool UsesUtilization => Properties["placement-strategy"] is not (null or "default");
+
     private IEnumerable<XElement> NodeStates => Configuration.Parent?.Elements("status").Elements("node_state") ?? [];
 
     /// <summary>Reads a whole CIB, or its configuration section.</summary>
     /// <exception cref="XmlException">The text is not XML, or has no configuration with nodes.</exception>
     public static CibDocument Parse(string text, DateTimeOffset now)
     {
+        if (text.AsSpan().TrimStart() is [not '<', ..])
+        {
+            throw new XmlException(text.Contains("\0ustar", StringComparison.Ordinal)
+                ? "this is an archive; unpack it with tar -xf, and import its cib.xml with --corosync corosync.conf"
+                : "this is not XML, and the text of pcs or crm cannot be imported; on a cluster node, run: cibadmin --query >cib.xml");
+        }
+
         XElement? root = BoundedXml.Load(text, new() { DtdProcessing = DtdProcessing.Prohibit, IgnoreWhitespace = true });
         XElement configuration = root?.DescendantsAndSelf("configuration").FirstOrDefault()
             ?? throw new XmlException("there is no <configuration>; use the output of cibadmin --query");
@@ -107,6 +116,7 @@ internal sealed class CibDocument
                let state = NodeStates.Where(state => state.Id() == node.Id()).Elements("transient_attributes")
                select new CibNode(
                    node.Id(), name, node.Text("type") is "remote" or "ping" || remote.Contains(name),
-                   Read(node.Elements("instance_attributes")), Read(state.Elements("instance_attributes")));
+                   Read(node.Elements("instance_attributes")), Read(state.Elements("instance_attributes")),
+                   Read(node.Elements("utilization")));
     }
 }

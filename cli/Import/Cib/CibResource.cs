@@ -29,7 +29,7 @@ internal sealed class Primitive
     /// <summary>Has a start and a stop, and in a promotable clone a promote and a demote, whether or not they are configured.</summary>
     public required ImmutableArray<Operation> Operations { get; init; }
 
-    public required bool HasUtilization { get; init; }
+    public required Options Utilization { get; init; }
 
     /// <summary>Why its definition cannot be converted; null if it can.</summary>
     public required string? Defect { get; init; }
@@ -48,6 +48,8 @@ internal sealed class Primitive
 /// <summary>A child of <c>resources</c>: a primitive, a group, a clone or a bundle.</summary>
 internal sealed class CibResource(XElement element, Options meta)
 {
+    public XElement Element => element;
+
     public string Id => element.Id();
 
     /// <summary>The name of the element.</summary>

@@ -20,7 +20,9 @@ internal static partial class CibText
 
     private static readonly TimeSpan DurationMax = TimeSpan.FromDays(3650);
 
-    public static string? Text(this XElement element, string attribute) => (string?)element.Attribute(attribute);
+    /// <summary>The caller must convert or report the value; see <see cref="Usage"/>.</summary>
+    public static string? Text(this XElement element, string attribute) =>
+        element.Attribute(attribute) is { } given ? Usage.Mark(given).Value : null;
 
     public static string Id(this XElement element) => element.Text("id") ?? element.Name.LocalName;
 

@@ -17,8 +17,9 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
     {
         foreach (XElement element in cib.Section("constraints"))
         {
-            if (element.Element("lifetime") is not null)
+            if (element.Element("lifetime") is { } lifetime)
             {
+                Usage.Mark(lifetime);
                 report.Differs(element.Id(), "its lifetime is ignored, so it always applies");
             }
 
@@ -32,8 +33,8 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
                 "rsc_location" => ReadLocation,
                 "rsc_colocation" => ReadColocation,
                 "rsc_order" => ReadOrder,
-                "rsc_ticket" => ticket => Obstruct(AllOf(ticket), $"it needs a ticket ({ticket.Id()}), and Quorate has none"),
-                _ => unknown => report.Differs(unknown.Id(), $"<{unknown.Name.LocalName}> is unknown, and is left out"),
+                "rsc_ticket" => ticket => Obstruct(AllOf(Usage.Mark(ticket)), $"it needs a ticket ({ticket.Id()}), and Quorate has none"),
+                _ => unknown => report.Differs(Usage.Mark(unknown).Id(), $"<{unknown.Name.LocalName}> is unknown, and is left out"),
             };
             read(element);
         }
@@ -51,7 +52,7 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
 
         if (CibText.Pattern(text.TrimStart('!')) is not { } pattern)
         {
-            report.Differs(element.Id(), "its rsc-pattern cannot be read, so it is left out");
+            report.Differs(Usage.Mark(element).Id(), "its rsc-pattern cannot be read, so it is left out");
             return;
         }
 
@@ -62,6 +63,11 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
                 _read.Locations.AddRange(Subjects(element, resource.Id, CibText.RoleOf(element.Text("role")))
                     .Select(subject => new LocationConstraint(element, subject, match.Success ? match : null)));
             }
+        }
+
+        if (_read.Locations.LastOrDefault()?.Element != element)
+        {
+            report.Note(Usage.Mark(element).Id(), "its rsc-pattern matches no resource, so it has no effect");
         }
     }
 
@@ -120,7 +126,7 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
             AddOrders(element, element, (first.Tail, first.Action), (then.Head, then.Action));
         }
 
-        if (element.DescendantsAndSelf().Any(part => CibText.Boolean(part.Text("require-all")) == false))
+        if (element.DescendantsAndSelf().Select(part => CibText.Boolean(part.Text("require-all"))).ToList().Contains(false))
         {
             report.Differs(element.Id(), "require-all=false is ignored: the later resources need all of the earlier ones");
         }
@@ -130,11 +136,18 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
         XElement element, XElement set, (List<Subject> All, string Action) first, (List<Subject> All, string Action) then)
     {
         string? kind = (set.Text("kind") ?? element.Text("kind"))?.ToUpperInvariant();
-        bool isMandatory = kind is null ? CibText.Score(element.Text("score")) is null or > 0 : kind == "MANDATORY";
+        int? score = CibText.Score(element.Text("score"));
+        bool isMandatory = kind is null ? score is null or > 0 : kind == "MANDATORY";
         bool isSymmetrical = CibText.Boolean(set.Text("symmetrical") ?? element.Text("symmetrical")) ?? true;
         bool isUp = first.Action is "start" or "promote";
         if (first.All.Count == 0 || then.All.Count == 0)
         {
+            return;
+        }
+
+        if (!isMandatory && !isSymmetrical && kind != "SERIALIZE" && (first, then) is (([var started], "start"), ([var stopped], "stop")))
+        {
+            _read.Handovers.Add((element.Id(), started, stopped));
             return;
         }
 
@@ -143,6 +156,11 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
             report.Differs(element.Id(), kind == "SERIALIZE" ? "it is left out: these resources can start and stop at the same time"
                 : $"it is left out: the {then.Action} of {then.All[0].Id} does not wait for the {first.Action} of {first.All[0].Id}");
             return;
+        }
+
+        if (!isUp && isMandatory && isSymmetrical)
+        {
+            report.Differs(element.Id(), $"{first.All[0].Id} also stays stopped while {then.All[0].Id} is");
         }
 
         _read.Orders.AddRange(
@@ -189,7 +207,7 @@ internal sealed class ConstraintReader(CibDocument cib, ImmutableArray<CibResour
         ];
         if (subjects.Count == 0)
         {
-            report.Note(constraint.Id(), $"there is no resource {id}, so it has no effect");
+            report.Note(Usage.Mark(constraint).Id(), $"there is no resource {id}, so it has no effect");
         }
 
         return subjects;

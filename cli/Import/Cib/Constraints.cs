@@ -41,6 +41,9 @@ internal sealed class Constraints
 
     public List<OrderConstraint> Orders { get; } = [];
 
+    /// <summary>Optional orders by which one resource stops only after another has started.</summary>
+    public List<(string Id, Subject Started, Subject Stopped)> Handovers { get; } = [];
+
     /// <summary>The resources that a constraint makes impossible to convert, with the reasons.</summary>
     public List<(Primitive Resource, string Reason)> Obstacles { get; } = [];
 

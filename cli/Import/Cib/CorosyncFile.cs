@@ -3,13 +3,28 @@ namespace Quorate.Cli.Import.Cib;
 /// <summary>One section of <c>corosync.conf</c>, or the whole file.</summary>
 internal sealed class CorosyncFile(string name)
 {
+    private const int DepthMax = 16;
+
+    private readonly HashSet<string> _read = [];
     private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
     private readonly List<CorosyncFile> _sections = [];
     private readonly string _name = name;
 
-    public IReadOnlyDictionary<string, string> Values => _values;
+    public IEnumerable<string> Keys => _values.Keys;
 
-    public string? this[string key] => _values.GetValueOrDefault(key);
+    /// <summary>The settings that nobody has asked for, as in <c>totem.interface.ttl</c>.</summary>
+    public IEnumerable<string> Unread => _values.Keys.Except(_read)
+        .Concat(_sections.SelectMany(section => section.Unread, (section, path) => $"{section._name}.{path}"));
+
+    /// <summary>The caller must convert or report the value.</summary>
+    public string? this[string key]
+    {
+        get
+        {
+            _read.Add(key);
+            return _values.GetValueOrDefault(key);
+        }
+    }
 
     /// <exception cref="FormatException">The text is not in Corosync's syntax.</exception>
     public static CorosyncFile Parse(string text)
@@ -23,6 +38,8 @@ internal sealed class CorosyncFile(string name)
                     break;
                 case var _ when line.Any(letter => letter != '\t' && (char.IsControl(letter) || letter >= '\uFFFE')):
                     throw new FormatException($"line {index + 1} has a control character");
+                case [.., '{'] when open.Count > DepthMax:
+                    throw new FormatException($"line {index + 1} is nested too deeply");
                 case [.. var name, '{']:
                     open.Peek()._sections.Add(new(name.Trim()));
                     open.Push(open.Peek()._sections[^1]);

@@ -25,12 +25,14 @@ internal sealed class Options
     /// <summary>Reads sets in the order of their scores, without those whose rule does not hold.</summary>
     public static Options Of(CibDocument cib, IEnumerable<XElement> sets, Func<XElement, bool> holds) => new(
         from set in sets.Select(cib.Resolve).OfType<XElement>()
-        where !set.Elements("rule").Any() || set.Elements("rule").Any(holds)
-        orderby set.Id() == "cib-bootstrap-options" descending, CibText.Score(set.Text("score")) ?? 0 descending
+        let score = CibText.Score(set.Text("score")) ?? 0
+        where Applies(set, holds)
+        orderby set.Id() == "cib-bootstrap-options" descending, score descending
         from given in set.Descendants("nvpair")
         let pair = cib.Resolve(given)
+        let name = given.Text("name") ?? pair?.Text("name") ?? ""
         where pair?.Text("value") is { } value && !value.Equals("#default", StringComparison.OrdinalIgnoreCase)
-        select new NamedValue(pair.Id(), given.Text("name") ?? pair.Text("name") ?? "", pair.Text("value") ?? ""));
+        select new NamedValue(pair.Id(), name, pair.Text("value") ?? ""));
 
     /// <summary>The pair of the first of several spellings that is set.</summary>
     public NamedValue? Find(params string[] names) =>
@@ -41,4 +43,15 @@ internal sealed class Options
     public int? Score(params string[] names) => CibText.Score(Find(names)?.Value);
 
     public Options Then(Options defaults) => new(Pairs.Concat(defaults.Pairs));
+
+    private static bool Applies(XElement set, Func<XElement, bool> holds)
+    {
+        bool applies = !set.Elements("rule").Any() || set.Elements("rule").Any(holds);
+        if (!applies)
+        {
+            Usage.Mark(set);
+        }
+
+        return applies;
+    }
 }

@@ -38,12 +38,12 @@ internal sealed class ResourceReader(CibDocument cib, ImportReport report)
             Element = element,
             Top = top,
             Class = agent.Text("class")?.ToLowerInvariant() ?? "",
-            Provider = agent.Text("class") == "ocf" ? agent.Text("provider") ?? "" : "",
+            Provider = agent.Text("provider") is { } provider && agent.Text("class") == "ocf" ? provider : "",
             Type = agent.Text("type") ?? "",
             Meta = meta,
             Parameters = parameters,
             Operations = Operations(own, agent, top.IsPromotable),
-            HasUtilization = own.Elements("utilization").Any(set => set.HasElements || set.Text("id-ref") is not null),
+            Utilization = new(own.SelectMany(source => Settings(source.Elements("utilization"), rules).Pairs)),
             Defect = !_ids.Add(element.Id()) ? "another resource has the same id"
                 : template is null && element.Text("template") is { } missing ? $"its template {missing} does not exist"
                 : sources.Elements(Instance).DescendantsAndSelf().Any(part => cib.Resolve(part) is null)
@@ -97,7 +97,7 @@ internal sealed class ResourceReader(CibDocument cib, ImportReport report)
         RuleEvaluation rules = new(cib) { Agent = agent, Operation = (name, interval ?? default) };
         Options meta = new([
             .. op.Attributes().Where(given => given.Name.LocalName is not ("id" or "name" or "interval" or "role" or "description"))
-                .Select(given => new NamedValue(op.Id(), given.Name.LocalName, given.Value)),
+                .Select(given => new NamedValue(op.Id(), given.Name.LocalName, Usage.Mark(given).Value)),
             .. Settings(op.Elements(Meta), rules).Pairs, .. Defaults("op_defaults", rules).Pairs,
             .. Legacy("default-action-timeout", "timeout"),
         ]);

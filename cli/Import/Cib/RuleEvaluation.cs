@@ -142,6 +142,7 @@ internal sealed class RuleEvaluation(CibDocument cib)
     private Condition TestDate(XElement expression)
     {
         UsesDate = true;
+        Usage.Mark(expression);
         (DateTimeOffset? start, DateTimeOffset? end) = (DateOf(expression.Text("start")), DateOf(expression.Text("end")));
         return expression.HasElements ? Condition.False : expression.Text("operation") switch
         {

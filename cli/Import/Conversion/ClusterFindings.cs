@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Quorate.Cli.Import.Cib;
+using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Cli.Import.Conversion;
 
@@ -64,7 +65,7 @@ internal static class ClusterFindings
 
         foreach (XElement element in cib.Configuration.Elements().Where(section => !Sections.Contains(section.Name.LocalName)).Elements())
         {
-            report.Differs(element.Id(), element.Parent?.Name.LocalName switch
+            report.Differs(Usage.Mark(element).Id(), element.Parent?.Name.LocalName switch
             {
                 "alerts" => "the alert is left out; configure Quorate's alerts instead (see alerts.md)",
                 "acls" => "access rules are left out; give the users tokens instead (see security.md)",
@@ -80,7 +81,10 @@ internal static class ClusterFindings
         ("no-quorum-policy", _) when value != "stop" && cib.ClusterNodes.Length > 2 => "nodes without quorum stop their services",
         ("maintenance-mode", true) => "Quorate starts, checks and recovers the services",
         ("start-failure-is-fatal", false) => "after a failed start the next node is tried at once",
-        ("placement-strategy", _) when value != "default" => "among equal nodes, a service takes the one with the fewest services",
+        ("placement-strategy", _) when value is not ("default" or "balanced") =>
+            "capacities are kept, but among equal nodes a service takes the one that stays emptiest",
+        ("migration-limit", _) when CibText.Score(value) > 0 => "the guests of a node can migrate at the same time",
+        ("enable-acl", true) => "access is controlled by tokens (see security.md)",
         ("startup-fencing", false) => "a node that has been a member is fenced if it is missing when the cluster starts",
         ("node-health-strategy", _) when value != "none" =>
             "#health attributes move nothing; use Quorate's health checks (see node-health.md)",
@@ -109,10 +113,10 @@ internal static class ClusterFindings
                 : $"{node.Name} is in maintenance, and its services will be managed");
         }
 
-        if (node.Permanent.Pairs.Where(pair => !IsState(pair)).Select(pair => pair.Name).ToArray() is [_, ..] names)
+        foreach (NamedValue pair in node.Permanent.Pairs.Where(pair => !IsState(pair)))
         {
-            report.Differs(node.Name, $"its permanent attributes are not copied ({string.Join(", ", names)}); "
-                + "if an agent needs one that it does not set itself, use quorate attributes set");
+            report.Differs(node.Name, $"its permanent attribute {pair.Name} is not copied; unless its agent sets it again, run: "
+                + $"quorate attributes set {ShellWord.Quote(node.Name)} {ShellWord.Quote(pair.Name)} {ShellWord.Quote(pair.Value)}");
         }
 
         static bool IsState(NamedValue pair) => pair.Name is "standby" or "maintenance";

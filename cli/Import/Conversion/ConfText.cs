@@ -27,15 +27,16 @@ internal static class ConfText
         return text.Append('\n').ToString();
     }
 
+    /// <summary>A comment cannot have two hyphens in a row. A shell removes the backslash from a copied command.</summary>
     private static string Safe(string text) => text
-        .Replace("--", "- -", StringComparison.Ordinal).Replace("--", "- -", StringComparison.Ordinal).Replace('\uFFFD', '?');
+        .Replace("--", @"-\-", StringComparison.Ordinal).Replace("--", @"-\-", StringComparison.Ordinal).Replace('\uFFFD', '?');
 
     private static IEnumerable<string> Wrap(string text)
     {
         StringBuilder line = new(" ");
         foreach (string word in text.Split(' '))
         {
-            if (line.Length + word.Length > Width)
+            if (line.Length + word.Length > (word == "quorate" ? Width / 2 : Width))
             {
                 yield return line.ToString();
                 line.Clear().Append("   ");

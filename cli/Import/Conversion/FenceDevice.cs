@@ -111,6 +111,11 @@ internal sealed class FenceDevice
 
     public void ReportOptions(ImportReport report)
     {
+        if (_primitive.Element.Elements().Any(part => part.Name != "instance_attributes" && part.HasElements))
+        {
+            report.Note(Id, "its operations and meta attributes are not used; the quorum service checks the device");
+        }
+
         if (Agent != _primitive.Type)
         {
             report.Differs(Id, $"{_primitive.Type} is replaced by {Agent}; install that agent and test it");

@@ -30,6 +30,11 @@ internal sealed class FenceMethods
         }
 
         _methods = cib.ClusterNodes.ToDictionary(node => node, MethodsOf);
+        foreach (XElement level in cib.Section("fencing-topology").Except(cib.ClusterNodes.SelectMany(LevelsOf)))
+        {
+            report.Note(Usage.Mark(level).Id(), "the level applies to no cluster node");
+        }
+
         if (cib.IsFencingEnabled
             && _methods.Where(pair => pair.Value.Count == 0).Select(pair => pair.Key.Name).ToArray() is [_, ..] unfenced)
         {

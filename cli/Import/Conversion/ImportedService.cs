@@ -68,7 +68,8 @@ internal sealed class ImportedService
     {
         (Id, Members) = (id, members);
         CloneOf = members[0].Top.IsClone ? members[0].Top : null;
-        Main = new(this, CloneOf is null ? "service" : CloneMember.CloneType, Sum(isPromoted: false));
+        Guest = members is [var only] && GuestElement.CanMigrate(only) ? only : null;
+        Main = new(this, Guest is not null ? "vm" : CloneOf is null ? "service" : CloneMember.CloneType, Sum(isPromoted: false));
         Primary = CloneOf is { IsPromotable: true } ? new(this, CloneMember.RoleType, Sum(isPromoted: true)) : null;
         Main.Stickiness = members.Select(member => member.Stickiness).Aggregate(CibText.Add);
 
@@ -82,6 +83,9 @@ internal sealed class ImportedService
     public List<Primitive> Members { get; }
 
     public CibResource? CloneOf { get; }
+
+    /// <summary>The only member, if the service becomes a <c>vm</c>.</summary>
+    public Primitive? Guest { get; }
 
     public Placed Main { get; }
 

@@ -26,7 +26,7 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
         {
             if (location.Subject.Members.All(member => member.IsFenceDevice))
             {
-                report.Note(location.Id, "fence devices are not placed on nodes");
+                report.Note(Usage.Mark(location.Element).Id(), "fence devices are not placed on nodes");
             }
             else if (location.Id.StartsWith("cli-", StringComparison.Ordinal))
             {
@@ -107,7 +107,10 @@ internal sealed class Locations(CibDocument cib, Constraints constraints, Import
         if (counts && attribute is not null && !cib.IsFixed(attribute))
         {
             tally.Wishes.Add(
-                new(location.Id, 1, matches.ToDictionary(pair => pair.Key, pair => pair.Value.And(Condition.Of(attribute, "gt", "0")))));
+                new(location.Id, 1, matches.ToDictionary(pair => pair.Key, pair => pair.Value.And(Condition.Of(attribute, "gt", "0"))))
+                {
+                    Ranking = attribute,
+                });
         }
         else if (counts && given is not (0 or -CibText.Infinity) && matches.Values.Any(match => !match.IsTrue && !match.IsFalse))
         {

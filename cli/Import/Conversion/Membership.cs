@@ -7,7 +7,7 @@ namespace Quorate.Cli.Import.Conversion;
 /// <summary>Converts the nodes, and the quorum settings of <c>corosync.conf</c>.</summary>
 internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, ImportReport report)
 {
-    private const string Source = "corosync.conf";
+    private const string Source = CorosyncFindings.Source;
 
     /// <summary>The default of Corosync 3.1 and of <c>quorate init</c>.</summary>
     private const int TokenMin = 3000;
@@ -17,7 +17,7 @@ internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, Import
     public string ClusterName => cib.Properties["cluster-name"] is { Length: > 0 } name ? name
         : corosync?.Section("totem")?["cluster_name"] is { Length: > 0 } other ? other : "quorate";
 
-    public IEnumerable<XElement> Elements(FenceMethods fencing)
+    public IEnumerable<XElement> Elements(FenceMethods fencing, Capacities capacities)
     {
         int token = NumberOf(corosync?.Section("totem")?["token"]) ?? TokenMin;
         if (token < TokenMin)
@@ -34,7 +34,7 @@ internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, Import
             new("clusternodes", cib.ClusterNodes.Select((node, index) => new XElement(
                 "clusternode", new XAttribute("name", node.Name), new XAttribute("nodeid", keepsIds ? node.Id : index + 1),
                 NumberOf(Find(node)?["quorum_votes"]) is not (null or 1) and var votes ? new XAttribute("votes", votes) : null,
-                fencing.Of(node)))),
+                capacities.Of(node), fencing.Of(node)))),
         ];
     }
 
@@ -59,25 +59,35 @@ internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, Import
             }
         }
 
-        if (_quorum?.Section("device") is { } device)
-        {
-            report.Differs(Source, "the database replaces the quorum device"
-                + (nodes == 2 ? "; run quorate join --witness on a third machine, such as that of qnetd" : ""));
-            int votes = NumberOf(device["votes"]) ?? (device.Section("net")?["algorithm"] == "lms" ? nodes - 1 : 1);
-            return [new("quorumd", new XAttribute("votes", votes))];
-        }
-
-        if (nodes == 2 && corosync is null)
-        {
-            report.Note(Source, "it was not given, so two_node and the default token are assumed");
-        }
-        else if (nodes == 2 && _quorum?["two_node"] != "1" && cib.Properties["no-quorum-policy"] != "ignore")
-        {
-            report.Differs(Source, "it lacks two_node, but either node now has quorum alone");
-        }
-        else if (nodes > 2 && _quorum?["wait_for_all"] == "1")
+        bool isTwoNode = _quorum?["two_node"] == "1";
+        if (_quorum?["wait_for_all"] == "1" && nodes > 2)
         {
             report.Differs(Source, "wait_for_all is ignored: a majority of the nodes can start the cluster");
+        }
+
+        if (_quorum?["wait_for_all"] == "0" && isTwoNode)
+        {
+            report.Differs(Source, "wait_for_all: 0 is ignored: a machine that boots alone may wait for its peer (see two-machines.md)");
+        }
+
+        if (NumberOf(_quorum?["expected_votes"]) is { } expected && expected != nodes)
+        {
+            report.Differs(Source, "expected_votes is ignored: quorum needs more than half of all votes");
+        }
+
+        if (_quorum?.Section("device") is { } device)
+        {
+            return [QuorumDevice.Convert(device, nodes, report)];
+        }
+
+        if (corosync is null)
+        {
+            report.Note(
+                Source, $"it was not given, so {(nodes == 2 ? "two_node" : "quorum by majority")} and the default token are assumed");
+        }
+        else if (nodes == 2 && !isTwoNode && cib.Properties["no-quorum-policy"] != "ignore")
+        {
+            report.Differs(Source, "it lacks two_node, but either node now has quorum alone");
         }
 
         return nodes == 2 ? [new("cman", new XAttribute("two_node", 1), new XAttribute("expected_votes", 1))] : [];
@@ -85,6 +95,11 @@ internal sealed class Membership(CibDocument cib, CorosyncFile? corosync, Import
 
     private void ReportNodes()
     {
+        if (corosync?.Section("totem")?.Sections("interface").Count() > 1)
+        {
+            report.Differs(Source, "Quorate uses one network; bond the links for redundancy");
+        }
+
         foreach (CorosyncFile listed in Listed)
         {
             string name = listed["name"] ?? listed["ring0_addr"] ?? Source;

@@ -23,7 +23,7 @@ internal static class MetaFindings
         {
             foreach (NamedValue option in member.Meta.Pairs)
             {
-                if (EffectOf(option, member, cib) is { } effect)
+                if ((option.Name != "allow-migrate" || service.Guest is null) && EffectOf(option, member, cib) is { } effect)
                 {
                     report.Differs(option.Id, $"{option.Name}={option.Value} is ignored: {effect}");
                 }
@@ -36,6 +36,12 @@ internal static class MetaFindings
             ReportResource(service, member, cib, report);
         }
 
+        if (service.Members.Count > 1)
+        {
+            report.Note(
+                service.Id, "it runs whole or not at all; Pacemaker keeps the earlier members running if a later one starts nowhere");
+        }
+
         if (service.Primary is not null)
         {
             report.Differs(service.Id, "a healthy primary moves if its score is negative or deleted, but not if another is higher");
@@ -45,15 +51,17 @@ internal static class MetaFindings
     private static string? EffectOf(
         NamedValue option, Primitive member, CibDocument cib) => (option.Name, CibText.Boolean(option.Value)) switch
     {
-        ("allow-migrate", true) => "the resource moves by a stop and a start; only a <vm> migrates live",
+        ("allow-migrate", true) => "the resource moves by a stop and a start; only a guest that is a service of its own migrates",
         ("ordered", true) when member.Top.IsClone && member.Top.Meta.Find("ordered") == option => "the instances start at the same time",
         ("ordered" or "collocated", false) when member.Top.Kind == "group" => "the members run on one node, in their order",
         ("clone-min", _) when CibText.Score(option.Value) > 1 => "a follower needs only the instance on its own node",
+        ("interleave", false) => "a follower waits only for the instance on its own node",
         ("critical", false) => "its failures can move the whole service",
         ("multiple-active", _) when option.Value != "block" =>
             "a service that is found on several nodes is blocked until you stop the copies",
         ("requires", _) when option.Value == "nothing" || (option.Value == "quorum" && cib.IsFencingEnabled) =>
             "a service needs quorum, and is taken over only after fencing",
+        ("container", _) => "the resource is placed and recovered on its own",
         ("remote-node", _) => "the guest runs, but Quorate manages nothing inside it",
         _ => null,
     };
@@ -66,13 +74,9 @@ internal static class MetaFindings
                 + "runs, it is managed until you run quorate freeze");
         }
 
-        if (member.HasUtilization && cib.Properties["placement-strategy"] is null or "default")
+        if (GuestElement.IsGuest(member) && cib.UsesUtilization)
         {
-            report.Note(member.Id, "its utilization has no effect without a placement-strategy");
-        }
-        else if (member.HasUtilization)
-        {
-            report.Differs(member.Id, "its utilization is ignored, so a node can get more than its capacity");
+            report.Note(member.Id, "its utilization is no longer updated from libvirt; see capacity.md for uses=\"libvirt\"");
         }
 
         if (member.Type.StartsWith("SAPHana", StringComparison.Ordinal) || member.Agent == "mssql:ag")

@@ -95,7 +95,15 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
         bool canPrefer = placed.Service.CloneOf is null && !HasLeader(placed);
         foreach ((int rank, Wish wish) in placed.Standings.Wishes.OrderByDescending(wish => wish.Strength).Index())
         {
-            if (rank == 0 && canPrefer && allowed.Any(node => !wish.Conditions[node].IsFalse))
+            bool isUsable = rank == 0 && allowed.Any(node => !wish.Conditions[node].IsFalse);
+            if (isUsable && (canPrefer || placed.IsPrimary) && Moves(placed, wish, allowed))
+            {
+                string? rule = Rule(placed, allowed, node => wish.Conditions[node]);
+                element.SetAttributeValue(
+                    placed.IsPrimary ? "primary_move_where" : "move_where", wish.Ranking is { } name ? $"highest {name}" : rule);
+                report.Differs(wish.Id, "it becomes move_where, which outweighs the stickiness and the preferred nodes");
+            }
+            else if (isUsable && canPrefer)
             {
                 element.SetAttributeValue("prefer_where", Rule(placed, allowed, node => wish.Conditions[node]));
                 report.Differs(wish.Id, "it becomes prefer_where, which outweighs the preferred nodes, and never moves a running service; "
@@ -109,6 +117,16 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
         }
     }
 
+    /// <summary>True if the rule outweighs all that keeps the service on a node. A step of ping's attribute is its multiplier.</summary>
+    private bool Moves(Placed placed, Wish wish, CibNode[] allowed)
+    {
+        int strength = wish.Ranking is null ? wish.Strength : services.SelectMany(service => service.Members)
+            .FirstOrDefault(member => member.Type is "ping" or "pingd" && (member.Parameters["name"] ?? "pingd") == wish.Ranking)
+            ?.Parameters.Score("multiplier") ?? 1;
+        int[] scores = [.. allowed.Select(node => placed.Standings.Nodes[node].Score)];
+        return strength > CibText.Add(placed.Stickiness, scores.Max() - scores.Min());
+    }
+
     private string? Rule(Placed placed, CibNode[] nodes, Func<CibNode, Condition> conditionOf)
     {
         bool isUniform = nodes.Select(conditionOf).DistinctBy(condition => (condition.IsFalse, condition.ToString())).Count() <= 1;
@@ -117,19 +135,21 @@ internal sealed class NodeChoice(CibDocument cib, List<ImportedService> services
         foreach (string name in parts.SelectMany(part => part.Attributes)
             .Where(name => name != NodeRule.NodeNameAttribute && IsUnset(name)))
         {
-            report.Differs(placed.Service.Id, $"its rule tests {name}, which no imported clone is known to set; it is unset until "
-                + "an agent in a clone or quorate attributes sets it, and the rule applies at once");
+            report.Differs(placed.Service.Id, $"its rule tests {name}, which no imported resource is known to set; it is unset until "
+                + "an agent or quorate attributes sets it, and the rule applies at once");
         }
 
         return parts is [] or [{ IsTrue: true }] ? null : string.Join(" or ", parts.Where(part => !part.IsFalse));
     }
 
-    private bool IsUnset(string attribute) => !services.Where(service => service is { CloneOf: not null, IsStopped: false })
+    private bool IsUnset(string attribute) => !services.Where(service => !service.IsStopped)
         .SelectMany(service => service.Members)
         .Any(member => attribute == AttributeNames.Score + member.Id || attribute == member.Type switch
         {
             "ping" or "pingd" => member.Parameters["name"] ?? "pingd",
             "ethmonitor" => member.Parameters["name"] ?? $"ethmonitor-{member.Parameters["interface"]}",
+            "attribute" => member.Parameters["name"] ?? $"opa-{member.Id}",
+            "SAPInstance" when member.Parameters.Flag("IS_ERS") == true => $"runs_ers_{member.Parameters["InstanceName"]?.Split('_')[0]}",
             _ => member.Parameters["name"],
         });
 

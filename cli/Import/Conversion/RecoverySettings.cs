@@ -42,17 +42,22 @@ internal sealed class RecoverySettings(ImportedService service, XElement element
         string policy = OnFailPolicy() ?? (service.CloneOf, threshold) switch
         {
             (_, CibText.Infinity) => restart,
-            (null, _) => threshold == 1 ? "relocate" : restart,
+            (null or { IsPromotable: true }, _) => threshold == 1 ? "relocate" : restart,
             ({ IsPromotable: false }, _) when expiry == TimeSpan.Zero => threshold == 1 ? "disable" : "restart-disable",
             _ => restart,
         };
         element.SetAttributeValue("recovery", policy);
+        if (service.Primary is not null && threshold != CibText.Infinity)
+        {
+            report.Differs(service.Id, "at its migration-threshold the primary moves, but a failed instance is restarted and not banned");
+        }
+
         if (threshold == CibText.Infinity || policy is "relocate" or "disable")
         {
             return;
         }
 
-        if (service.CloneOf is not null && policy != "restart-disable")
+        if (service.CloneOf is { IsPromotable: false } && policy != "restart-disable")
         {
             report.Differs(service.Id, "migration-threshold is ignored: an instance that keeps failing is restarted with growing delays");
             return;

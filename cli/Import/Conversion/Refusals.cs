@@ -86,8 +86,7 @@ internal static class Refusals
         "galera" => "it needs several promoted instances, and Quorate promotes one",
         "remote" when primitive.Provider == "pacemaker" => "remote nodes are not supported",
         "ClusterMon" or "booth-site" or "geostore" => "its agent needs a running Pacemaker",
-        "attribute" or "ping" or "pingd" or "ethmonitor" or "NodeUtilization" when !primitive.Top.IsClone =>
-            "its agent sets node attributes, which it can do only in a clone",
+        "NodeUtilization" => "its agent writes into the CIB; the nodes' present utilization becomes their capacity",
         _ => null,
     };
 

@@ -34,23 +34,46 @@ internal sealed class ResourceElement(Primitive primitive, ImportReport report)
             report.Note(primitive.Id, "its parameters are left out; only OCF agents take any");
         }
 
-        element.Add(Timeouts(), Checks());
+        if (primitive.Agent == "mssql:ag")
+        {
+            element.SetAttributeValue("__trust_stop", 1);
+            report.Differs(primitive.Id, "its stop leaves SQL Server running, so __trust_stop turns the verification of that stop off");
+        }
+
+        foreach (string amount in GuestElement.IsGuest(primitive) ? (string[])["cpu", "host_memory", "hv_memory"] : [])
+        {
+            // The agent would write these into the CIB.
+            element.SetAttributeValue($"autoset_utilization_{amount}", "false");
+        }
+
+        AddActions(element);
+        return element;
+    }
+
+    public void AddActions(XElement element)
+    {
+        element.Add(Timeouts(element.Name == "vm"), Checks());
+        if (element.Name == "vm" && element.Elements().Where(action => action.Text("name") == "monitor").ToArray() is [var check])
+        {
+            check.SetAttributeValue("depth", "*");
+        }
+
         foreach (Operation operation in primitive.Operations)
         {
             ReportOptions(operation);
         }
-
-        return element;
     }
 
     private XElement Named(string type, XAttribute[] attributes) => new(type, new XAttribute("name", primitive.Id), attributes);
 
-    private IEnumerable<XElement> Timeouts() =>
+    private IEnumerable<XElement> Timeouts(bool migrates) =>
         from operation in primitive.Operations.DistinctBy(operation => operation.Name)
         where operation.Name is "start" or "stop" || (operation.Name is "promote" or "demote" && CanBePromoted)
+            || (operation.Name == "notify" && primitive is { Top.IsClone: true, Class: "ocf" })
+            || (operation.Name == "migrate_to" && migrates)
         let timeout = TimeoutOf(operation)
         where timeout is not null
-        select new XElement("action", new XAttribute("name", operation.Name), timeout);
+        select new XElement("action", new XAttribute("name", operation.Name == "migrate_to" ? "migrate" : operation.Name), timeout);
 
     private bool CanBePromoted => primitive is { Top.IsPromotable: true, Class: "ocf" };
 
@@ -61,7 +84,11 @@ internal sealed class ResourceElement(Primitive primitive, ImportReport report)
             .OrderBy(DepthOf).ThenBy(operation => operation.Interval))
         {
             bool isPromoted = check.Role == Role.Promoted;
-            if (check.Role == Role.Stopped || check.Meta["on-fail"] == "ignore" || (isPromoted && !CanBePromoted))
+            if (check.Role is Role.Promoted or Role.Unpromoted && !primitive.Top.IsPromotable)
+            {
+                report.Note(check.Id, "the resource never has this role, so the check has no effect");
+            }
+            else if (check.Role == Role.Stopped || check.Meta["on-fail"] == "ignore" || (isPromoted && !CanBePromoted))
             {
                 report.Differs(
                     check.Id, check.Role == Role.Stopped ? "it is left out: nodes are searched for stray copies only before some starts"
@@ -137,6 +164,15 @@ internal sealed class ResourceElement(Primitive primitive, ImportReport report)
             && operation.Name is not ("monitor" or "status" or "start" or "stop" or "promote" or "demote"))
         {
             report.Differs(operation.Id, $"it is left out: {operation.Name} is not repeated");
+        }
+        else if (operation.Name is "monitor" or "status" && operation.Interval == TimeSpan.Zero)
+        {
+            report.Differs(operation.Id, "it is left out: a probe has the timeout of the recurring check, and at least Quorate's default");
+        }
+        else if (operation.Name is not ("monitor" or "status" or "start" or "stop" or "promote" or "demote" or "notify" or "migrate_to"))
+        {
+            report.Note(operation.Id, $"the settings of {operation.Name} are not used"
+                + (operation.Name.StartsWith("reload", StringComparison.Ordinal) ? "; a changed parameter restarts the resource" : ""));
         }
     }
 }

@@ -4,7 +4,8 @@ using Quorate.Cli.Import.Cib;
 namespace Quorate.Cli.Import.Conversion;
 
 /// <summary>Writes the <c>rm</c> element.</summary>
-internal sealed class ServiceElements(CibDocument cib, List<ImportedService> services, NodeChoice choice, ImportReport report)
+internal sealed class ServiceElements(
+    CibDocument cib, List<ImportedService> services, NodeChoice choice, Capacities capacities, ImportReport report)
 {
     private readonly List<XElement> _dependencies = [];
     private readonly int[] _priorities = [.. services.Select(PriorityOf).Distinct().OrderDescending()];
@@ -33,7 +34,7 @@ internal sealed class ServiceElements(CibDocument cib, List<ImportedService> ser
 
     private XElement Create(ImportedService service, bool canFence)
     {
-        XElement element = new(service.CloneOf is null ? "service" : "clone", new XAttribute("name", service.Id));
+        XElement element = new(service.Main.Name.Type, new XAttribute("name", service.Id), capacities.Of(service));
         bool notifies = service.CloneOf?.Meta.Flag("notify") ?? false;
         element.SetAttributeValue("promotable", service.Primary is null ? null : 1);
         element.SetAttributeValue("notify", notifies == service.Primary is not null ? null : notifies ? 1 : 0);
@@ -47,7 +48,16 @@ internal sealed class ServiceElements(CibDocument cib, List<ImportedService> ser
         element.SetAttributeValue("priority", _priorities.Length > 1 ? Array.IndexOf(_priorities, PriorityOf(service)) + 1 : null);
         new RecoverySettings(service, element, report).Apply(canFence);
         MetaFindings.Report(service, cib, report);
-        element.Add(service.Members.Select(member => new ResourceElement(member, report).Create()));
+        if (service.Guest is { } guest)
+        {
+            GuestElement.Fill(element, guest, cib, report);
+            new ResourceElement(guest, report).AddActions(element);
+        }
+        else
+        {
+            element.Add(service.Members.Select(member => new ResourceElement(member, report).Create()));
+        }
+
         return element;
     }
 

@@ -12,8 +12,20 @@ internal sealed class ServiceGrouping(
 
     public List<ImportedService> Group()
     {
+        Dictionary<CibResource, List<CibResource>> sets = Sets([.. Sets([]).Values.Distinct().SelectMany(SeparateGuests)]);
+        return [.. resources.GroupBy(resource => sets[resource]).SelectMany(set => Split(InStartOrder([.. set.SelectMany(MembersOf)])))];
+    }
+
+    /// <summary>Guests must not restart each other. A single one stays with what it needs, so that its failures move that too.</summary>
+    private IEnumerable<CibResource> SeparateGuests(List<CibResource> set) =>
+        set.FindAll(resource => resource.Members.Exists(GuestElement.IsGuest)) is var guests && guests.Count > 1 ? guests
+        : guests.Where(guest => guest.Members is [var only] && GuestElement.CanMigrate(only)
+            && !_needs[only].Any(needed => set.Contains(needed.Top)));
+
+    private Dictionary<CibResource, List<CibResource>> Sets(HashSet<CibResource> separate)
+    {
         Dictionary<CibResource, List<CibResource>> sets =
-            resources.ToDictionary(resource => resource, resource => (List<CibResource>)[resource]);
+            resources.Except(separate).ToDictionary(resource => resource, resource => (List<CibResource>)[resource]);
         foreach (ColocationConstraint colocation in constraints.Colocations.Where(colocation => colocation.IsMandatory))
         {
             Join(sets, colocation.Dependent.First.Top, colocation.Target.First.Top);
@@ -28,7 +40,7 @@ internal sealed class ServiceGrouping(
             }
         }
 
-        return [.. resources.GroupBy(resource => sets[resource]).SelectMany(set => Split(InStartOrder([.. set.SelectMany(MembersOf)])))];
+        return resources.ToDictionary(resource => resource, resource => sets.GetValueOrDefault(resource) ?? [resource]);
 
         IEnumerable<CibResource> PrimariesOf(CibResource resource) => constraints.Colocations
             .Where(colocation => colocation is { IsMandatory: true, Target.Role: Role.Promoted }

@@ -26,7 +26,20 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
             }
         }
 
+        constraints.Handovers.ForEach(order => ReportHandover(order.Id, order.Started, order.Stopped));
         services.ForEach(JoinPrimaries);
+    }
+
+    private void ReportHandover(string id, Subject started, Subject stopped)
+    {
+        if (Find(stopped, stopped.First)?.Links.Any(link => link.Colocate == "avoid" && link.Target == Find(started, started.Last)) == true)
+        {
+            report.Note(id, $"{stopped.Id} avoids {started.Id}, and leaves its node only after that has started there");
+        }
+        else
+        {
+            report.Differs(id, $"it is left out: the stop of {stopped.Id} does not wait for the start of {started.Id}");
+        }
     }
 
     /// <summary>Null, with a finding, if a side is not in the output.</summary>
@@ -102,6 +115,12 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
 
             report.Differs(colocation.Id, $"{target.Name} is placed without regard to promotion scores and failures of {dependent.Name}");
         }
+        else if (target.Service.CloneOf is null && !dependent.Service.IsStopped)
+        {
+            target.Consider(dependent);
+            target.Stickiness = CibText.Add(target.Stickiness, dependent.Stickiness);
+            report.Differs(colocation.Id, $"{dependent.Name} follows {target.Name}, and is restarted in place; its failures move nothing");
+        }
 
         if (target.Needs(dependent, link => link.IsNeed))
         {
@@ -158,6 +177,11 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
         }
 
         Add(dependent, new(target, null, colocation.Score > 0 ? "prefer" : "avoid"));
+        if (dependent.IsPrimary)
+        {
+            report.Differs(colocation.Id, "it is not added to the promotion scores: it decides only among instances that are not behind");
+        }
+
         if (scores.Length > 1 || target.Standings.Possible.Except(dependent.Standings.Possible).Any())
         {
             report.Differs(colocation.Id, $"the location constraints of {dependent.Name} no longer influence where {target.Name} runs");

@@ -13,7 +13,11 @@ internal sealed record Standing(Condition Allowed, int Score)
 }
 
 /// <summary>A location rule with a finite score on attributes that change. It has one condition for each node.</summary>
-internal sealed record Wish(string Id, int Strength, IReadOnlyDictionary<CibNode, Condition> Conditions);
+internal sealed record Wish(string Id, int Strength, IReadOnlyDictionary<CibNode, Condition> Conditions)
+{
+    /// <summary>The attribute whose value is the score; null for a fixed score.</summary>
+    public string? Ranking { get; init; }
+}
 
 /// <summary>The result of location constraints, for every node including the remote ones.</summary>
 internal sealed record NodeStandings(IReadOnlyDictionary<CibNode, Standing> Nodes, IReadOnlyList<Wish> Wishes)

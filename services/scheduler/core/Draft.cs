@@ -316,7 +316,7 @@ internal sealed class Draft(ServiceSituation situation)
             _effects.Add(new Effect.NeedsPlacement(concerned));
         }
 
-        if (_sweeps)
+        if (_sweeps || (situation.Definition is { Uses: not null } && situation.Service.Owner is { } left && left != Next.Owner))
         {
             _effects.Add(new Effect.NeedsSweep());
         }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Quorate.Contracts;
 
 namespace Quorate.Scheduler.Core;
@@ -20,4 +21,8 @@ public sealed record OwedSearch
 
     /// <summary>True for a service without autostart: a complete copy is adopted, but nothing is started.</summary>
     public bool AdoptsOnly { get; init; }
+
+    /// <summary>True once a search has made the nodes report the size of a guest, by which it is then placed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSized { get; init; }
 }

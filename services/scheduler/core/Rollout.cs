@@ -22,7 +22,7 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
     public IEnumerable<RolloutServiceView> Outstanding()
     {
         HashSet<ServiceName> edited = [.. Edited()];
-        HashSet<ServiceName> tied = edited.Count == 0 ? [] : [.. new PlacementScope(Active).Around(edited)];
+        HashSet<ServiceName> tied = edited.Count == 0 ? [] : [.. new PlacementScope(Active).Tied(edited)];
         IEnumerable<RolloutServiceView?> all =
             from record in situation.Services.OrderBy(service => service.Name)
             let isConcerned = edited.Contains(record.Name)

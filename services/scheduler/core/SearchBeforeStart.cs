@@ -202,6 +202,12 @@ internal static class SearchBeforeStart
         {
             CompleteElsewhere(draft, copy);
         }
+        else if (!owed.IsSized && draft.Situation.Definition is { Uses.AsksLibvirt: true })
+        {
+            draft.Next = draft.Next with { OwedSearch = (draft.Next.OwedSearch ?? owed) with { IsSized = true } };
+            draft.Become(ServiceState.Stopped, "the nodes have reported its size; choosing a node with room");
+            draft.SeekPlacement();
+        }
         else
         {
             draft.Next = starting with { OwedSearch = null };

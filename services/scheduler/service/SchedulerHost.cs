@@ -128,6 +128,7 @@ public static class SchedulerHost
         services.AddSingleton<IWarningSource, JoinWarnings>();
         services.AddSingleton<IWarningSource, NameWarnings>();
         services.AddSingleton<IWarningSource, AttributeWarnings>();
+        services.AddSingleton<IWarningSource, CapacityWarnings>();
         services.AddSingleton<AttributeHub>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();

@@ -68,6 +68,9 @@ public sealed class When_a_promotable_clone_runs : IDisposable
             async () => (await lab.HistoryAsync("clone:db@n1"))?.Count(step => step.To == ServiceState.Started) == 2, LabStory.StepTimeout);
         (await lab.QuorateAsync("freeze", "clone:db")).MustSucceed();
         Assert.Equal(4, (await lab.ClusterAsync())!.Services.Count(service => service.Flags.Contains("frozen")));
+
+        (await lab.QuorateAsync("enable", "plain", "--node", "n3")).MustSucceed();
+        Assert.Contains("master-alone", (await lab.QuorateAsync("attributes")).Output, StringComparison.Ordinal);
     }
 
     private static Task PrimaryAsync(Lab lab, string node) => lab.WaitAsync(
@@ -96,6 +99,9 @@ public sealed class When_a_promotable_clone_runs : IDisposable
                 <ocf name="r" agent="test:Replica" directory="{_directory}"><action name="monitor" interval="1s"/></ocf>
               </clone>
               <service name="address" depend="primary:db"/>
+              <service name="plain" autostart="0">
+                <ocf name="alone" agent="test:Replica" ocf_environment="pacemaker" directory="{_directory}/test"/>
+              </service>
             </rm></cluster>
             """);
         return await Lab.UpInAsync(

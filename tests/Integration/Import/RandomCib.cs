@@ -30,14 +30,21 @@ internal sealed class RandomCib(int seed)
             Pick<Action>(AddService, AddService, AddClone, AddPromotable, AddPreference)();
         }
 
+        bool hasCapacity = Chance(50);
+        for (int priority = hasCapacity ? _random.Next(2, 6) : 0; priority > 0; priority--)
+        {
+            AddGuest(priority);
+        }
+
         IEnumerable<string> nodes = _nodes.Select((node, index) => $"<node id='{index + 1}' uname='{node}'>"
             + $"<instance_attributes id='{Id()}'>{Pair("site", Pick("east", "west"))}"
-            + $"{Pair("rack", $"{index * 100}")}</instance_attributes></node>");
+            + $"{Pair("rack", $"{index * 100}")}</instance_attributes>{Memory(32)}</node>");
         IEnumerable<string> states = _nodes.Select((node, index) => $"<node_state id='{index + 1}' uname='{node}'><transient_attributes>"
             + $"<instance_attributes id='{Id()}'>{_attributes[node]}</instance_attributes></transient_attributes></node_state>");
         return $"""
             <cib><configuration>
-            <crm_config><cluster_property_set id='options'>{Pair("symmetric-cluster", $"{!_isOptIn}")}</cluster_property_set></crm_config>
+            <crm_config><cluster_property_set id='options'>{Pair("symmetric-cluster", $"{!_isOptIn}")}
+            {Pair("placement-strategy", hasCapacity ? "balanced" : "default")}</cluster_property_set></crm_config>
             <nodes>{string.Concat(nodes)}</nodes><resources>{string.Concat(_resources)}</resources>
             <constraints>{string.Concat(_constraints)}</constraints>
             <rsc_defaults>{Meta(("resource-stickiness", Pick("0", "0", "1", "5000", "INFINITY")))}</rsc_defaults>
@@ -67,6 +74,18 @@ internal sealed class RandomCib(int seed)
         Locate(parts[0], canBan: true);
         Array.ForEach(parts[1..], part => Locate(part, canBan: false));
     }
+
+    /// <summary>A node has room for one guest, so that only the priorities decide which of them run.</summary>
+    private void AddGuest(int priority)
+    {
+        string id = Id();
+        _resources.Add($"<primitive id='{id}' class='ocf' provider='heartbeat' type='VirtualDomain'>{Memory(_random.Next(17, 36))}"
+            + $"{Meta(("priority", $"{priority}"))}{Meta(("allow-migrate", "true"))}"
+            + $"<instance_attributes id='{Id()}'>{Pair("config", $"/{id}.xml")}</instance_attributes></primitive>");
+        Admit(id);
+    }
+
+    private string Memory(int amount) => $"<utilization id='{Id()}'>{Pair("memory", $"{amount}")}</utilization>";
 
     private void AddClone()
     {

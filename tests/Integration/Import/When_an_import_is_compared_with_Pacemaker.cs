@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using ICSharpCode.SharpZipLib.BZip2;
 using Quorate.Cli.Import;
 using Quorate.Cli.Import.Cib;
 using Quorate.Cli.Import.Verification;
@@ -68,7 +69,18 @@ public sealed class When_an_import_is_compared_with_Pacemaker : IDisposable
         Assert.Contains(result["findings"]!.AsArray(), finding => $"{finding!["kind"]} {finding["id"]}" == "difference apart");
     }
 
+    [Fact]
+    public async Task A_compressed_scheduler_input_is_read()
+    {
+        string plain = await WriteAsync(Rivals);
+        BZip2.Compress(File.OpenRead(plain), File.Create($"{plain}.bz2"), isStreamOwner: true, level: 1);
+
+        Assert.Contains("<service name=\"spare\"", (await ImportAsync($"{plain}.bz2")).Output, StringComparison.Ordinal);
+    }
+
     [Theory]
+    [InlineData("primitive app Dummy", "cibadmin --query")]
+    [InlineData("BZh91AY&SY", "damaged")]
     [InlineData("", "Root element is missing")]
     [InlineData("<cluster name='rgmanager'/>", "there is no <configuration>")]
     [InlineData("<cib><configuration><nodes/></configuration></cib>", "names no cluster node")]

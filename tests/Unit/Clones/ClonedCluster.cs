@@ -89,7 +89,8 @@ internal sealed class ClonedCluster
             Operations.Add(operation);
             OnOperation(operation);
             Cluster.Ends(
-                record.Name.Value, fails ? OperationOutcome.Failed : OperationOutcome.Succeeded, order.Action == NodeAction.Stop == fails);
+                record.Name.Value, fails ? OperationOutcome.Failed : OperationOutcome.Succeeded,
+                order.Action == NodeAction.Receive ? null : order.Action is NodeAction.Stop or NodeAction.Migrate == fails);
             hasMoved = true;
         }
 

@@ -20,6 +20,19 @@ public sealed class When_a_primary_may_move
         Assert.Equal("c", Running().Set("a", "master-pg", score).Settle()["ip"]);
 
     [Fact]
+    public void With_the_policy_relocate_a_failed_primary_moves_and_a_failed_instance_returns()
+    {
+        string clone = ClonedCluster.Database.Replace("promotable", "recovery='relocate' promotable", StringComparison.Ordinal);
+        ClonedCluster cluster = new ClonedCluster(clone + Address).Scores("9", "1", "8").Start();
+        cluster.Cluster.StatusFails(Role);
+        cluster.Cluster.StatusFails("clone:db@b");
+
+        Assert.Equal("c", cluster.Settle()["ip"]);
+        cluster.Cluster.Now += TimeSpan.FromMinutes(1);
+        Assert.Equal("b", cluster.Settle()["clone:db@b"]);
+    }
+
+    [Fact]
     public void A_withdrawn_primary_without_a_successor_stays_and_is_degraded()
     {
         ClonedCluster cluster = Running().Scores("-1", "-1", null).Settle();

@@ -107,7 +107,8 @@ public sealed class When_projects_reference_each_other
         "Quorate.Cli.Client" => (
             [.. PureProjects, "Quorate.Client", "Quorate.Hosting.Platform", .. ServiceNames.Select(service => $"Quorate.{service}.Core")],
             ["System.CommandLine", "Spectre.Console"]),
-        "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))], ["System.CommandLine", "Spectre.Console"]),
+        "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))],
+            ["System.CommandLine", "Spectre.Console", "SharpZipLib"]),
         "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
         "Quorate.Machine.Core" or "Quorate.Quorum.Drivers" => (["Quorate.Quorum.Core", "Quorate.Hosting.Platform"], []),
         "Quorate.Machine.Service" => (["Quorate.Machine.Core", "Quorate.Quorum.Drivers", "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),

@@ -5,6 +5,7 @@ using Quorate.Cli.Import.Cib;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Tests.Unit.House;
 
 namespace Quorate.Tests.Unit.Import;
 
@@ -17,6 +18,10 @@ internal sealed class ImportedCib(string cib, string? corosync = null)
         PacemakerImport.Of(CibDocument.Parse(cib, Now), corosync is null ? null : CorosyncFile.Parse(corosync));
 
     public int ExitCode => Import.Report.ExitCode;
+
+    public static ImportedCib OfCase(string name) => new(ReadCase(name));
+
+    public static string ReadCase(string name) => File.ReadAllText(Path.Combine(Repository.Root, "tests/Unit/Import/cases", $"{name}.xml"));
 
     /// <summary>Nodes a, b and c, with a fence device unless the resources have one.</summary>
     public static ImportedCib Of(string resources, string constraints = "", string more = "", string options = "", string? corosync = null)

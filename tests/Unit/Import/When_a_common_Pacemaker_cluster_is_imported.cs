@@ -3,7 +3,6 @@ using Quorate.Cli.Import;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
-using Quorate.Tests.Unit.House;
 
 namespace Quorate.Tests.Unit.Import;
 
@@ -37,7 +36,7 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
     [InlineData("prefer-apart", "", "replica", "b ba ab")]
     public void It_is_placed_as_by_Pacemaker(string name, string attributes, string service, string expected)
     {
-        ImportedCib cib = Read(name);
+        ImportedCib cib = ImportedCib.OfCase(name);
 
         ImmutableDictionary<ServiceName, NodeName> cold = cib.Place("", [], attributes);
         IEnumerable<string> others = cib.Import.Configuration!.Nodes.Select(node => cib.Place(node.Name.Value, cold, attributes))
@@ -60,7 +59,7 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
     [InlineData("prefer-apart", 1)]
     public void The_output_is_valid(string name, int exitCode)
     {
-        ImportedCib cib = Read(name);
+        ImportedCib cib = ImportedCib.OfCase(name);
 
         Assert.Equal(exitCode, cib.ExitCode);
         Assert.All(
@@ -71,7 +70,7 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
     [Fact]
     public void A_group_keeps_its_order_and_its_recovery()
     {
-        ImportedCib cib = Read("web-group");
+        ImportedCib cib = ImportedCib.OfCase("web-group");
 
         Assert.Equal(["shop-fs", "shop-ip", "shop-web"], cib.Resources("shop"));
         Assert.Equal(
@@ -82,7 +81,7 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
     [Fact]
     public void Tied_primitives_are_one_service_and_a_manual_move_is_pointed_out()
     {
-        ImportedCib cib = Read("proxy-chain");
+        ImportedCib cib = ImportedCib.OfCase("proxy-chain");
 
         Assert.Equal(["inner-ip", "outer-ip", "proxy"], cib.Resources("inner-ip"));
         Assert.Equal("relocate", cib.Find("service", "inner-ip").Attribute("recovery")!.Value);
@@ -91,15 +90,12 @@ public sealed class When_a_common_Pacemaker_cluster_is_imported
 
     [Fact]
     public void A_location_that_would_promote_without_a_score_is_listed() => Assert.Contains(
-        Read("drbd-guests").Import.Report.Findings,
+        ImportedCib.OfCase("drbd-guests").Import.Report.Findings,
         finding => finding.Id == "wiki-ms" && finding.Text.Contains("alone promotes no instance", StringComparison.Ordinal));
 
     [Theory]
     [InlineData("postgres-replicas", "ledger-ip", "depend=primary:ledger-clone depend_mode=soft ")]
     [InlineData("drbd-nfs", "files", "depend=primary:mirror-clone recovery")]
     public void A_follower_stops_before_or_after_the_demotion_as_ordered(string name, string service, string expected) =>
-        Assert.StartsWith(expected, ImportedCib.Describe(Read(name).Find("service", service)), StringComparison.Ordinal);
-
-    private static ImportedCib Read(string name) =>
-        new(File.ReadAllText(Path.Combine(Repository.Root, "tests/Unit/Import/cases", $"{name}.xml")));
+        Assert.StartsWith(expected, ImportedCib.Describe(ImportedCib.OfCase(name).Find("service", service)), StringComparison.Ordinal);
 }

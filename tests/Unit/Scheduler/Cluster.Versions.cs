@@ -14,6 +14,9 @@ internal sealed partial class Cluster
     private readonly Dictionary<string, ClusterConfiguration> _versions = [];
     private ClusterConfiguration? _inForce;
 
+    /// <summary>Further attributes of each <c>clusternode</c>.</summary>
+    public string NodeAttributes { get; set; } = "";
+
     /// <summary>What the configuration in force wants of what runs, or ran last, by an older one, as the scheduler derives it.</summary>
     public ImmutableDictionary<ServiceName, ServiceChange> Changes => Records.Values
         .Select(record => (record.Name, Change: ChangeOf(record)))
@@ -23,7 +26,8 @@ internal sealed partial class Cluster
     /// <summary>Puts a configuration with these children of <c>rm</c> into force, for the nodes this cluster has; what is new gets a record.</summary>
     public Cluster InForce(int version, string rm)
     {
-        string nodes = string.Concat(_nodes.Select(node => $"<clusternode name=\"{node.Name}\" nodeid=\"{node.Id}\" votes=\"1\"/>"));
+        string nodes = string.Concat(_nodes.Select(node =>
+            $"<clusternode name=\"{node.Name}\" nodeid=\"{node.Id}\" votes=\"1\" {NodeAttributes}/>"));
         ConfigurationResult read = ClusterConfigurationReader.Read(
             $"<cluster name=\"test\" config_version=\"{version}\"><clusternodes>{nodes}</clusternodes><rm>{rm}</rm></cluster>", ResourceTypeCatalog.BuiltIn);
         _inForce = read.Configuration ?? throw new ArgumentException(string.Join(" ", read.Problems.Select(problem => problem.Text)), nameof(rm));

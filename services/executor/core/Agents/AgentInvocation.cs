@@ -38,6 +38,10 @@ public sealed record AgentInvocation
     /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
     public CloneContext? InClone { get; init; }
 
+    /// <summary>True if the agent gets the attribute tools, also outside a clone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasTools { get; init; }
+
     /// <summary>Set with <see cref="InClone"/>, except by a release before 0.4.0.</summary>
     public Clones.CloneTimes? Times { get; init; }
 

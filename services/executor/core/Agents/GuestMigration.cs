@@ -33,7 +33,8 @@ internal static class GuestMigration
             .SetItem($"{Prefix}migrateuri", isStream ? uri : "")
             .SetItem($"{Prefix}remoteuri", isStream || uri == "auto" ? "" : uri)
             .SetItem($"{Prefix}migration_transport", Attribute("hypervisor_uri").Contains('+') ? "" : "ssh")
-            .SetItem($"{Prefix}migrate_options", $"{tunnel} {Attribute("migrate_options")}".Trim());
+            .SetItem($"{Prefix}migrate_options", $"{tunnel} {Attribute("migrate_options")}".Trim()
+                .Replace("%n", host, StringComparison.Ordinal));
         return run with { Environment = variables };
     }
 

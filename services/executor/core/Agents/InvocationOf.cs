@@ -42,6 +42,7 @@ public static class InvocationOf
             InClone = node.InClone,
             Times = node.InClone is null ? null : CloneTimes.Of(node),
             HasPacemakerEnvironment = AgentCall.HasPacemakerEnvironment(node),
+            HasTools = AgentCall.HasTools(node),
             Environment = EnvironmentOf(node, agent, called, depth, interval, timeout),
             TimeoutMilliseconds = timeout,
             TrustsStop = node.TrustsStop && action == MonitorAction && interval == TimeSpan.Zero,

@@ -171,8 +171,8 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
 
     private List<string> EnvironmentOf(ContainedGroup group, string file, AgentInvocation invocation)
     {
-        ToolDirectory? tools = invocation.InClone is null ? null : Tools;
-        bool isAsUnderPacemaker = tools is not null || invocation.HasPacemakerEnvironment;
+        ToolDirectory? tools = invocation.InClone is not null || (invocation.HasTools && Tools?.CanPrepare() == true) ? Tools : null;
+        bool isAsUnderPacemaker = (tools is not null && invocation.InClone is not null) || invocation.HasPacemakerEnvironment;
         List<string> environment =
         [
             .. tools?.Prepare() ?? [],

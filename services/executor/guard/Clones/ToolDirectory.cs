@@ -2,7 +2,7 @@ using Quorate.Executor.Core.Tools;
 
 namespace Quorate.Executor.Guard.Clones;
 
-/// <summary>The private directory in which the agents of clones find their tools. Nothing of Pacemaker's is replaced.</summary>
+/// <summary>The private directory in which agents find their tools. Nothing of Pacemaker's is replaced.</summary>
 internal sealed class ToolDirectory(string stateDirectory)
 {
     /// <summary>Tells a tool where <see cref="AttributeFile"/> is.</summary>
@@ -22,6 +22,19 @@ internal sealed class ToolDirectory(string stateDirectory)
     {
         const string Usual = "/run/resource-agents";
         return Environment.IsPrivilegedProcess && Directory.Exists(Usual) ? Usual : null;
+    }
+
+    /// <summary>False on a full or read-only disk, which must not keep an ordinary resource from stopping.</summary>
+    public bool CanPrepare()
+    {
+        try
+        {
+            return Prepare().Any();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Makes the links, at the first call, and returns the variables that the tools need.</summary>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Clones;
 using Quorate.Executor.Service.Clones;
 using Quorate.Executor.Service.Diagnostics;
 using Quorate.Executor.Service.Exports;
@@ -37,9 +38,28 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
     }
 
     private Task<AgentResult> ExecuteAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
-        run.InClone is not { } clone ? guard.RunAsync(service, run, cancellation)
+        run.InClone is not { } clone
+            ? run.HasTools && Clones is not null ? WithToolsAsync(Clones.Exchange, service, run, cancellation)
+                : guard.RunAsync(service, run, cancellation)
         : Clones?.ActAsync(new(service, run, clone, cancellation))
             ?? Task.FromResult(new AgentResult { End = AgentEnd.Missing, NeverStarted = true, Reason = "this guard cannot run clones" });
+
+    /// <summary>The schedulers get the attributes that a start or a probe has set before they get its result.</summary>
+    private async Task<AgentResult> WithToolsAsync(
+        AttributeExchange exchange, ServiceName service, AgentInvocation run, CancellationToken cancellation)
+    {
+        exchange.Update(attributes =>
+            run.Action == "start" ? attributes.WriteOwn(AttributeNames.Unsupported + CloneRuns.IdOf(run), null) : attributes);
+        long sent = exchange.View.Sequence;
+        AgentResult result = await guard.RunAsync(service, run, cancellation);
+        exchange.Update(static attributes => attributes);
+        if (exchange.View.Sequence != sent && run.Action != "stop" && !CloneRuns.IsPeriodic(run) && !cancellation.IsCancellationRequested)
+        {
+            await exchange.FlushAsync(CancellationToken.None);
+        }
+
+        return result;
+    }
 
     private async Task<AgentResult> MeasuredAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)
     {

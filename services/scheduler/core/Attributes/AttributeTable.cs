@@ -16,7 +16,10 @@ internal sealed record AttributeTable(long Version, ImmutableArray<AttributeRow>
     public const int RowsMax = 2_000;
 
     private static readonly ImmutableArray<string> DecidingPrefixes =
-        [AttributeNames.Sequence, AttributeNames.Score, AttributeNames.UpToDate, AttributeNames.Failed, AttributeNames.Banned];
+    [
+        AttributeNames.Sequence, AttributeNames.Score, AttributeNames.UpToDate, AttributeNames.Failed, AttributeNames.Banned,
+        Amounts.AttributePrefix,
+    ];
 
     public static AttributeTable Empty { get; } = new(0, []);
 

@@ -21,6 +21,7 @@ internal sealed class Arrangement
     private NodeName?[]? _best;
     private Cost _bestCost;
     private int _steps;
+    private Func<IEnumerable<ServiceName>, NodeName, bool>? _haveRoom;
 
     private Arrangement(ImmutableArray<Piece> pieces, IReadOnlyDictionary<ServiceName, NodeName?> fixedPlaces)
     {
@@ -44,9 +45,12 @@ internal sealed class Arrangement
     /// <summary>Searches.</summary>
     /// <param name="pieces">The services that may be placed or moved, the most important first, each with its choices, the best first.</param>
     /// <param name="fixedPlaces">Where the others are that they have bonds with.</param>
-    public static Arrangement Find(ImmutableArray<Piece> pieces, IReadOnlyDictionary<ServiceName, NodeName?> fixedPlaces)
+    /// <param name="haveRoom">Tells whether services fit on a node together; null if all do.</param>
+    public static Arrangement Find(
+        ImmutableArray<Piece> pieces, IReadOnlyDictionary<ServiceName, NodeName?> fixedPlaces,
+        Func<IEnumerable<ServiceName>, NodeName, bool>? haveRoom = null)
     {
-        Arrangement search = new(pieces, fixedPlaces);
+        Arrangement search = new(pieces, fixedPlaces) { _haveRoom = haveRoom };
         search.Search();
         return new Arrangement(pieces, fixedPlaces)
         {
@@ -108,8 +112,11 @@ internal sealed class Arrangement
             }
         }
 
-        return true;
+        return _haveRoom is null || node is not { } shared || _haveRoom(Sharing(index, shared), shared);
     }
+
+    private IEnumerable<ServiceName> Sharing(int index, NodeName node) =>
+        Enumerable.Range(0, index).Where(earlier => _places[earlier] == node).Append(index).Select(each => _pieces[each].Service);
 
     private bool IsAllowedBy(int earlier, ServiceName service, NodeName? node)
     {

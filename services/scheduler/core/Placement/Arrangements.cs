@@ -92,7 +92,10 @@ internal sealed class Arrangements
             .OrderBy(pair => pair.Case.Definition.Priority)
             .ThenBy(pair => board.Situation.Configuration.PositionOf(pair.Record.Name))
             .Select(pair => new Piece(pair.Record.Name, board.BondsOf(pair.Record.Name), Choices(pair.Case)))];
-        Arrangement found = Arrangement.Find(pieces, fixedPlaces);
+        var users = free.Where(pair => pair.Case.Definition.Uses is not null)
+            .ToDictionary(pair => pair.Record.Name, pair => (pair.Case.Definition, pair.Record));
+        Arrangement found = Arrangement.Find(pieces, fixedPlaces, board.Room is not { } room || users.Count < 2 ? null
+            : (names, node) => room.Unfit(names.Where(users.ContainsKey).Select(name => users[name]), node) is []);
         Keep(free, found);
     }
 

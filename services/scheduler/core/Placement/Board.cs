@@ -38,13 +38,24 @@ internal sealed class Board
             }
         }
 
+        Room = situation.Configuration.UsesCapacity ? new(this) : null;
+        Eviction = Room is null ? null : new(this, Room);
         _records = new(situation.Services.Length);
         foreach (ServiceRecord record in situation.Services)
         {
             _records[record.Name] = record;
-            if (PlaceOf(record) is { } node && !IsCloned(record.Name))
+            (ServiceDefinition? definition, int node) = (situation.Configuration.FindService(record.Name), IndexOf(PlaceOf(record)));
+
+            // The members of a clone are not counted as load.
+            if (node >= 0 && definition?.InClone is null)
             {
-                Count(node, IsExclusive(record.Name), 1);
+                _services[node]++;
+                _exclusives[node] += definition?.Exclusive > 0 ? 1 : 0;
+            }
+
+            if (definition?.Uses is not null)
+            {
+                Room?.Count(definition, record, node);
             }
 
             if (IsParked(record.Name) && WillBe(record) is { } receiver && receiver != PlaceOf(record))
@@ -53,9 +64,20 @@ internal sealed class Board
                 Count(receiver, IsExclusive(record.Name), 1);
             }
         }
+
+        Room?.ReserveTargets();
     }
 
     public PlacementSituation Situation { get; }
+
+    /// <summary>Null if no service uses capacity.</summary>
+    public Room? Room { get; }
+
+    /// <inheritdoc cref="Room"/>
+    public Eviction? Eviction { get; }
+
+    /// <summary>-1 for no node, or one that is not configured.</summary>
+    public int IndexOf(NodeName? node) => node is { } name && _indexes.TryGetValue(name, out int index) ? index : -1;
 
     public ImmutableArray<ClusterNode> Nodes { get; }
 
@@ -189,6 +211,7 @@ internal sealed class Board
     {
         Remove(definition, record);
         Count(node, definition.Exclusive > 0, definition.InClone is null ? 1 : 0);
+        Room?.Reserve(definition, record, node);
         _planned[record.Name] = node;
     }
 
@@ -204,7 +227,7 @@ internal sealed class Board
     }
 
     /// <summary>Where a service runs or may run: its owner, or where a stop was never proven. Ended incarnations run nothing.</summary>
-    private NodeName? PlaceOf(ServiceRecord record) => record switch
+    public NodeName? PlaceOf(ServiceRecord record) => record switch
     {
         { Owner: { } owner, OwnerIncarnation: { } incarnation } =>
             Situation.Membership.Of(owner, incarnation, record.Generation) == OwnerStanding.Ended ? null : owner,
@@ -212,9 +235,6 @@ internal sealed class Board
     };
 
     private NodeName? LiveNodeOf(ServiceRecord record, Hold? there) => there is { } hold && !IsVoid(record, hold) ? hold.Node : null;
-
-    /// <summary>The members of a clone are not counted as load.</summary>
-    private bool IsCloned(ServiceName name) => Situation.Configuration.FindService(name) is { InClone: not null };
 
     private bool IsExclusive(ServiceName name) => Situation.Configuration.FindService(name) is { Exclusive: > 0 };
 

@@ -11,6 +11,11 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     /// <summary>What was found for services that are tied to each other.</summary>
     public Arrangements Arrangements { get; init; } = new();
 
+    /// <summary>The service and its followers, which need room on one node; null without followers or capacities.</summary>
+    public List<(ServiceDefinition, ServiceRecord)>? Company { get; } =
+        Board.Room is not null && Board.Situation.Configuration.FollowersOf(Record.Name).Any()
+            ? [(Definition, Record), .. Followers.OfAny(Board, Definition)] : null;
+
     public MembershipView Membership => Board.Situation.Membership;
 
     /// <summary>What a newer configuration wants of it; null for nothing.</summary>
@@ -169,6 +174,11 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
             return (ResultCode.Depend, WhyRequirementsAreUnmet());
         }
 
+        if (LacksRoom && Record.Journey?.Tried is null or [])
+        {
+            return (ResultCode.Depend, $"no node can take it: {Objections()}");
+        }
+
         bool allExclusive = Scores.All(score => score.Score == Score.Illegal || NodeFilters.IsAboutExclusivity(score.Objection));
         return (allExclusive ? ResultCode.Exclusive : ResultCode.Fail, $"no node can take it: {Objections()}");
     }
@@ -178,6 +188,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         Definition.Hosts.FirstOrDefault(needed => needed.Hosts.All(host => Board.Find(host) is not { Owner: not null })) is { } missing
             ? $"it needs {missing.Target}, which is not started"
             : $"{(Definition.InClone is { IsRole: true } ? "no instance can be promoted" : "no node can take it")}: {Objections()}";
+
+    public bool LacksRoom => Scores.Any(score => Room.IsLacking(score.Objection));
 
     public string Objections() =>
         string.Join("; ", Scores.Where(score => score.Objection is not null).Select(score => $"{score.Node}: {score.Objection}"));

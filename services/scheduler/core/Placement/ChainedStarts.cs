@@ -59,7 +59,8 @@ internal sealed class ChainedStarts
         return plan.Services;
     }
 
-    private bool IsExclusive(ServiceName name) => Configuration.FindService(name) is { Exclusive: > 0 };
+    /// <summary>True if its presence can keep any other service off its node.</summary>
+    private bool IsExclusive(ServiceName name) => Configuration.FindService(name) is { Exclusive: > 0 } or { Uses: not null };
 
     private bool IsReady(ServiceDefinition service) =>
         _records.GetValueOrDefault(service.Name) is { Owner: null, IsFrozen: false, AwaitsOperator: false } record

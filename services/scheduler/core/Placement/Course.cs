@@ -139,7 +139,7 @@ internal sealed class Course
         SortedDictionary<ServiceName, ServicePlan> plans = [];
         foreach (PlacementEvent cause in causes)
         {
-            PlacementPlan together = SturdyPlanner.Plan(situation, cause);
+            PlacementPlan together = SturdyPlanner.Plan(situation with { Earlier = plans }, cause);
             foreach (ServicePlan plan in together.Services)
             {
                 plans.TryAdd(plan.Service, plan);

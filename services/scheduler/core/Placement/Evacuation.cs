@@ -58,6 +58,9 @@ internal static class Evacuation
 
         return Enumerable.Range(0, group.Count > 1 ? board.Nodes.Length : 0)
             .Where(index => @case.Membership.IsAvailable(board.Nodes[index].Name) && group.All(member => CanMove(board, member, index)))
+            .Where(index => board.Room?.Unfit(
+                group.Select(member => (board.Situation.Configuration.ServicesByName[member.Name], member)), board.Nodes[index].Name)
+                is null or [])
             .OrderByDescending(index => @case.Scores[index].Score).ThenBy(board.ServicesOn)
             .Select(index => (NodeName?)board.Nodes[index].Name).FirstOrDefault();
     }

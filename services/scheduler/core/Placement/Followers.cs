@@ -7,12 +7,16 @@ namespace Quorate.Scheduler.Core.Placement;
 internal static class Followers
 {
     /// <summary>The services that run only on the role's node, directly or through each other, and are meant to run.</summary>
-    public static List<(ServiceDefinition Definition, ServiceRecord Record)> Of(Board board, ServiceDefinition role)
+    public static List<(ServiceDefinition Definition, ServiceRecord Record)> Of(Board board, ServiceDefinition role) =>
+        role.InClone is { IsRole: true } ? OfAny(board, role) : [];
+
+    /// <summary>The same for any service.</summary>
+    public static List<(ServiceDefinition Definition, ServiceRecord Record)> OfAny(Board board, ServiceDefinition service)
     {
         ClusterConfiguration configuration = board.Situation.Configuration;
         return
         [
-            .. from name in role.InClone is { IsRole: true } ? HardDependencies.Reach(role.Name, Direct, passes: null) : []
+            .. from name in HardDependencies.Reach(service.Name, Direct, passes: null)
                let pair = (Definition: configuration.FindService(name), Record: board.Find(name))
                where pair is { Definition: not null, Record: { IsSwitchedOff: false } and not { IsFrozen: true, Owner: null } }
                select (pair.Definition!, pair.Record!), // checked just above
@@ -34,6 +38,7 @@ internal static class Followers
         ServiceRecord? here = board.Find(role.Name) is { } record && record.Owner == node ? record : null;
         return
         [
+            .. board.Room?.Unfit(followers, node) ?? [],
             .. from follower in followers
                where IsRuledOut(board, follower.Definition, node)
                    || (follower.Record is { IsFrozen: true } or { Hold: not null } && board.NodeOf(follower.Record) is { } held

@@ -41,7 +41,8 @@ internal static class Foresight
         bool leadsBack = plan.Action == PlacementAction.GiveUp || (plan.Action == PlacementAction.Start && plan.Node == service.Owner);
         return target is { } wanted && plan.Node != wanted && ObjectionOf(plan, wanted) is { } objection
             && (NodeFilters.IsAboutExclusivity(objection) ? $"{wanted} {objection}"
-                : situation.Definition is { } definition && (NodeRequirements.AppliesTo(definition) || Rankings.Applies(definition))
+                : situation.Definition is { } definition
+                    && (NodeRequirements.AppliesTo(definition) || Rankings.Applies(definition) || Room.IsLacking(objection))
                     ? $"{wanted} cannot take it: {objection}"
                 : null) is { } refusal
             ? (ResultCode.Depend, $"{refusal}; it stays on {service.Owner}")

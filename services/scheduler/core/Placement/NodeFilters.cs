@@ -30,6 +30,9 @@ internal static class NodeFilters
         Promotion.Objection,
         OptionalMoves.ObjectionToRequest,
         Constraints,
+
+        // Last, so that its objection means that only room is missing.
+        Capacity,
     ];
 
     /// <summary>For services that are placed together, and whose constraints an <see cref="Arrangement"/> checks.</summary>
@@ -82,4 +85,7 @@ internal static class NodeFilters
         NodeRequirements.ObjectionToStart(candidate.Board, candidate.Definition, candidate.Node);
 
     private static string? Constraints(Candidate candidate) => candidate.Board.BrokenBond(candidate.Record.Name, candidate.Node);
+
+    private static string? Capacity(Candidate candidate) =>
+        candidate.Board.Room?.Objection(candidate.Definition, candidate.Record, candidate.Index);
 }

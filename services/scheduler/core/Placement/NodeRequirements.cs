@@ -46,7 +46,8 @@ internal static class NodeRequirements
     /// <summary>True if a better node that has just joined may meet the requirements later, as when its instances have started.</summary>
     public static bool AwaitsBetterNode(Case @case, Score present) => @case.Scores.Any(score =>
         score.Score > present && @case.Newcomers.Contains(score.Node) && score.Objection is { } objection
-        && (Rankings.Applies(@case.Definition) || objection == ObjectionToStart(@case.Board, @case.Definition, score.Node)));
+        && (Rankings.Applies(@case.Definition) || Room.IsLacking(objection)
+            || objection == ObjectionToStart(@case.Board, @case.Definition, score.Node)));
 
     /// <summary>Why a node fails a rule; null if it meets it, or if the attributes are unknown, as in a simulation of a file.</summary>
     public static string? Objection(Board board, NodeRule? rule, NodeName node) =>

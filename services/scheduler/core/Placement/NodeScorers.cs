@@ -19,6 +19,7 @@ internal static class NodeScorers
         FailoverDomain,
         Rank,
         LastPrimary,
+        Fullness,
         Load,
     ];
 
@@ -52,6 +53,8 @@ internal static class NodeScorers
 
     private static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 
+    private static int Fullness(Case @case, int index) => @case.Board.Room?.Fullness(@case.Definition, @case.Record, index) ?? 0;
+
     private static int Load(Case @case, int index) => @case.Board.ServicesOn(index);
 
     private static int Rank(Case @case, int index) => FailoverDomainScore.RankOf(
@@ -61,7 +64,8 @@ internal static class NodeScorers
 
     private static int BarredFollowers(Case @case, int index) =>
         @case.Definition.InClone is { IsRole: true }
-            ? Followers.BarredOn(@case.Board, @case.Definition, @case.Scores[index].Node).Count : 0;
+            ? Followers.BarredOn(@case.Board, @case.Definition, @case.Scores[index].Node).Count
+            : @case.Company is { } company ? @case.Board.Room?.Unfit(company, @case.Scores[index].Node).Count ?? 0 : 0;
 
     private static int Ranking(Case @case, int index) => Rankings.Penalty(@case.Board, @case.Definition, @case.Scores[index].Node);
 

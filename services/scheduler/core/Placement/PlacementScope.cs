@@ -10,6 +10,9 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
     private readonly ImmutableArray<ServiceName> _exclusive =
         [.. configuration.Services.Where(service => service.Exclusive > 0).Select(service => service.Name)];
 
+    private readonly ImmutableArray<ServiceName> _usingCapacity =
+        [.. configuration.Services.Where(service => service.Uses is not null).Select(service => service.Name)];
+
     /// <summary>True if other services can rule a node out by their mere presence. Otherwise load only breaks ties.</summary>
     public bool HasExclusiveServices => !_exclusive.IsEmpty;
 
@@ -18,7 +21,11 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
         [.. configuration.Services.Where(service => service.InClone is not null).Select(service => service.Name)];
 
     /// <summary>The given services, all exclusive services, and every service that their constraints and preferences reach.</summary>
-    public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services)
+    /// <remarks>If one of these uses capacity, all that do are added.</remarks>
+    public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services) =>
+        Tied(services) is var tied && tied.Overlaps(_usingCapacity) ? Tied(tied.Union(_usingCapacity)) : tied;
+
+    internal ImmutableSortedSet<ServiceName> Tied(IEnumerable<ServiceName> services)
     {
         HashSet<ServiceName> found = [];
         Queue<ServiceName> next = new(services.Concat(_exclusive).Concat(CloneMembers));

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Collections.ObjectModel;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Attributes;
@@ -29,6 +30,9 @@ public sealed record PlacementSituation
 
     /// <summary>Null if they are unknown. Every node is then assumed to meet every rule and to have a promotion score.</summary>
     internal AttributeTable? Attributes { get; init; }
+
+    /// <summary>The plans for other causes of the same evaluation. They are applied in place of later ones, and have their room.</summary>
+    internal IReadOnlyDictionary<ServiceName, ServicePlan> Earlier { get; init; } = ReadOnlyDictionary<ServiceName, ServicePlan>.Empty;
 
     public required DateTimeOffset Now { get; init; }
 }

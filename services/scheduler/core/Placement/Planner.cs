@@ -19,12 +19,14 @@ public static class Planner
     {
         Board board = new(situation);
         StopOrderPlanner stops = new(board);
-        List<ServiceRecord> concerned = [.. stops.Widen(board.Held.WithRivals(Concern.Of(situation, cause, board)), cause)];
+        IEnumerable<ServiceRecord> asked = Concern.Of(situation, cause, board);
+        List<ServiceRecord> concerned = [.. stops.Widen(board.Held.WithRivals(board.Eviction?.Widen(asked, cause) ?? asked), cause)];
         Arrangements arrangements = Arrange(board, concerned, cause);
         HashSet<ServiceName> named = [.. concerned.Select(record => record.Name)];
         IEnumerable<ServiceRecord> inOrder = concerned.Concat(arrangements.Movers.Where(record => named.Add(record.Name)))
             .OrderBy(record => situation.Configuration.FindService(record.Name) is { Exclusive: > 0 and var rank } ? rank : int.MaxValue)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.InClone?.Node is null)
+            .ThenBy(record => board.Room is null ? 0 : situation.Configuration.FindService(record.Name)?.Priority ?? 0)
             .ThenBy(record => situation.Configuration.PreferenceDepthOf(record.Name) ?? 0)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.Priority)
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))
@@ -33,7 +35,28 @@ public static class Planner
             .Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements, stops))
             .Select(board.Held.MarkWait)];
         plans.AddRange(board.Displaced.Where(pair => named.Add(pair.Key.Name)).Select(pair => Displaced(board, pair.Key, pair.Value, cause)));
+        Evict(board, plans, cause);
         return new PlacementPlan([.. plans.Select(stops.WithTimeout).OrderBy(plan => plan.Service)]);
+    }
+
+    /// <summary>Replaces the plans that would leave a service where another needs its room.</summary>
+    private static void Evict(Board board, List<ServicePlan> plans, PlacementEvent cause)
+    {
+        if (board.Eviction is not { Evicted.Count: > 0 } eviction)
+        {
+            return;
+        }
+
+        plans.RemoveAll(plan => plan.Action == PlacementAction.LeaveAlone && eviction.Evicted.ContainsKey(plan.Service));
+        ServicePlan[] evictions =
+        [
+            .. from name in eviction.Evicted.Keys.Except(plans.Select(plan => plan.Service))
+               let definition = board.Situation.Configuration.ServicesByName[name]
+               let record = board.Find(name) ?? throw new InvariantViolation($"{name} is evicted and has no record")
+               orderby definition.Priority
+               select eviction.Plan(new(board, record, definition, cause, Scores(board, record, definition))),
+        ];
+        plans.AddRange(evictions);
     }
 
     /// <summary>An exclusive service gives its node to one of a better priority.</summary>

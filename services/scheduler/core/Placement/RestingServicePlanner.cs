@@ -96,10 +96,15 @@ internal static class RestingServicePlanner
             return @case.LeaveAlone($"it is exclusive and waits until {victim.Name}, of a lower priority, has left {victim.Owner}", null);
         }
 
+        if (@case.Board.Eviction?.MakeRoom(@case) is { } waiting)
+        {
+            return @case.LeaveAlone(waiting, null) with { IsReasonShown = true, IsDormant = false };
+        }
+
         (ResultCode result, string reason) = @case.WhyNobody();
         return journey is not null ? @case.GaveUp(result, reason) : @case.LeaveAlone(reason, null) with
         {
-            IsReasonShown = NodeRequirements.AppliesTo(@case.Definition) && record.StartFailures == 0,
+            IsReasonShown = (NodeRequirements.AppliesTo(@case.Definition) || @case.LacksRoom) && record.StartFailures == 0,
             IsDormant = ClonePlanner.IsDormant(@case),
         };
     }

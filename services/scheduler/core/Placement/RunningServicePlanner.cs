@@ -87,6 +87,7 @@ internal static class RunningServicePlanner
         {
             return @case.Choose(above: Score.Illegal) is { } refuge
                 ? @case.Moved(refuge, $"{owner} {@case.Membership.WhyDrained(owner)}; moving to {refuge} ({Planner.Text(@case.ScoreOf(refuge))})")
+                : @case.Board.Eviction?.MakeRoom(@case) is { } waiting ? @case.LeaveBusy(waiting)
                 : @case.Stopped($"{owner} {@case.Membership.WhyDrained(owner)}, and no other node can take it: {@case.WhyNobody().Reason}");
         }
 

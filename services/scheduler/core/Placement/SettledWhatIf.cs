@@ -10,7 +10,8 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <summary>Answers a <see cref="WhatIf"/> by a <see cref="Forecast"/>, for services whose moves cause further moves.</summary>
 internal static class SettledWhatIf
 {
-    public static bool IsNeededFor(ClusterConfiguration configuration) => configuration.Services.Any(service =>
+    public static bool IsNeededFor(ClusterConfiguration configuration) =>
+        configuration.UsesCapacity || configuration.Services.Any(service =>
         NodeRequirements.AppliesTo(service) || service is not { PreferWhere: null, MoveWhere: null } || !service.Preferences.IsEmpty);
 
     /// <summary>Adds the instances and other hosts without which the running services could not be where they are.</summary>

@@ -210,7 +210,7 @@ internal sealed class Evaluator(
         Dictionary<ServiceName, Exception> leftOut = [];
         foreach (PlacementEvent cause in input.Causes(request))
         {
-            PlacementPlan together = SturdyPlanner.Plan(situation, cause);
+            PlacementPlan together = SturdyPlanner.Plan(situation with { Earlier = plans }, cause);
             foreach (ServicePlan plan in together.Services)
             {
                 plans.TryAdd(plan.Service, plan);

@@ -184,6 +184,12 @@ internal sealed class ConfigurationCache(string stateDirectory, ILogger logger) 
             string file = FileOf(published.Digest);
             File.WriteAllText($"{file}.new", published.Text);
             File.Move($"{file}.new", file, overwrite: true);
+            using (FileStream stored = File.OpenWrite(file))
+            {
+                // After a power loss, a request for it would queue behind the starts that need it.
+                stored.Flush(flushToDisk: true);
+            }
+
             foreach (FileInfo old in new DirectoryInfo(_directory).GetFiles("*.conf").OrderByDescending(known => known.LastWriteTimeUtc).Skip(VersionsMax))
             {
                 old.Delete();

@@ -30,7 +30,8 @@ internal static class ImportInput
             using StreamReader reader = new(packed is null ? raw : await LoadAsync(packed, cancellation));
             return await reader.ReadToEndAsync(cancellation);
         }
-        catch (Exception failure) when (failure is SharpZipBaseException or InvalidDataException or IndexOutOfRangeException)
+        catch (Exception failure)
+            when (failure is SharpZipBaseException or InvalidDataException or EndOfStreamException or IndexOutOfRangeException)
         {
             throw new IOException("the compressed file is damaged", failure);
         }

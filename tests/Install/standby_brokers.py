@@ -2,12 +2,15 @@
 
 import contextlib
 import ssl
+from collections.abc import Iterator
+from typing import Any
 from urllib.parse import urlsplit
 
-import pika
+import pika  # type: ignore  # it has no type hints
 
 from api import AMQP_PORT
 from installation import operate
+from machine import Machine
 from scene import Scene, Skipped
 from shell import Failure
 
@@ -18,7 +21,7 @@ COPY_SECONDS_MAX = 90
 
 
 @contextlib.contextmanager
-def _channel(machine, user=None):
+def _channel(machine: Machine, user: tuple[str, str] | None = None) -> Iterator[Any]:
     """Verifies the certificate against the machine's name, whichever broker presents it."""
     url = urlsplit(machine.run("cat /etc/quorate/secrets/observer").strip())
     tls = pika.SSLOptions(ssl.create_default_context(cadata=machine.run("cat /etc/quorate/trust/ca.pem")), machine.name)
@@ -30,7 +33,7 @@ def _channel(machine, user=None):
         raise Failure(f"AMQP on {machine.name}: {error!r}") from error
 
 
-def _subscribe(machine, administered):
+def _subscribe(machine: Machine, administered: Machine) -> None:
     with _channel(machine) as channel:
         channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum", "x-max-length": 5000})
         channel.queue_bind(QUEUE, EXCHANGE, "a key")
@@ -38,16 +41,16 @@ def _subscribe(machine, administered):
     operate(administered, f"{control} add_user '{USER[0]}' {USER[1]}; {control} set_permissions '{USER[0]}' '^observer' '' '^observer'")
 
 
-def _count(machine):
+def _count(machine: Machine) -> int:
     with _channel(machine, USER) as channel:
-        return channel.queue_declare(QUEUE, passive=True).method.message_count
+        return int(channel.queue_declare(QUEUE, passive=True).method.message_count)
 
 
-def _expect_copies(scene, expected):
+def _expect_copies(scene: Scene, expected: dict[str, bool]) -> None:
     """`expected` tells for some texts whether each broker's definitions have them."""
     for server in scene.testbed.servers:
 
-        def defect(server=server):
+        def defect(server: Machine = server) -> str | None:
             export = server.attempt("quorate-rabbitmqctl export_definitions - --silent").stdout
             found = {text: text in export for text in expected}
             return None if export and found == expected else f"it has {found}"
@@ -59,7 +62,7 @@ def active_broker_loss(scene: Scene) -> None:
     """Nobody declares anything twice. What is deleted while a server is down does not return with it."""
     if scene.testbed.has_broker_cluster():
         raise Skipped("the brokers are a cluster")
-    judge, victim = scene.judge, scene.testbed.machines[scene.testbed.servers[0].active_broker()]
+    judge, victim = scene.judge, scene.testbed.machines[scene.testbed.servers[0].active_broker() or ""]
     first, second = (scene.testbed.machines[name] for name in scene.others(victim))
     _subscribe(first, second)
     _expect_copies(scene, {"a key": True, '"^observer"': True})

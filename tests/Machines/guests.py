@@ -100,7 +100,7 @@ def imported(cluster: Cluster) -> None:
               "/usr/lib/ocf/resource.d/heartbeat/VirtualDomain start")
     boot = await_boot(beta)
     cluster.server.write("/root/cib.xml", CIB)
-    guest = ElementTree.fromstring(cluster.server.run("quorate import pacemaker cib.xml 2>/dev/null || test $? = 1")).find("rm/vm")
+    [guest] = ElementTree.fromstring(cluster.server.run("quorate import pacemaker cib.xml 2>/dev/null || test $? = 1")).iter("vm")
     guest.attrib |= {"uses": "libvirt", "domain": "guests"}
     cluster.configure(ElementTree.tostring(guest, encoding="unicode"))
     cluster.await_service("vm:moved", beta)

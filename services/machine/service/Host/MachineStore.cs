@@ -56,7 +56,7 @@ internal sealed class MachineStore(LocalMachine machine)
     }
 
     /// <summary>True while a command on another server may be adapting the servers, which must happen in its order.</summary>
-    public bool IsLayoutChanging() => machine.State.Layout != machine.Layout.Key
+    public bool IsLayoutChanging() => machine.Cluster.IsServer(machine.Node) && machine.State.Layout != machine.Layout.Key
         && (machine.Host.Time.GetUtcNow() - machine.Host.WrittenAt(MachinePaths.RecordFile)).Duration() < TimeSpan.FromMinutes(10);
 
     /// <summary>Stores the record that <paramref name="update"/> returns, and regenerates the files, all under one lock.</summary>

@@ -25,7 +25,7 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
     {
         bool isStoppedByHand = _wasDown && !Unit.IsSuspended(machine) && await machine.Units.ShowAsync(Unit.Name) == "inactive";
         bool mayChange = !isStoppedByHand && machine.State.IsComplete && !machine.Store.IsLocked(EngineUnit.Lock)
-            && !machine.Store.IsLayoutChanging();
+            && !(Unit == EngineUnit.Broker && machine.Store.IsLayoutChanging());
         Diagnosis diagnosis = await DiagnoseAsync(mayChange);
         // The state of the unit is read only after a failed check, so the first one applies no remedy.
         bool mayRepair = mayChange && _wasDown && !machine.Store.IsLocked(EngineUnit.Lock);

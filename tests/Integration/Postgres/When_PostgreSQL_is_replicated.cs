@@ -76,7 +76,7 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
             activity.Failed(failure).DispatchFailed("lamps", failure.Message);
         }
         await Second.PromoteAsync();
-        await Eventually.HoldsAsync("the new primary is found", async () => await Record.ExceptionAsync(() => PortAsync(database)) is null);
+        await FindsSecondAsync(database);
         activity.Succeeded();
 
         IReadOnlyList<string> lines = logs.From(LogLevel.Information);
@@ -157,7 +157,7 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await database.AwaitReplicationAsync(reader);
 
         await Second.PromoteAsync();
-        await Eventually.HoldsAsync("the new primary is found", async () => await PortAsync(database) == Second.Port);
+        await FindsSecondAsync(database);
 
         DbException failure = await Assert.ThrowsAnyAsync<DbException>(() => database.AwaitReplicationAsync(reader));
         Assert.Contains($"{First.Port} is no longer the primary", failure.Message, StringComparison.Ordinal);
@@ -232,6 +232,19 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await First.SetAsync("synchronous_commit", "local");
         Assert.Contains("synchronous_commit=local", await database.FindUnsafeSettingAsync(default));
     }
+
+    /// <summary>Finding the new primary ends the sessions on the old one, also in the middle of this query.</summary>
+    private Task FindsSecondAsync(IDatabase database) => Eventually.HoldsAsync("the new primary is found", async () =>
+    {
+        try
+        {
+            return await PortAsync(database) == Second.Port;
+        }
+        catch (DbException)
+        {
+            return false;
+        }
+    });
 
     private static async Task<int> PortAsync(IDatabase database)
     {

@@ -11,16 +11,19 @@ namespace Quorate.Quorum.Service.Store;
 /// </remarks>
 internal static class SharedCommit
 {
+    /// <summary>For a tick. Commands and takeovers wait for one that succeeds, and a second attempt would queue on the same disk.</summary>
+    public const int PatientSeconds = 6;
+
     /// <summary>The first step: a statement for the transaction.</summary>
     public static string Release(SqlDialect dialect) => dialect.IsPostgreSql ? dialect.WithoutFlush : "SELECT 1";
 
     /// <summary>The second step, in the same session after the commit. Nothing that was written or read may be used before it.</summary>
-    public static async Task ConfirmAsync(DbConnection connection, SqlDialect dialect)
+    public static async Task ConfirmAsync(DbConnection connection, SqlDialect dialect, int? timeoutSeconds = null)
     {
         if (dialect.IsPostgreSql)
         {
             // A row lock writes to the log, which makes the commit wait. This mode blocks nobody.
-            await connection.QuerySingleAsync<int>("SELECT 1 FROM quorate_migrations LIMIT 1 FOR KEY SHARE");
+            await connection.QuerySingleAsync<int>("SELECT 1 FROM quorate_migrations LIMIT 1 FOR KEY SHARE", commandTimeout: timeoutSeconds);
             CommitConfirmation.Require(connection);
         }
     }

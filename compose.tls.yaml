@@ -31,11 +31,13 @@ services:
   secrets:
     environment:
       QUORATE_BROKER_ADDRESS: amqps://rabbitmq:5671/
+      QUORATE_AMQPS_PORT: ${QUORATE_AMQPS_PORT:-}
       QUORATE_DATABASE_OPTIONS: SSL Mode=VerifyFull;Root Certificate=/run/secrets/ca.pem
     volumes: ["${QUORATE_CERTIFICATES:?name the directory of the certificates}:/certificates:ro,z"]
 
   rabbitmq:
     volumes: [./deploy/containers/rabbitmq-tls.conf:/etc/rabbitmq/conf.d/30-tls.conf:ro,z]
+    ports: ["127.0.0.1:${QUORATE_AMQPS_PORT:-8671}:5671"]
     healthcheck:
       test: [CMD, bash, -c, ": </dev/tcp/127.0.0.1/5671"]
 

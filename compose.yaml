@@ -1,4 +1,4 @@
-# A whole cluster in containers: "docker compose up --detach" (or docker-compose), then
+# A whole cluster on one host, for trying Quorate: "docker compose up --detach" (or docker-compose), then
 #
 #   docker compose exec scheduler1 quorate status
 #
@@ -105,6 +105,7 @@ services:
     entrypoint: [/usr/local/bin/make-secrets]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     network_mode: none
+    environment: {QUORATE_AMQP_PORT: "${QUORATE_AMQP_PORT:-}", QUORATE_SQL_PORT: "${QUORATE_SQL_PORT:-}"}
     volumes:
       - ./deploy/containers/make-secrets:/usr/local/bin/make-secrets:ro,z
       - ./deploy/containers:/deploy:ro,z
@@ -133,7 +134,8 @@ services:
     cap_add: &engine-capabilities [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]
     mem_limit: 1g
     cpus: ${QUORATE_CPUS:-1}
-    networks: [control, nodes]
+    networks: [control, nodes, amqp]
+    ports: ["127.0.0.1:${QUORATE_AMQP_PORT:-8672}:5672"]
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
       - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z
@@ -158,9 +160,11 @@ services:
     shm_size: 128m
     mem_limit: 1g
     cpus: ${QUORATE_CPUS:-1}
-    networks: [database]
+    networks: [database, sql]
+    ports: ["127.0.0.1:${QUORATE_SQL_PORT:-8432}:5432"]
     volumes:
       - ./deploy/containers/make-database:/docker-entrypoint-initdb.d/make-database.sh:ro,z
+      - ./deploy/containers/make-observer.sql:/docker-entrypoint-initdb.d/make-observer.sql:ro,z
       - secrets-postgres:/run/secrets:ro
       - postgres:/var/lib/postgresql/data
     healthcheck:
@@ -266,7 +270,10 @@ networks:
   control: {internal: true}
   database: {internal: true}
   nodes: {internal: true}
-  front: {} # the published port of the API
+  # An internal network cannot publish a port.
+  front: {}
+  amqp: {}
+  sql: {}
 
 volumes:
   secrets: {}

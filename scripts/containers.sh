@@ -20,6 +20,7 @@ remove_containers() { # PROJECT
   remove_project "$1"
   remove_project "$1-brokers"
   remove_project "$1-patroni"
+  remove_project "$1-release"
 }
 
 remove_project() { # PROJECT
@@ -69,6 +70,7 @@ prepare_containers() { # DIRECTORY
     return 1
   fi
   prepare_images "$1" && find_compose || return 1
+  install_missing amqp-tools=/usr/bin/amqp-publish curl=/usr/bin/curl postgresql-client=/usr/bin/psql
   if [[ -z ${QUORATE_TEST_LONG:-} ]]; then
     export QUORATE_TEST_DOCKERFILE=$1/Dockerfile
     write_dockerfile "$QUORATE_TEST_DOCKERFILE"

@@ -9,6 +9,9 @@ public sealed record InspectNode
     /// <summary>Requests the state of this service's resources.</summary>
     public ServiceName? Service { get; init; }
 
+    /// <summary>Also requests the last output of the containers of <see cref="Service"/>.</summary>
+    public bool? WantsOutput { get; init; }
+
     /// <summary>Requests a check that the agents, programs and scripts of this configuration are installed.</summary>
     public string? ConfigurationDigest { get; init; }
 

@@ -12,6 +12,9 @@ public sealed record NodeInspection
 
     public IReadOnlyList<ResourceStatus>? Resources { get; init; }
 
+    /// <summary>The last output of each resource that has containers.</summary>
+    public IReadOnlyList<AgentRun>? Output { get; init; }
+
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }
 
     /// <summary>Copies that the cluster has not started. Reported with <see cref="Problems"/>; null from an older release.</summary>

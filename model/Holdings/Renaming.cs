@@ -24,10 +24,10 @@ public static class Renaming
         return signature.ToString();
     }
 
-    /// <summary>True if the name selects what runs: a database, a NetBIOS name, or a guest without <c>xmlfile</c>.</summary>
+    /// <summary>True if the name selects what runs: a database, a NetBIOS name, a container, or a guest without <c>xmlfile</c>.</summary>
     internal static bool IsNameSignificant(ResourceNode node) => node.Type.Name switch
     {
-        "oracledb" or "orainstance" or "oradg" or "oralistener" or "samba" or "smb" => true,
+        "oracledb" or "orainstance" or "oradg" or "oralistener" or "samba" or "smb" or "container" => true,
         "vm" => node.Attributes.GetValueOrDefault("xmlfile", "").Length == 0,
         _ => false,
     };

@@ -44,6 +44,10 @@ public static class ResourceHoldings
             (_, "linbit", "drbd") => [OfDrbd(node, Value("drbd_resource"))],
             (_, "heartbeat", "exportfs") => OfExport(node, Value("directory"), Value("clientspec")),
             (_, "heartbeat", "VirtualDomain") => OfGuest(node, Value("config")),
+            (_, "quorate", "container") or (_, "heartbeat", "docker" or "podman") when Value("name") is [_, ..] name =>
+                [new(HoldingKind.Instance, $"container/{name}", name, node.Label) { IsCertain = call.Provider == "quorate" }],
+            (_, "quorate", "compose") when Value("project") is [_, ..] project =>
+                [new(HoldingKind.Instance, $"compose/{project}", $"project {project}", node.Label)],
             _ when ConfigurationParameterOf(call) is { } parameter && Value(parameter).Length > 0 =>
                 [OfPath(HoldingKind.Configuration, Value(parameter), node) with { IsCertain = !HasDefaultConfiguration(node) }],
             _ => OfInstance(node, call),
@@ -102,6 +106,7 @@ public static class ResourceHoldings
         ("heartbeat", "apache" or "nginx") => "configfile",
         ("heartbeat", "mysql" or "slapd" or "pgsql") => "config",
         ("heartbeat", "named") => "named_config",
+        ("quorate", "compose") => "directory",
         ("quorate", "samba" or "tomcat") => "config_file",
         _ => null,
     };

@@ -40,6 +40,7 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     private readonly List<string> _files;
     private readonly string[] _compose = (Environment.GetEnvironmentVariable("QUORATE_TEST_COMPOSE") ?? "docker-compose").Split(' ');
     private string _witness = "";
+    private string? _release;
 
     public ContainerCluster()
         : this("")
@@ -62,6 +63,9 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
             ["QUORATE_CONTAINERS"] = Project,
             ["QUORATE_PORT"] = _ports[0],
             ["QUORATE_PORT2"] = _ports[1],
+            ["QUORATE_AMQP_PORT"] = Port(),
+            ["QUORATE_AMQPS_PORT"] = Port(),
+            ["QUORATE_SQL_PORT"] = Port(),
             ["QUORATE_STOP_DEADLINE"] = "2500",
             ["QUORATE_CPUS"] = "2",
             ["QUORATE_CONFIGURATION"] = Path.Combine(_directory.FullName, "cluster.conf"),
@@ -81,6 +85,9 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     /// <summary>Who listened where after the first start, unencrypted: <c>SERVICE PORT</c>, or <c>SERVICE ADDRESS:PORT</c> where not everybody can connect.</summary>
     public IReadOnlyList<string> Listeners { get; private set; } = [];
 
+    /// <summary>The output of the manual's first commands, which started the cluster.</summary>
+    public string Transcript { get; private set; } = "";
+
     /// <summary>True once the programs speak https.</summary>
     public bool IsEncrypted { get; private set; }
 
@@ -92,13 +99,14 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
         await File.WriteAllTextAsync(_environment["QUORATE_CONFIGURATION"]!, example
             .Replace("plug=\"quorate-", $"plug=\"{Project}-", StringComparison.Ordinal)
             .Replace("api_version=\"1.44\"", $"api_version=\"{version}\"", StringComparison.Ordinal));
-        if (Environment.GetEnvironmentVariable("QUORATE_TEST_DOCKERFILE") is { } file)
-        {
-            await TakeBuiltProgramsAsync(file);
-        }
-
+        await UseReleaseAsync(_release);
         await ComposeAsync("build", "docker-gate");
         await BuildAsync(Version);
+        if (_release is null)
+        {
+            Transcript = await PasteAsync("README.md", "docker compose up") + await PasteAsync("docs/containers.md", "secret()");
+        }
+
         await UpAsync();
         Listeners = await ListenersAsync();
     }
@@ -149,14 +157,33 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
     /// <summary>The same with the images of another version.</summary>
     public async Task<ProcessRun> ComposeAsync(string version, IReadOnlyList<string> arguments)
     {
-        string[] files =
-        [
-            "compose.yaml", "examples/containers/compose.yaml", .. _files, .. IsEncrypted ? ["compose.tls.yaml"] : Array.Empty<string>(),
-            .. File.Exists(BuiltProgramsFile) ? [BuiltProgramsFile] : Array.Empty<string>(),
-        ];
-        string[] words = [.. _compose, .. files.SelectMany(file => new[] { "--file", Path.Combine(Root, file) }), .. arguments];
+        string[] words = [.. _compose, .. Files().SelectMany(file => new[] { "--file", file }), .. arguments];
         Dictionary<string, string?> environment = new(_environment) { ["QUORATE_VERSION"] = version };
         return (await ProcessRun.RunAsync("/usr/bin/env", words, environment, ProgramTimeout)).MustSucceed();
+    }
+
+    /// <summary>Runs a code block of the manual, with this cluster's files, ports and version.</summary>
+    public async Task<string> PasteAsync(string page, string beginning)
+    {
+        string block = (await File.ReadAllTextAsync(Path.Combine(Root, page))).Split("```\n")
+            .Single(part => part.StartsWith(beginning, StringComparison.Ordinal));
+        string script = Regex.Replace(block, "compose exec (?!-T)", "compose exec -T ")
+            .Replace("docker compose", string.Join(' ', _compose), StringComparison.Ordinal)
+            .Replace(":8080", $":{_ports[0]}", StringComparison.Ordinal)
+            .Replace(">>.env", ">/dev/null", StringComparison.Ordinal);
+        Dictionary<string, string?> environment = new(_environment) { ["COMPOSE_FILE"] = string.Join(':', Files()) };
+        ProcessRun run = await ProcessRun.RunAsync("/bin/bash", ["-ec", $"cd '{Root}'\n{script}"], environment, ProgramTimeout);
+        return run.MustSucceed().Output;
+    }
+
+    /// <summary>Goes on with the files and programs of a built release, or with null those of this checkout.</summary>
+    public async Task UseReleaseAsync(string? tree)
+    {
+        _release = tree;
+        if (Environment.GetEnvironmentVariable("QUORATE_TEST_DOCKERFILE") is { } file)
+        {
+            await TakeBuiltProgramsAsync(file);
+        }
     }
 
     /// <summary>Runs docker; fails the test where it fails.</summary>
@@ -237,14 +264,21 @@ public sealed class ContainerCluster : IAsyncLifetime, IAsyncDisposable
 
     private string BuiltProgramsFile => Path.Combine(_directory.FullName, "programs.yaml");
 
+    private IEnumerable<string> Files() => ((string[])
+    [
+        "compose.yaml", "examples/containers/compose.yaml", .. _files, .. IsEncrypted ? ["compose.tls.yaml"] : Array.Empty<string>(),
+        .. File.Exists(BuiltProgramsFile) ? [BuiltProgramsFile] : Array.Empty<string>(),
+    ]).Select(file => Path.Combine(_release ?? Root, file));
+
     /// <summary>Has the images hold the programs that these tests were built with.</summary>
     /// <param name="file">From <c>./test</c>: the Dockerfile, but for what compiles them.</param>
     private async Task TakeBuiltProgramsAsync(string file)
     {
-        (string built, string programs) = (Path.Combine(Root, "cli/bin/Release/net10.0"), Path.Combine(_directory.FullName, "programs"));
+        string built = Path.Combine(_release ?? Root, "cli/bin/Release/net10.0");
+        string programs = Path.Combine(_directory.FullName, Guid.NewGuid().ToString("N"));
         (await ProcessRun.RunAsync("/bin/cp", ["-a", built, programs], _environment, ProgramTimeout)).MustSucceed();
         // As in the real images, the assemblies are precompiled where ./test has published them.
-        string published = Environment.GetEnvironmentVariable("QUORATE_TEST_PUBLISHED") ?? built;
+        string published = (_release is null ? Environment.GetEnvironmentVariable("QUORATE_TEST_PUBLISHED") : null) ?? built;
         foreach (FileInfo assembly in new DirectoryInfo(programs).GetFiles("*.dll"))
         {
             File.Copy(Path.Combine(published, assembly.Name), assembly.FullName, overwrite: true);

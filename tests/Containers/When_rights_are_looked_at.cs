@@ -34,7 +34,7 @@ public sealed partial class When_rights_are_looked_at(ContainerCluster cluster)
     [Fact]
     public async Task The_database_belongs_to_one_user_who_is_no_superuser_and_readers_see_views_alone()
     {
-        Assert.Equal(["postgres t t", "quorate_reader f f", "quorate_writer f t"], await AskAsync(
+        Assert.Equal(["observer f t", "postgres t t", "quorate_reader f f", "quorate_writer f t"], await AskAsync(
             "SELECT concat_ws(' ', rolname, rolsuper::text::char, rolcanlogin::text::char) FROM pg_roles WHERE rolname !~ '^pg_' ORDER BY 1"));
         Assert.Equal(["quorate_writer"], await AskAsync(
             "SELECT DISTINCT relowner::regrole FROM pg_class WHERE relnamespace IN ('public'::regnamespace, 'quorate'::regnamespace)"));

@@ -9,11 +9,8 @@ RELEASES = ("bookworm", "trixie")
 
 
 def machine_image(release: str) -> str:
-    base, image = f"debian:{release}-slim", f"quorate-test-machine:{release}"
-    if attempt("docker", "info").returncode != 0:
-        raise Failure("Docker does not respond; start it")
-    if attempt("docker", "image", "inspect", base).returncode != 0 and attempt("docker", "pull", base).returncode != 0:
-        _bootstrap(release, base)
+    image = f"quorate-test-machine:{release}"
+    _base_image(release)
     say(f"building {image}")
     argument = [] if release == "bookworm" else ["--build-arg", f"RELEASE={release}"]
     run("docker", "build", "--quiet", *argument, "--tag", image, ROOT / "tests/Install", seconds=BUILD_SECONDS_MAX)
@@ -27,6 +24,31 @@ def clone_image() -> str:
     recipe = (ROOT / "tests/Install/Dockerfile.clones").read_text()
     run("docker", "build", "--quiet", "--build-arg", f"BASE={base}", "--tag", image, "-", stdin=recipe, seconds=BUILD_SECONDS_MAX)
     return image
+
+
+def engine_image(is_bare: bool) -> str:
+    """A Debian 12 machine with Docker and nothing else, or else with Podman and the package's dependencies too."""
+    base, image = ("debian:bookworm-slim", "host") if is_bare else (machine_image("bookworm"), "engines")
+    packages = "" if is_bare else "docker-compose podman podman-compose"
+    say(f"building quorate-test-machine:{image}")
+    run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PACKAGES={packages}", f"--tag=quorate-test-machine:{image}",
+        "-", stdin=(ROOT / "tests/Install/Dockerfile.containers").read_text(), seconds=BUILD_SECONDS_MAX)
+    return f"quorate-test-machine:{image}"
+
+
+def host_image(package: Path) -> str:
+    _base_image("trixie")
+    say("building quorate-host:test")
+    run(ROOT / "deploy/hosts/build", package, "quorate-host:test", seconds=BUILD_SECONDS_MAX)
+    return "quorate-host:test"
+
+
+def _base_image(release: str) -> None:
+    base = f"debian:{release}-slim"
+    if attempt("docker", "info").returncode != 0:
+        raise Failure("Docker does not respond; start it")
+    if attempt("docker", "image", "inspect", base).returncode != 0 and attempt("docker", "pull", base).returncode != 0:
+        _bootstrap(release, base)
 
 
 def _bootstrap(release: str, base: str) -> None:

@@ -7,12 +7,14 @@ import random
 import signal
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
 import ansible_stories
 import clone_stories
+import container_stories
+import host_stories
 import images
 import installation
 import isolation
@@ -74,6 +76,14 @@ def parse_arguments() -> argparse.Namespace:
     cloning.add_argument("--keep", action="store_true", help="leave the machines running")
     cloning.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     cloning.add_argument("--pacemaker", action="store_true", help="play the stories of the databases under Pacemaker instead")
+    for name, stories, text in (
+        ("containers", container_stories.STORIES, "run Docker and Podman containers as services"),
+        ("hosts", host_stories.STORIES, "set up a cluster on machines that have only Docker"),
+    ):
+        contained = actions.add_parser(name, parents=[common], help=text)
+        contained.add_argument("--only", nargs="+", default=(), choices=list(stories), help="the stories to play")
+        contained.add_argument("--keep", action="store_true", help="leave the machines running")
+        contained.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     migrating = actions.add_parser("migration", parents=[common], help="move a running Pacemaker cluster to Quorate and back")
     migrating.add_argument("--keep", action="store_true", help="leave the machines running")
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
@@ -205,7 +215,7 @@ def run_clones(options: argparse.Namespace) -> None:
     if unknown := set(options.stories) - set(clone_stories.STORIES):
         raise Failure(f"no such story: {', '.join(sorted(unknown))}")
     package = None if options.reuse or options.pacemaker else images.package(options.packages)
-    with clone_machines(None if options.reuse else THREE, options.keep or options.reuse) as bed:
+    with story_machines(None if options.reuse else THREE, options.keep or options.reuse) as bed:
         if package:
             installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
         play = clone_stories.play_with_pacemaker if options.pacemaker else clone_stories.play
@@ -214,15 +224,29 @@ def run_clones(options: argparse.Namespace) -> None:
 
 def run_migration(options: argparse.Namespace) -> None:
     package = images.package(options.packages)
-    with clone_machines(PAIR, options.keep) as bed:
+    with story_machines(PAIR, options.keep) as bed:
         migration.play(bed, package)
 
 
+def run_containers(options: argparse.Namespace) -> None:
+    are_hosts = options.action == "hosts"
+    package = None if options.reuse else images.package(options.packages)
+    with story_machines(None if options.reuse else THREE, options.keep or options.reuse, partial(images.engine_image, are_hosts)) as bed:
+        if not package:
+            bed.reset_faults()
+        elif are_hosts:
+            host_stories.deploy(bed, images.host_image(package))
+        else:
+            installation.form_cluster(bed, package, f"--nodes {','.join(NAMES)}")
+            container_stories.deploy(bed)
+        (host_stories.play if are_hosts else container_stories.play)(bed, options.only)
+
+
 @contextlib.contextmanager
-def clone_machines(layout: Layout | None, is_kept: bool) -> Iterator[Testbed]:
-    """Machines with the software of the clone stories; without a layout, the kept ones."""
+def story_machines(layout: Layout | None, is_kept: bool, image: Callable[[], str] = images.clone_image) -> Iterator[Testbed]:
+    """Machines with the software of some stories; without a layout, the kept ones."""
     if layout:
-        testbed.create(images.clone_image(), layout)
+        testbed.create(image(), layout)
     else:
         testbed.end_keeper()
     bed = Testbed()
@@ -269,6 +293,8 @@ def main() -> int:
             run_update(options)
         elif options.action == "clones":
             run_clones(options)
+        elif options.action in ("containers", "hosts"):
+            run_containers(options)
         elif options.action == "migration":
             run_migration(options)
         elif options.action == "ansible":

@@ -12,11 +12,12 @@ internal static class ServiceEditCommands
     public static Command Create()
     {
         Argument<string> service = new("SERVICE") { Description = "The service's name, or vm:NAME for a virtual machine." };
+        ComposeOptions compose = new();
         return new("service", "Add, change or remove a service.")
         {
-            new EditCommand("add", "Add a service. It starts unless autostart=0 is given.") { service }
+            compose.AddTo(new EditCommand("add", "Add a service. It starts unless autostart=0 is given.") { service })
                 .WithAttributes(canUnset: false, Attributes)
-                .Edits((parsed, text, values) => ServiceEdits.Add(text, Name(parsed), values)),
+                .Edits((parsed, text, values) => compose.Apply(parsed, Name(parsed), ServiceEdits.Add(text, Name(parsed), values))),
             new EditCommand("set", "Change the attributes of a service. Some changes restart it; check with --dry-run.") { service }
                 .WithAttributes(canUnset: true, Attributes)
                 .Edits((parsed, text, values) => ServiceEdits.Set(text, Name(parsed), values)),

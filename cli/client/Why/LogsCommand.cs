@@ -25,7 +25,7 @@ internal static class LogsCommand
                 result.AddError($"--last takes 1 to {RunsMax}");
             }
         });
-        Command command = new("logs", "Show recent agent output of a service from all nodes, oldest first.") { service, last, json };
+        Command command = new("logs", "Show recent output of a service's agents and containers, oldest first.") { service, last, json };
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Clones;
+using Quorate.Executor.Guard.Containers;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
@@ -104,7 +105,8 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     Guard guard;
     try
     {
-        CloneRunner agents = new(new VerifyingRunner(runner, containment, log), options.Node, tools.AttributeFile, system.Clock);
+        ContainerRunner verified = new(new VerifyingRunner(runner, containment, log), runner, log);
+        CloneRunner agents = new(verified, options.Node, tools.AttributeFile, system.Clock);
         guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents));
         FeedWatchdog(guard);
     }

@@ -38,12 +38,14 @@ internal static class MachineProgram
                 ["check-term"] => TermCheck.RunAsync(machine),
                 ["depart"] => Departure.RunAsync(machine),
 
+                ["compose"] => machine.Store.WriteAsync(
+                    [new(HostCompose.File, HostCompose.Of(machine.Store.FindCluster() is null ? null : machine.Layout))]),
                 // Quorate suspends a unit that it stops itself. It has then handed over already, or the engine does not work.
                 ["hand-over", var kind] =>
                     Array.Find(IEngine.Of(machine), engine => engine.Unit.Kind == kind && !engine.Unit.IsSuspended(machine))
                     ?.HandOverAsync() ?? Task.CompletedTask,
                 _ => throw new SetupException(
-                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check-term|depart|hand-over ENGINE"),
+                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check-term|depart|compose|hand-over ENGINE"),
             });
             return 0;
         }

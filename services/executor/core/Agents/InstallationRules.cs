@@ -12,6 +12,9 @@ public static class InstallationRules
     /// <summary>The action that requests the check. The guard passes it only to Quorate's own agents.</summary>
     public const string Action = "check-installed";
 
+    /// <summary>Checks run outside the services' control groups, which a concurrent stop kills and expects to be empty.</summary>
+    internal static readonly ServiceName Group = new("quorate:doctor");
+
     /// <summary>The services whose failover domain permits the node.</summary>
     public static IEnumerable<ServiceDefinition> EligibleOn(ClusterConfiguration configuration, NodeName node) =>
         configuration.Services.Where(service =>
@@ -38,7 +41,15 @@ public static class InstallationRules
                 ?? (AgentCall.For(node)?.Type == "Filesystem" ? node.Attributes.GetValueOrDefault("directory") : null))
             .Any(mount => mount is { Length: > 1 } && reason.Split(' ', '"', '\'', '[', ']', ',')
                 .Any(word => $"{word}/".StartsWith($"{mount.TrimEnd('/')}/", StringComparison.Ordinal)));
-        return isOnStorage ? null : new InstallationProblem
+        if (isOnStorage)
+        {
+            // An agent can say what it was unable to check without that file.
+            return result.Output.Split(':', 2) is ["unchecked", var gap] && run.Provider == "quorate"
+                ? new() { Service = service.Name, Resource = run.Resource, Reason = PlainText.Line(gap.Trim()), IsCertain = false }
+                : null;
+        }
+
+        return new InstallationProblem
         {
             Service = service.Name,
             Resource = run.Resource,

@@ -25,6 +25,9 @@ internal sealed class CheckContext(
     /// <summary>The context of another resource of the service, with the time that is left.</summary>
     public CheckContext For(AgentInvocation other) => new(runner, service, other, Left, cancellation);
 
+    /// <summary>The same with half of the time that is left, for a command that may hang.</summary>
+    public CheckContext Half(TimeSpan longest) => new(runner, service, run, Left / 2 < longest ? Left / 2 : longest, cancellation);
+
     public static Task PauseAsync() => Task.Delay(Pause);
 
     public bool IsInstalled(string program) => runner.FindProgram(program) is not null;

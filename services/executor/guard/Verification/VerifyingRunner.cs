@@ -1,6 +1,7 @@
 using System.Net.NetworkInformation;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Containers;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Containment;
@@ -21,8 +22,9 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
 
     public bool IsInstalled(AgentInvocation run) => runner.Find(run, out _) is not null;
 
-    /// <summary>True for guests and units. They run outside the service's cgroup, so killing the cgroup does not end them.</summary>
-    public static bool NeedsForce(AgentInvocation run) => run.Class == AgentClass.Systemd || IsVirtualDomain(run);
+    /// <summary>True for guests, units and containers. They run outside the service's cgroup, so killing it does not end them.</summary>
+    public static bool NeedsForce(AgentInvocation run) =>
+        run.Class == AgentClass.Systemd || IsVirtualDomain(run) || ContainerTarget.Of(run) is not null;
 
     /// <summary>As <see cref="AgentRunner.RunAsync"/>. A stop also removes leftovers, and a probe also reports them.</summary>
     public async Task<AgentResult> RunAsync(
@@ -56,7 +58,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         }
     }
 
-    private static bool IsProbe(AgentInvocation run) => run.IsHiddenProbe
+    public static bool IsProbe(AgentInvocation run) => run.IsHiddenProbe
         || (run.Action is "monitor" or "status" && run.Environment.GetValueOrDefault("OCF_RESKEY_CRM_meta_interval", "0") == "0");
 
     private async Task<AgentResult> RunCheckedAsync(

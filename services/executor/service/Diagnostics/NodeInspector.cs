@@ -20,8 +20,7 @@ internal sealed class NodeInspector(
     /// <summary>Below the scheduler's timeout, so that a partial result arrives.</summary>
     private static readonly TimeSpan ChecksTimeout = TimeSpan.FromSeconds(25);
 
-    /// <summary>Checks run outside the services' control groups, which a concurrent stop kills and expects to be empty.</summary>
-    private static readonly ServiceName CheckGroup = new("quorate:doctor");
+    private static readonly ServiceName CheckGroup = InstallationRules.Group;
 
     private readonly Lock _gate = new();
     private readonly List<(string Id, Task Work)> _queries = [];
@@ -61,6 +60,9 @@ internal sealed class NodeInspector(
             IsSelfFencing = greeting.IsSelfFencing,
             HasWatchdog = greeting.WatchdogMilliseconds > 0,
             Resources = query.Service is { } service ? reports.Of(service).States() : null,
+            Output = query is { WantsOutput: true, Service: { } logged }
+                ? await reports.Of(logged).ReadContainersAsync(run => parts.Guard.RunAsync(CheckGroup, run, cancellation))
+                : null,
         };
         if (query.Agent is { } agent && greeting.AgentDirectories is { } paths)
         {

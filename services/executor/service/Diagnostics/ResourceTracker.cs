@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Containers;
 using Quorate.Model;
 using Quorate.Model.Resources;
 
@@ -17,6 +18,9 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
     /// <summary>After this many consecutive failures, a check is reported once per <see cref="RepeatInterval"/>.</summary>
     private const int BurstMax = 5;
 
+    /// <summary>Below the scheduler's timeout.</summary>
+    private const int LogsTimeoutMilliseconds = 3_000;
+
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -30,6 +34,27 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
         {
             return [.. _resources.Select(pair =>
                 new ResourceStatus { Resource = pair.Key, State = pair.Value.State, LastCheckAt = pair.Value.CheckedAt })];
+        }
+    }
+
+    /// <summary>The current output of the containers that run here.</summary>
+    public async Task<AgentRun[]> ReadContainersAsync(Func<AgentInvocation, Task<AgentResult>> execute)
+    {
+        AgentInvocation[] runs;
+        lock (_gate)
+        {
+            runs = [.. _resources.Values.Where(entry => entry.State != Stopped).Select(entry => entry.Container).OfType<AgentInvocation>()];
+        }
+
+        AgentResult[] results = await Task.WhenAll(runs.Select(run =>
+            execute(run with { Action = ContainerTarget.LogsAction, TimeoutMilliseconds = LogsTimeoutMilliseconds, InClone = null })));
+        lock (_gate)
+        {
+            return [.. runs.Zip(results).Where(read => read.Second is { IsSuccess: true, Output.Length: > 0 }).Select(read =>
+                RunOf(read.First.Resource, "logs", $"output of {read.First.Resource}") with
+                {
+                    Stdout = AgentOutput.Of(read.Second, _secrets).Stdout, Stderr = [], IsTruncated = false,
+                })];
         }
     }
 
@@ -66,6 +91,7 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
             }
 
             Entry entry = EntryOf(run.Resource);
+            entry.Container = ContainerTarget.Of(run) is null ? null : run;
             bool isRoutine = isPeriodic && isGood && entry.FailuresInRow == 0;
             entry.Output = isRoutine ? AgentOutput.Empty : AgentOutput.Of(result, _secrets);
             if (result.End != AgentEnd.Cancelled)
@@ -187,6 +213,9 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
         public DateTimeOffset? CheckedAt { get; set; }
 
         public AgentOutput Output { get; set; } = AgentOutput.Empty;
+
+        /// <summary>The last run, if the resource has containers.</summary>
+        public AgentInvocation? Container { get; set; }
 
         public int FailuresInRow { get; set; }
 

@@ -25,6 +25,8 @@ internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 
     public MachineLayout Layout => new(Cluster, Node);
 
+    public bool IsContainerHost => Host.Exists("/usr/lib/quorate/host");
+
     public TermStanding Standing => new(Cluster, State, Host.Exists(TermStanding.ConfirmedFile));
 
     /// <summary>For work that must be completed.</summary>

@@ -14,6 +14,7 @@ internal static class ServiceRelease
     /// <remarks>The guard's own record counts, because the cluster no longer responds once other servers are removed.</remarks>
     public static async Task<string?> CheckAsync(LocalMachine machine) =>
         !Directory.Exists(GuardDirectory) ? null
+        : machine.IsContainerHost ? "--keep-services is not available on a container host"
         : !IsInMaintenance()
             ? "--keep-services needs maintenance mode, or another node would start the same services; run quorate maintenance on"
         : await FindWatchdogAsync(machine) is { } device && CannotBeDisarmed(device, machine.Host)

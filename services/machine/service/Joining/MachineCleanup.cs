@@ -30,7 +30,9 @@ internal static class MachineCleanup
         PairMachine.Forget(machine);
 
         // /etc/quorate is last, because a repeated command needs it.
-        string[] paths = [.. MachinePaths.StateDirectories, .. configuration, "/etc/quorate"];
+        // On a container host it is a mount point, which cannot be moved.
+        string[] settings = machine.IsContainerHost ? Directory.GetFileSystemEntries("/etc/quorate") : ["/etc/quorate"];
+        string[] paths = [.. MachinePaths.StateDirectories, .. configuration, .. settings];
         Directory.CreateDirectory(archive, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await machine.RunAsync(["mv", "--target-directory", archive, .. paths.Where(machine.Host.Exists)]);
         await machine.Units.ReadFilesAsync();

@@ -92,10 +92,13 @@ internal sealed class ServiceDiagnostics(
         }
 
         // The responses carry output that would otherwise arrive with the next inventory.
-        await Task.WhenAll(
-            cluster.Nodes.Where(node => node.Name == view.Owner || node.Name == view.LastOwner).Select(node => AskAsync(node, name, ct)));
+        NodeInspection?[] responses = await Task.WhenAll(
+            from node in cluster.Nodes
+            where node.Name == view.Owner || node.Name == view.LastOwner
+            select nodes.AskAsync(node, new() { Id = NodeInspections.NewId(), Service = name, WantsOutput = true }, 2 * NodeTimeout, ct));
         await using DbConnection connection = await database.OpenAsync(ct);
-        return new() { Service = name, Runs = await AgentRunStore.ReadAsync(connection, name, last, onlyFailures: false, ct) };
+        IReadOnlyList<AgentRun> stored = await AgentRunStore.ReadAsync(connection, name, last, onlyFailures: false, ct);
+        return new() { Service = name, Runs = [.. stored.Concat(responses.SelectMany(each => each?.Output ?? [])).TakeLast(last)] };
     }
 
     private static Task<IReadOnlyList<AgentRun>> FailuresAsync(DbConnection connection, ServiceName name, CancellationToken ct) =>

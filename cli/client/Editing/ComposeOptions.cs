@@ -1,0 +1,62 @@
+using System.CommandLine;
+using Quorate.Contracts;
+using Quorate.Model.Editing;
+
+namespace Quorate.Cli.Editing;
+
+/// <summary>The options with which <c>quorate service add</c> also adds a Compose project, its address and its file system.</summary>
+internal sealed class ComposeOptions
+{
+    private readonly Option<string?> _directory = Define("--compose", "DIRECTORY", "Run the Compose project in this directory.");
+    private readonly Option<string?> _engine = Define("--engine", "ENGINE", "The project's engine: docker (the default) or podman.");
+    private readonly Option<string?> _address = Define("--address", "IP", "Add this floating address.");
+    private readonly Option<string?> _device = Define("--device", "DEVICE", "Mount this device, or HOST:/EXPORT over NFS.");
+    private readonly Option<string?> _mountPoint = Define("--mountpoint", "DIRECTORY", "Where to mount it. Default: that of --compose.");
+
+    public EditCommand AddTo(EditCommand command)
+    {
+        Array.ForEach<Option>([_directory, _engine, _address, _device, _mountPoint], command.Add);
+        command.Validators.Add(result =>
+        {
+            string? Value(Option option) => result.GetResult(option)?.Tokens is [var token, ..] ? token.Value : null;
+            string? error = Value(_engine) is not (null or "docker" or "podman") ? "--engine takes docker or podman"
+                : Value(_engine) is not null && Value(_directory) is null ? "--engine needs --compose"
+                : Value(_mountPoint) is not null && Value(_device) is null ? "--mountpoint needs --device"
+                : Value(_device) is not null && (Value(_mountPoint) ?? Value(_directory)) is null ? "--device needs --mountpoint"
+                : Value(_directory) is not (null or ['/', ..]) ? "--compose takes an absolute path on the nodes"
+                : null;
+            if (error is not null)
+            {
+                result.AddError(error);
+            }
+        });
+        return command;
+    }
+
+    public EditResult Apply(ParseResult parsed, ServiceName service, EditResult added) => Resources(parsed).Aggregate(
+        added, (edit, next) => edit.Refusal is null ? ResourceEdits.Add(edit.Text, new(service, []), next.Type, next.Values) : edit);
+
+    private static Option<string?> Define(string name, string value, string help) => new(name) { HelpName = value, Description = help };
+
+    private IEnumerable<(string Type, Assignment[] Values)> Resources(ParseResult parsed)
+    {
+        if (parsed.GetValue(_device) is { } device)
+        {
+            Assignment[] mount =
+                [new("mountpoint", parsed.GetValue(_mountPoint) ?? parsed.GetValue(_directory)), new("force_unmount", "1")];
+            yield return device.Split(":/", 2) is [[not '/', ..] host, var export]
+                ? ("netfs", [new("host", host), new("export", $"/{export}"), .. mount])
+                : ("fs", [new("device", device), .. mount]);
+        }
+
+        if (parsed.GetValue(_address) is { } address)
+        {
+            yield return ("ip", [new("address", address)]);
+        }
+
+        if (parsed.GetValue(_directory) is { } directory)
+        {
+            yield return ("compose", [new("directory", directory), new("engine", parsed.GetValue(_engine) ?? "docker")]);
+        }
+    }
+}

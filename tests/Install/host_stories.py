@@ -1,0 +1,126 @@
+"""Three machines that have only Docker follow docs/containers.md."""
+
+import http.client
+import re
+import time
+from collections.abc import Callable, Iterable
+
+import fencing
+import network
+import writers
+from installation import operate
+from layout import SHARED, SHARED_MOUNT, SUBNET
+from machine import Machine
+from shell import ROOT, run, say
+from testbed import Testbed
+from writers import lives, require, wait, writer
+
+ADDRESS, PORT = f"{SUBNET}.50", 8000
+CONTAINERS = {f"quorate-{name}" for name in ("machine", "quorum", "scheduler", "node", "rmtab")}
+
+
+def documented(start: str, image: str = "") -> str:
+    line: str = re.findall(f"^{start}.*", (ROOT / "docs/containers.md").read_text(), re.MULTILINE)[0]
+    return re.sub(r"quorate-host:\S+", image, line)
+
+
+def deploy(bed: Testbed, image: str) -> None:
+    def prepare(machine: Machine) -> None:
+        machine.await_boot()
+        operate(machine, f"docker load --input {SHARED_MOUNT}/image.tar; docker tag {image} quorate-host:next")
+        machine.run(documented("printf .*quorate-machine"))
+        writers.import_image(machine, ("docker",))
+        writers.write_project(machine, "shop", exit_seconds=1, port=PORT)
+
+    run("docker", "save", "--output", SHARED / "image.tar", image)
+    bed.on_each(prepare)
+    first, *others = bed.servers
+    join = re.findall(r"docker run .* join \S+", operate(first, documented("docker run .* init", image)))[0]
+    for machine in others:
+        operate(machine, join)
+    fencing.set_fence_devices(first, True)
+    operate(first, f"quorate service add shop --compose /srv/shop --address {ADDRESS}; quorate wait shop")
+    require(set(first.run("docker ps --format '{{.Names}}'").split()) >= CONTAINERS, "each program has its container")
+
+
+def responder() -> str | None:
+    connection = http.client.HTTPConnection(ADDRESS, PORT, timeout=0.25)
+    try:
+        connection.request("GET", "/node")
+        return connection.getresponse().read().decode().strip()
+    except (OSError, http.client.HTTPException):
+        return None
+    finally:
+        connection.close()
+
+
+def move_to(machine: Machine) -> None:
+    writers.await_doctor(machine)
+    if writer("shop") != machine.name:
+        machine.run(f"quorate relocate shop --node {machine.name}")
+    wait(f"{machine.name} responds", lambda: responder() == machine.name)
+
+
+def await_takeover(lost: Machine) -> None:
+    wait(f"another host than {lost.name} responds", lambda: responder() not in (None, lost.name), interval=0.05)
+
+
+def silent_loss(bed: Testbed) -> None:
+    """The host keeps running until it is fenced. It boots only after the takeover, whose processors it would share."""
+    for machine in bed.servers:
+        move_to(machine)
+        query = "docker exec quorate-machine psql -U postgres -h /run/quorate-postgresql -p 5442 -Atc 'SELECT pg_is_in_recovery()'"
+        say(f"  losing {machine.name}, with {'a standby' if 't' in machine.run(query) else 'the primary'}")
+        machine.delay_next_boot()
+        time.sleep(3)
+        network.drop(machine.name)
+        await_takeover(machine)
+        network.heal()
+        machine.restore_power()
+
+
+def killed_node(bed: Testbed) -> None:
+    """The next guard stops what the killed one has left. If nothing starts one, the host is fenced."""
+    machine = bed.servers[-1]
+    move_to(machine)
+    before = lives("shop")
+    machine.run("docker kill quorate-node")
+    wait("the project is recovered", lambda: lives("shop") != before and responder())
+    move_to(machine)
+    fences = len(bed.fence_device.switched_off)
+    machine.run("docker kill quorate-machine; docker kill quorate-node")
+    await_takeover(machine)
+    require(bed.fence_device.switched_off[fences:] == [machine.name], "the host is fenced first")
+
+
+def reboot(bed: Testbed) -> None:
+    machine, fences = bed.servers[1], len(bed.fence_device.switched_off)
+    move_to(machine)
+    machine.shut_down()
+    await_takeover(machine)
+    machine.restore_power()
+    require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
+
+
+def upgrade(bed: Testbed) -> None:
+    move_to(bed.servers[0])
+    fences = len(bed.fence_device.switched_off)
+    for machine in bed.servers:
+        operate(machine, documented("docker run .* upgrade", "quorate-host:next"))
+        images = machine.run("docker ps --filter name=quorate- --format '{{.Image}}'").split()
+        require(images == ["quorate-host:next"] * len(CONTAINERS), f"all containers are replaced: {images}")
+        wait("the project responds", responder)
+    require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
+
+
+STORIES: dict[str, Callable[[Testbed], None]] = {
+    story.__name__.replace("_", "-"): story for story in (silent_loss, killed_node, reboot, upgrade)
+}
+
+
+def play(bed: Testbed, names: Iterable[str]) -> None:
+    for name in names or STORIES:
+        say(f"story {name}")
+        STORIES[name](bed)
+    writers.await_doctor(bed.servers[0])
+    require(lives("shop"), "the project has written")

@@ -22,6 +22,9 @@ public sealed record InventoryEntry
     /// <summary>A resource whose last status check failed the service; null for none, and from an older executor.</summary>
     public string? FailedResource { get; init; }
 
+    /// <summary>The report of an agent whose resource runs but is degraded; null for none, and from an older executor.</summary>
+    public string? Degradation { get; init; }
+
     /// <summary>True while an operation of that epoch has not ended.</summary>
     public required bool IsBusy { get; init; }
 

@@ -43,6 +43,7 @@ internal sealed class Draft(ServiceSituation situation)
             State = state,
             ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
             FailedResource = state == Next.State ? Next.FailedResource : null,
+            Degradation = state == Next.State ? Next.Degradation : null,
             NoSuccessor = state == Next.State ? Next.NoSuccessor : null,
             OutrankedSince = state == Next.State ? Next.OutrankedSince : null,
             Since = state == Next.State ? Next.Since : situation.Now,

@@ -52,6 +52,10 @@ public sealed record ServiceRecord
     /// <summary>The resource that the owner reports as failed while the service is still started, as when it is frozen.</summary>
     public string? FailedResource { get; init; }
 
+    /// <summary>The owner's latest <see cref="InventoryEntry.Degradation"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? Degradation { get; init; }
+
     /// <summary>Starts for recovery since the last ordinary start.</summary>
     public int Restarts { get; init; }
 

@@ -135,6 +135,18 @@ public sealed class When_health_is_decided
     }
 
     [Fact]
+    public void It_is_degraded_for_as_long_as_an_agent_says_so()
+    {
+        InventoryEntry entry = new() { Service = _cluster["s"].Name, Epoch = 5, IsRunning = true, IsBusy = false, Degradation = "slow" };
+
+        _cluster.Decide("s", new ServiceEvent.InventoryReported(new("a"), Cluster.Life("a"), entry));
+        Assert.Equal(new(ServiceHealth.Degraded, "on a, slow"), Verdict);
+
+        _cluster.Inventory("s", "a");
+        Assert.Equal(ServiceHealth.Ok, Health);
+    }
+
+    [Fact]
     public void A_recovery_forgets_the_failure()
     {
         _cluster.With("s", record => record with { FailedResource = "ip:x" }).StatusFails("s");

@@ -11,6 +11,9 @@ internal sealed partial class ServiceActor
     /// <inheritdoc cref="InventoryEntry.FailedResource"/>
     public string? FailedResource => _checks?.FailedResource;
 
+    /// <inheritdoc cref="InventoryEntry.Degradation"/>
+    public string? Degradation => _checks?.Degradation;
+
     private async Task<OperationResult> CondstopAsync(OperateService order, CancellationToken cancellation)
     {
         (ChangeLookup change, LocalTree? local) = await ChangeAsync(order, cancellation);

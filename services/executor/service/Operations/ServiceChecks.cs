@@ -4,6 +4,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Status;
 using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Service.Guard;
+using Quorate.Model;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
@@ -17,7 +18,7 @@ internal sealed class ServiceChecks
     private readonly long _startEpoch;
     private readonly ImmutableArray<ResourceNode> _steps;
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
-    private readonly HashSet<StatusCheck> _degraded = [];
+    private volatile ImmutableDictionary<StatusCheck, string> _degraded = ImmutableDictionary<StatusCheck, string>.Empty;
     private readonly bool _isPunctual;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
@@ -51,6 +52,9 @@ internal sealed class ServiceChecks
     /// <summary>A resource whose check failed the service and has not passed since; null for none.</summary>
     public string? FailedResource =>
         _failing.Where(check => !_recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
+
+    /// <summary>The report of an agent whose resource is degraded; null for none.</summary>
+    public string? Degradation => _degraded.Values.Min(StringComparer.Ordinal);
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
     public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
@@ -103,10 +107,12 @@ internal sealed class ServiceChecks
         _schedule = _schedule.Ended(check, _context.Clock.Now);
         if (!AgentMeaning.IsDegraded(run.Class, result))
         {
-            _degraded.Remove(check);
+            _degraded = _degraded.Remove(check);
         }
-        else if (_degraded.Add(check))
+        else if (!_degraded.ContainsKey(check))
         {
+            // Only the first reason is kept, so that one with a changing number causes no writes.
+            _degraded = _degraded.Add(check, PlainText.Shorten(AgentMeaning.Describe(run, result), AgentOutput.LineLengthMax));
             _context.Logger.ResourceDegraded(_service.Value, AgentMeaning.Describe(run, result));
         }
 

@@ -19,9 +19,9 @@ internal static class FailedResources
         }
 
         string? failed = report.Entry is { IsRunning: true } entry ? entry.FailedResource : service.Name.Value;
-        if (failed != service.FailedResource)
+        if (failed != service.FailedResource || report.Entry?.Degradation != service.Degradation)
         {
-            draft.Next = service with { FailedResource = failed };
+            draft.Next = service with { FailedResource = failed, Degradation = report.Entry?.Degradation };
         }
     }
 }

@@ -106,6 +106,7 @@ internal static class HealthRules
         { IsFlapping: true } => Degraded($"it runs on {record.Owner}, but failed {record.ShortRuns} times in a row soon after starting"),
         { Hold: { } hold } => Degraded($"it runs on {record.Owner}, but its stop on {hold.Node} is not verified"),
         { NoSuccessor: { } why } => Degraded(why),
+        { Degradation: { } report } => Degraded($"on {record.Owner}, {report}"),
         { FailedMigration.Rounds: > 0 } => Degraded($"it should leave {record.Owner}, but cannot be migrated"),
         { IsFrozen: true } => Degraded($"it runs on {record.Owner}, but is frozen and would not be recovered"),
         _ => new(ServiceHealth.Ok, reason),

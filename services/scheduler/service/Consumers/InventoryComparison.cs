@@ -94,7 +94,7 @@ internal sealed class InventoryComparison(
         bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
         if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch
             && (there.IsPartial != record.IsPartial || IncompleteServices.IsNews(record, there) || PartialServices.IsNews(record, there)
-                || there.FailedResource != record.FailedResource))
+                || there.FailedResource != record.FailedResource || there.Degradation != record.Degradation))
         {
             return true;
         }

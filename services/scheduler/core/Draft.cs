@@ -44,6 +44,7 @@ internal sealed class Draft(ServiceSituation situation)
             ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
             FailedResource = state == Next.State ? Next.FailedResource : null,
             Degradation = state == Next.State ? Next.Degradation : null,
+            DisabledFor = state is ServiceState.Starting or ServiceState.Started or ServiceState.Stopped ? null : Next.DisabledFor,
             NoSuccessor = state == Next.State ? Next.NoSuccessor : null,
             OutrankedSince = state == Next.State ? Next.OutrankedSince : null,
             Since = state == Next.State ? Next.Since : situation.Now,

@@ -56,6 +56,10 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public string? Degradation { get; init; }
 
+    /// <summary>The failure for which its recovery policy disabled it, until an operator enables or disables it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public string? DisabledFor { get; init; }
+
     /// <summary>Starts for recovery since the last ordinary start.</summary>
     public int Restarts { get; init; }
 

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Tests.Unit.Diagnostics;
@@ -144,6 +145,17 @@ public sealed class When_health_is_decided
 
         _cluster.Inventory("s", "a");
         Assert.Equal(ServiceHealth.Ok, Health);
+    }
+
+    [Fact]
+    public void A_crash_that_the_policy_disables_is_down_until_an_operator_accepts_that()
+    {
+        _cluster.Service("t", recovery: RecoveryPolicy.Disable).Running("t", "a").StatusFails("t");
+        _cluster.Ends("t", OperationOutcome.Succeeded, isRunning: false);
+        Assert.Equal((ServiceState.Disabled, ServiceHealth.Down), (_cluster["t"].State, HealthRules.OfRecord(_cluster["t"], false).Health));
+
+        _cluster.Command("t", CommandKind.Disable);
+        Assert.Equal(ServiceHealth.Off, HealthRules.OfRecord(_cluster["t"], false).Health);
     }
 
     [Fact]

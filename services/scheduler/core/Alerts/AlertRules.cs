@@ -30,6 +30,7 @@ public sealed class AlertRules(string cluster, EventView source)
         (ServiceState.Uninitialized, _) or (ServiceState.Recoverable, ServiceState.Recovering) => [],
         (_, ServiceState.Recoverable or ServiceState.Recovering) => [Alert("service", "recovering", Warning)],
         (_, ServiceState.Stopped) => [Alert("service", "stopped", Warning)],
+        (ServiceState.Recoverable, ServiceState.Disabled) => [Alert("service", "disabled", Critical)],
         (_, ServiceState.Disabled) => [Alert("service", "disabled", Warning)],
         _ => [],
     };

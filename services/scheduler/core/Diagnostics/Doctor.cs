@@ -108,7 +108,7 @@ public static class Doctor
         return service switch
         {
             { State: ServiceState.Failed } => new(Critical, $"{service.Name} has failed and does not fail over.", remedy, service.Name),
-            { Health: ServiceHealth.Down, State: ServiceState.Started } =>
+            { Health: ServiceHealth.Down, State: ServiceState.Started or ServiceState.Disabled } =>
                 new(Critical, $"{service.Name} is down: {service.HealthReason}.", remedy, service.Name),
             { Health: ServiceHealth.Unknown }
                 when cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>

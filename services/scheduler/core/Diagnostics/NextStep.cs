@@ -76,6 +76,8 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         { IncompleteReason: not null, RetryAt: null } =>
             new("The service cannot be enabled until its definition is corrected.", Remedy("config show", "show the configuration")),
         _ when cluster.IsLocked => new("Nothing starts while the cluster is locked.", Remedy("unlock", "allow starts")),
+        { State: ServiceState.Disabled, DisabledFor: not null } => new(
+            "Nothing until the service is enabled.", Remedy($"enable {name}", "start it"), Remedy($"disable {name}", "leave it off")),
         { State: ServiceState.Disabled } or { AwaitsOperator: true } =>
             new("Nothing until the service is enabled.", Remedy($"enable {name}", "start it")),
         { AwaitsTransition: true } => new("The service starts when a node joins or leaves.", Remedy($"enable {name}", "start it now")),

@@ -78,6 +78,8 @@ internal static class HealthRules
             { Hold: { } hold } => Unknown($"it may still run on {hold.Node}, where its stop is not verified"),
             { State: ServiceState.Disabled or ServiceState.Stopped, UnverifiedTarget: { } target } =>
                 Unknown($"it may run on {target}, the target of a migration whose result is not verified"),
+            { State: ServiceState.Disabled, DisabledFor: { } failure, IsRemoved: false } =>
+                Down($"its recovery policy has disabled it, because {failure}"),
             { IsDormant: true, Owner: null, Journey: null } => new(ServiceHealth.Off, reason),
             { State: ServiceState.Uninitialized } => Unknown("it has not been evaluated yet"),
             { State: ServiceState.Stopping } when WillBeOff(record.Journey) => Unknown($"its stop is not complete: {reason}"),

@@ -34,7 +34,7 @@ internal static class DisableWorkflow
     public static Decision DisableAtRest(Draft draft, ServiceEvent.CommandReceived command)
     {
         CommandRules.Supersede(draft, command);
-        draft.Next = draft.Next with { WasEvaluated = true, AwaitsTransition = false, RetryAt = null };
+        draft.Next = draft.Next with { WasEvaluated = true, AwaitsTransition = false, RetryAt = null, DisabledFor = null };
         if (UnverifiedMigration.ReattachTarget(draft) is { } unavailable && draft.Next.Hold is null)
         {
             draft.Become(ServiceState.Disabled, $"disabled by an operator; {UnverifiedMigration.Reason(draft, unavailable)}");

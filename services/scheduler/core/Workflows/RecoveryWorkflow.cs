@@ -57,6 +57,7 @@ internal static class RecoveryWorkflow
             _ => RestartOrElse(draft, definition, owner),
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
+        draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
         Flapping.CountFailure(draft);
         draft.Next = draft.Next.IsFlapping ? draft.Next : draft.Next with { FailedOn = null };
         if (journey.HasTried(owner))

@@ -72,6 +72,7 @@ internal static class StopWorkflow
             return CommandRules.RefuseFull(draft, command);
         }
 
+        draft.Next = draft.Next with { DisabledFor = null };
         bool keeps = command.Kind == CommandKind.StopHold || draft.Next.Journey is { KeepsStopped: true };
         draft.Next = draft.Next with { Journey = new(intent) { RequestIds = joined.Add(command.RequestId), KeepsStopped = keeps } };
         draft.Become(ServiceState.Stopping, StopReason(draft, command));

@@ -19,7 +19,8 @@ internal static class Consuming
         Delivery delivery = Begin(unit, context, services);
         TConsumer consumer = scope.ServiceProvider.GetRequiredService<TConsumer>();
         await consumer.PrepareAsync(context.Message, delivery, context.CancellationToken);
-        await unit.RunAsync(
+        await CommandHandling.RunAsync(
+            unit, context.Message, services,
             async (work, token) =>
             {
                 if (!await work.InboxAsync(delivery.MessageId, typeof(TConsumer).Name))

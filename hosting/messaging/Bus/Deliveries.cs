@@ -23,6 +23,7 @@ internal static class Deliveries
             context.ReceiveContext.Redelivered, context.ReceiveContext.InputAddress.Segments[^1])
         {
             IsExpired = IsExpired(context, message, time.GetUtcNow()),
+            Unknown = message is ICommand ? UnknownFields.Of(context, message.GetType()) : UnknownFields.None,
             ReplyTo = ReplyToOf(context),
             User = PropertiesOf(context.ReceiveContext)?.UserId is { Length: > 0 } user ? ParkedText.Plain(user, user.Length) : null,
         };

@@ -18,5 +18,7 @@ public sealed record Delivery(Guid MessageId, DateTimeOffset? SentAt, bool IsRed
     /// <summary>The property <c>user_id</c>, which the broker accepts only from that user; null if the sender did not set it.</summary>
     public string? User { get; init; }
 
+    internal UnknownFields Unknown { get; init; } = UnknownFields.None;
+
     internal ReplyAddress? ReplyTo { get; init; }
 }

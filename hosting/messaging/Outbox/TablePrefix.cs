@@ -64,5 +64,6 @@ public sealed record TablePrefix
         SELECT message_id, message_type, ordering_key, reply_to, body, written_at, trace_parent, trace_state FROM {Outbox} WHERE reply_to IS NOT NULL
         """,
         $"DELETE FROM {Outbox} WHERE reply_to IS NOT NULL",
+        $"ALTER TABLE {Reply} ADD COLUMN ignored TEXT",
     ];
 }

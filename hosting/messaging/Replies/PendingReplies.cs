@@ -19,6 +19,9 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
     private string _requestId = "";
     private ReplyAddress? _asking;
 
+    /// <summary>The response to this unit's command, if that did not become an operation.</summary>
+    public CommandAnswered? Refusal { get; private set; }
+
     /// <summary>This unit of work carries out a command whose sender wants the answer there.</summary>
     public void Expect(string? requestId, ReplyAddress? asking)
     {
@@ -32,17 +35,18 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
         if (_asking is { } asking && answer.RequestId == _requestId)
         {
             _asking = null;
-            await WriteAsync(answer, asking.ToText());
+            await WriteAsync(answer with { Ignored = work.Delivery?.Unknown.Ignored }, asking.ToText());
         }
         if (answer.Operation.Length == 0)
         {
+            Refusal = answer.RequestId == _requestId ? answer : Refusal;
             return;
         }
-        IEnumerable<string> kept = await work.Connection.QueryAsync<string>(
-            $"DELETE FROM {tables.Reply} WHERE request_id = @RequestId RETURNING address", new { answer.RequestId }, work.Transaction);
-        foreach (string address in kept)
+        IEnumerable<(string, string?)> kept = await work.Connection.QueryAsync<(string, string?)>(
+            $"DELETE FROM {tables.Reply} WHERE request_id = @RequestId RETURNING address, ignored", new { answer.RequestId }, work.Transaction);
+        foreach ((string address, string? ignored) in kept)
         {
-            await WriteAsync(answer, address);
+            await WriteAsync(answer with { Ignored = JsonSerializer.Deserialize<string[]>(ignored ?? "null") }, address);
         }
     }
 
@@ -54,13 +58,14 @@ internal sealed class PendingReplies(UnitOfWork work, TablePrefix tables, TimePr
             return;
         }
         _asking = null;
+        string ignored = JsonSerializer.Serialize(work.Delivery?.Unknown.Ignored);
         await work.Connection.ExecuteAsync(
             $"""
-            INSERT INTO {tables.Reply} (request_id, address, asked_at)
-            SELECT @requestId, @address, @now WHERE (SELECT COUNT(*) FROM {tables.Reply} WHERE request_id = @requestId) < {AskersMax}
+            INSERT INTO {tables.Reply} (request_id, address, asked_at, ignored)
+            SELECT @requestId, @address, @now, @ignored WHERE (SELECT COUNT(*) FROM {tables.Reply} WHERE request_id = @requestId) < {AskersMax}
             ON CONFLICT (request_id, address) DO NOTHING
             """,
-            new { requestId = _requestId, address = asking.ToText(), now = time.GetUtcNow() }, work.Transaction);
+            new { requestId = _requestId, address = asking.ToText(), now = time.GetUtcNow(), ignored }, work.Transaction);
     }
 
     private async Task WriteAsync(CommandAnswered answer, string address)

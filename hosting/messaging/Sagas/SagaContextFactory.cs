@@ -27,7 +27,8 @@ internal sealed class SagaContextFactory<TSaga, TStore>(IServiceScopeFactory sco
         ISagaStore<TSaga> store = scope.ServiceProvider.GetRequiredService<TStore>();
         try
         {
-            await unit.RunAsync(
+            await CommandHandling.RunAsync(
+                unit, context.Message, scope.ServiceProvider,
                 async (work, token) =>
                 {
                     if (await work.InboxAsync(delivery.MessageId, consumer))

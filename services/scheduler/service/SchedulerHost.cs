@@ -132,6 +132,7 @@ public static class SchedulerHost
         services.AddSingleton<AttributeHub>();
         services.AddSingleton<PlacementQueries>();
         services.AddSingleton<Simulation>();
+        services.AddSingleton<IUnexecutedCommands, UnexecutedCommands>();
         services.AddSingleton<EventStream>();
         services.AddHttpContextAccessor().AddSingleton<CommandAuthor>();
         services.AddSingleton<CommandIntake>();

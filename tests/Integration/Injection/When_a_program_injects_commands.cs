@@ -39,6 +39,7 @@ public sealed class When_a_program_injects_commands(RealEngines servers) : An_ou
 
             Assert.Equal((command, "c-7", "application/json", nameof(CommandAnswered)), (reply.RequestId, reply.CorrelationId, reply.ContentType, reply.Type));
             Assert.Equal((command, result, "service:web"), (command, reply.Result, reply.Body.GetProperty("service").GetString()));
+            Assert.Equal("colour", Assert.Single(reply.Body.GetProperty("ignored").EnumerateArray()).GetString());
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Quorate.Hosting.Bus;
 using Quorate.Model;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -27,7 +28,7 @@ internal sealed record RequestFields(string Query, string Body)
     public string[] IgnoredIn(HttpRequest http, Stream body) =>
     [
         .. http.Query.Keys.Where(name => !Uses(Query, http, name))
-            .Concat(FieldsOf(body).Where(name => !Uses($"{Body} contractVersion", http, name)))
+            .Concat(FieldsOf(body).Select(field => field.Name).Where(name => !Uses($"{Body} contractVersion", http, name)))
             .Select(name => PlainText.Shorten(PlainText.Line(name), NameLengthMax)).Distinct().Take(NamedMax),
     ];
 
@@ -36,13 +37,18 @@ internal sealed record RequestFields(string Query, string Body)
         Safeguards.Split(' ', StringSplitOptions.RemoveEmptyEntries),
         name => name.Equals(string.Concat(ignored.Where(char.IsLetter)), StringComparison.OrdinalIgnoreCase));
 
-    private static List<string> FieldsOf(Stream body)
+    /// <summary>True if the request asks for a dry run, which only the routes of configurations have.</summary>
+    public bool LacksDryRun(HttpRequest http, Stream body) => !HoldsConfiguration
+        && (http.Query.Any(pair => UnknownFields.IsDryRun(pair.Key, pair.Value.ToString()))
+            || FieldsOf(body).Exists(field => UnknownFields.IsDryRun(field.Name, field.Value)));
+
+    private static List<(string Name, string Value)> FieldsOf(Stream body)
     {
         try
         {
             using JsonDocument document = JsonDocument.Parse(body);
             return [.. document.RootElement.EnumerateObject()
-                .Where(field => field.Value.ValueKind != JsonValueKind.Null).Select(field => field.Name)];
+                .Where(field => field.Value.ValueKind != JsonValueKind.Null).Select(field => (field.Name, field.Value.GetRawText()))];
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
         {

@@ -66,6 +66,12 @@ internal static class RequestFilter
                 statusCode: StatusCodes.Status400BadRequest, title: "misspelled option");
         }
         body.Position = 0;
+        if (ignored.Length > 0 && fields.LacksDryRun(http, body))
+        {
+            return ApiInput.BadRequest("this route has no dry run, and nothing was changed; GET /api/preview simulates a command");
+        }
+
+        body.Position = 0;
         http.Body = body;
         object? result = await next(context);
         return ignored.Length == 0 ? result : WithIgnored(http.HttpContext, result, ignored);

@@ -7,6 +7,7 @@ using Quorate.Cli.Arbiter;
 using Quorate.Cli.Attributes;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Config;
+using Quorate.Cli.Drill;
 using Quorate.Cli.Editing;
 using Quorate.Cli.Events;
 using Quorate.Cli.Faces;
@@ -52,6 +53,7 @@ internal static class CommandLine
         ("why", WhyCommand.Why),
         ("logs", LogsCommand.Create),
         ("doctor", DoctorCommand.Create),
+        ("drill", DrillCommand.Create),
         ("history", WhyCommand.History),
         ("events", EventsCommand.Create),
         ("operations", OperationsCommand.Create),
@@ -81,6 +83,7 @@ internal static class CommandLine
         ("service", ServiceEditCommands.Create),
         ("resource", ResourceEditCommands.Create),
         ("domain", DomainEditCommands.Create),
+        ("device", DeviceCommands.Create),
         ("agents", AgentsCommand.Create),
         ("messages", MessagesCommand.Messages),
         ("explain", MessagesCommand.Explain),
@@ -101,6 +104,12 @@ internal static class CommandLine
         if (args.Length > 0 && Face.All.Concat(admin.Faces).FirstOrDefault(tool => tool.Word == args[0]) is { } face)
         {
             return await RunFaceAsync(face, args[1..]);
+        }
+
+        if (PacemakerWords.Equivalent(args.FirstOrDefault()) is { } equivalent)
+        {
+            await Console.Error.WriteLineAsync($"quorate: there is no command '{args[0]}'; {equivalent}");
+            return ExitCode.Usage;
         }
 
         Option<string?> tokenFile = new("--token-file")

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Quorate.Cli.Agents;
 using Quorate.Cli.Api;
 using Quorate.Cli.Files;
+using Quorate.Cli.Validate;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
@@ -96,7 +97,11 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             }
         }
 
-        ConfigProblem[] findings = [.. EditFindings.Between(before, after, agents)];
+        ConfigProblem[] findings =
+        [
+            .. EditFindings.Between(before, after, agents),
+            .. await new InstalledAgents().CheckNewDevicesAsync(before, after, cancellation),
+        ];
         await PrintAsync(findings);
         return findings.Any(finding => finding.Severity == ConfigSeverity.Error) ? "the new configuration has errors"
             : IsForced || (!isAgentMissing && findings.All(EditFindings.IsAdvice)) ? null

@@ -1,0 +1,53 @@
+using System.Diagnostics;
+using Quorate.Cli.Api;
+using Quorate.Client.Http;
+using Quorate.Contracts;
+
+namespace Quorate.Cli.Drill;
+
+/// <summary>One step of a drill. It returns its result in words, or throws a <see cref="DrillException"/>.</summary>
+internal sealed record DrillStep(string Title, Func<CancellationToken, Task<string>> RunAsync)
+{
+    /// <summary>Enough for a server to boot.</summary>
+    public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(15);
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    public static CommandRequest Request(NodeName? node = null) => new() { RequestId = $"drill-{Guid.NewGuid():N}", Node = node?.Value };
+
+    public static void Require(CommandReply reply) =>
+        DrillException.ThrowIf(reply.Result != ResultCode.Success, string.Join("; ", reply.Reasons ?? ["no result in time"]));
+
+    /// <summary>Outlasts a failover of the control plane.</summary>
+    public static async Task<string> UntilAsync(Func<Task<bool>> isDone, CancellationToken cancellation)
+    {
+        for (long began = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(began) < TimeMax; await Task.Delay(Interval, cancellation))
+        {
+            try
+            {
+                if (await isDone())
+                {
+                    return $"took {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s";
+                }
+            }
+            catch (NoAnswerException failure) when (failure is not AccessRefusedException)
+            {
+                // Asked again.
+            }
+        }
+
+        throw new DrillException($"not done after {TimeMax.TotalMinutes} minutes; see quorate status");
+    }
+}
+
+/// <summary>A drill cannot begin, or has found a fault.</summary>
+internal sealed class DrillException(string message) : Exception(message)
+{
+    public static void ThrowIf(bool isFaulty, string message)
+    {
+        if (isFaulty)
+        {
+            throw new DrillException(message);
+        }
+    }
+}

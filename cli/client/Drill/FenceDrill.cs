@@ -1,0 +1,94 @@
+using Quorate.Cli.Api;
+using Quorate.Cli.Faces;
+using Quorate.Cli.Fence;
+using Quorate.Cli.Restraints;
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Drill;
+
+/// <summary>The steps that empty a node, fence it, and take it back.</summary>
+internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName node)
+{
+    private const int FencingFailed = 1122;
+
+    private readonly NodeView? _target = before.Nodes.FirstOrDefault(known => known.Name == node);
+    private bool _hasDrained;
+
+    public DrillStep[] Plan()
+    {
+        DrillException.ThrowIf(_target is null, $"there is no node {node}");
+        DrillException.ThrowIf(before.Nodes.Any(other => other.State != NodeState.Online), "a drill fences only if all nodes are online");
+        DrillException.ThrowIf(LocalNode.Find([node]) is not null, $"run this on another machine than {node}");
+        return
+        [
+            new($"check that {node} can be fenced", CheckAsync),
+            new($"drain {node}", DrainAsync),
+            new($"fence {node}", FenceAsync),
+            new($"wait until {node} is back", token => DrillStep.UntilAsync(async () =>
+                await ReadAsync(token) is { State: NodeState.Online } back && back.Incarnation != _target?.Incarnation, token)),
+        ];
+    }
+
+    public DrillStep[] Restoration() => !_hasDrained ? [] :
+    [
+        new($"undrain {node}", async token =>
+        {
+            DrillStep.Require(await api.SetDrainAsync(node, isOn: false, DrillStep.Request(), DrillStep.TimeMax, token));
+            return await DrillStep.UntilAsync(async () => await ReadAsync(token) is not { IsDrained: true }, token);
+        }),
+    ];
+
+    private async Task<NodeView?> ReadAsync(CancellationToken token) =>
+        (await api.GetStatusAsync(token)).Nodes.FirstOrDefault(known => known.Name == node);
+
+    private async Task<string> CheckAsync(CancellationToken token)
+    {
+        FindingView[] findings = [.. (await api.GetDoctorAsync(token)).Findings.Where(finding => finding.Node == node)];
+        string[] faults =
+        [
+            .. from finding in findings
+               where finding is { Check: "fencing" or "node-loss", Severity: "critical" or "warning" }
+               select finding.Text,
+        ];
+        DrillException.ThrowIf(faults.Length > 0, string.Join(' ', faults));
+        DrillException.ThrowIf(!(await DeviceCommands.ReadAsync(api, token)).Any(row => row[0] == node.Value), "it has no fence device");
+        return string.Join(' ', findings.Where(finding => finding.Check == "fencing").Select(finding => finding.Text));
+    }
+
+    private async Task<string> DrainAsync(CancellationToken token)
+    {
+        _hasDrained = _target is { IsDrained: false };
+        DrillStep.Require(await api.SetDrainAsync(node, isOn: true, DrillStep.Request(), DrillStep.TimeMax, token));
+        ServiceName[] moving = [.. DrainCommands.On(before, node).Where(one => one.CloneRole != "instance").Select(one => one.Name)];
+        return await DrillStep.UntilAsync(
+            async () =>
+            {
+                ClusterView now = await api.GetStatusAsync(token);
+                ServiceView[] moved = [.. now.Services.Where(service => moving.Contains(service.Name))];
+                return Array.Find(moved, IsStuck) is { } stuck
+                    ? throw new DrillException($"{stuck.Name}: {stuck.HealthReason}")
+                    : DrainCommands.On(now, node).Count == 0 && moved.All(service => service.State == ServiceState.Started);
+            },
+            token);
+    }
+
+    /// <summary>A service is also stopped for a moment between two nodes.</summary>
+    private static bool IsStuck(ServiceView service) => service.Flags.Any(flag => flag is "frozen" or "held" or "migration-failed")
+        || (service.State is ServiceState.Stopped or ServiceState.Failed or ServiceState.Disabled
+            && TimeProvider.System.GetUtcNow() - service.Since > TimeSpan.FromSeconds(5));
+
+    private async Task<string> FenceAsync(CancellationToken token)
+    {
+        long? failure = await LastFailureAsync();
+        DrillStep.Require(
+            await api.FenceAsync(node, DrillStep.Request() with { Incarnation = _target?.Incarnation?.Value }, DrillStep.TimeMax, token));
+        return await DrillStep.UntilAsync(
+            async () => await LastFailureAsync() != failure
+                ? throw new DrillException(string.Concat((await api.GetFencingAsync(node.Value, token)).TakeLast(1).Select(FenceLog.Line)))
+                : await ReadAsync(token) is { } now && (now.State == NodeState.Fenced || now.Incarnation != _target?.Incarnation),
+            token);
+
+        async Task<long?> LastFailureAsync() => (await api.GetMessagesAsync(FencingFailed, 1, token)).Max(message => (long?)message.Id);
+    }
+}

@@ -1,0 +1,72 @@
+using Quorate.Cli.Api;
+using Quorate.Client.Http;
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Drill;
+
+/// <summary>The steps that move services through their eligible nodes, and that put them back.</summary>
+internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
+{
+    private const int TransitionsMax = 100;
+
+    public async Task<DrillStep[]> PlanAsync(ServiceName? only, DrillReport report, CancellationToken cancellation)
+    {
+        List<DrillStep> plan = [];
+        foreach (ServiceView service in before.Services.Where(each => only is null ? each.CloneName is null : each.Name == only))
+        {
+            if (service is not { Health: ServiceHealth.Ok, Owner: { } home })
+            {
+                report.Skip($"{service.Name}: {service.HealthReason}");
+                continue;
+            }
+
+            ILookup<bool, NodeScoreView> others = ((await api.GetWhyAsync(service.Name, cancellation))?.Nodes ?? [])
+                .Where(node => node.Node != home).ToLookup(node => node is { Objection: null, Score: not "illegal" });
+            others[false].ToList().ForEach(node => report.Skip($"{service.Name} on {node.Node}: {node.Objection}"));
+            plan.AddRange(others[true].Select(node => Move(service.Name, node.Node)));
+            plan.AddRange(others.Contains(true) ? [Move(service.Name, home)] : []);
+        }
+
+        return plan.Count > 0 ? [.. plan] : throw new DrillException($"found no healthy {only?.Value ?? "service"} that can move");
+    }
+
+    /// <summary>Covers every service that has moved, because followers and drained ones move without a step of their own.</summary>
+    public async Task<DrillStep[]> RestorationAsync()
+    {
+        ClusterView now = before;
+        await DrillStep.UntilAsync(
+            async () => !(now = await api.GetStatusAsync(default)).Services.Any(service => HomeOf(service) is not null
+                && service.State is ServiceState.Starting or ServiceState.Stopping or ServiceState.Migrating),
+            default);
+        return
+        [
+            .. from service in now.Services
+               let home = HomeOf(service)
+               where home is not null && service.Owner != home && service is { Health: not ServiceHealth.Off, CloneRole: not "instance" }
+               select Move(service.Name, home.Value) with { Title = $"restore {service.Name} on {home}" },
+        ];
+    }
+
+    private NodeName? HomeOf(ServiceView service) =>
+        before.Services.FirstOrDefault(old => old.Name == service.Name && old.State == ServiceState.Started)?.Owner;
+
+    private DrillStep Move(ServiceName name, NodeName node) => new($"move {name} to {node}", async cancellation =>
+    {
+        ServiceView? service = (await api.GetWhyAsync(name, cancellation))?.Service;
+        if (service is { State: ServiceState.Started } && service.Owner == node)
+        {
+            return "it runs there already";
+        }
+
+        DrillException.ThrowIf(service is null or { Health: ServiceHealth.Off }, "an operator has stopped or removed it");
+        long last = (await api.GetHistoryAsync(name, 1, null, cancellation))?.Max(step => (long?)step.Id) ?? 0;
+        string verb = service?.Owner is null ? "enable" : name.Type == "vm" ? "migrate" : "relocate";
+        CommandReply reply = await api.OrderAsync(name, verb, DrillStep.Request(node), DrillStep.TimeMax, cancellation);
+        DrillStep.Require(reply.Owner == node ? reply : reply with { Code = (int)ResultCode.Fail });
+        IReadOnlyList<TransitionView> history = await api.GetHistoryAsync(name, TransitionsMax, null, cancellation) ?? [];
+        DateTimeOffset[] times = [.. history.Where(one => one.Id > last).Select(one => one.At)];
+        TimeSpan pause = times.Length > 0 ? times.Max() - times.Min() : default;
+        return $"{(verb == "migrate" ? "migrated in" : "paused for")} {pause.TotalSeconds:0.0} s";
+    });
+}

@@ -23,6 +23,7 @@ static AdminCommands Admin() => new(
         ("certificates", SetupCommand.CertificatesGroup),
         ("database", SetupCommand.DatabaseGroup),
         ("broker", BrokerCommand.Create),
+        ("report", ReportCommand.Create),
         ("demo", DemoCommand.Create),
     ],
     [new("clurmtabd", "Preserve the NFS client list of a mount point across failover.", ClurmtabdFace.RunAsync, HeededSignals.Restore)]);

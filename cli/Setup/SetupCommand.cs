@@ -34,7 +34,7 @@ internal static class SetupCommand
         new("--adopt") { Description = "Take over the services that run on this machine instead of stopping them." };
 
     /// <summary>Gives a command its action, --dry-run and --json. Only one such command changes a machine at a time.</summary>
-    public static Command Define(Command command, Func<ParseResult, SetupSteps, LocalMachine, Task> action)
+    public static Command Define(Command command, Func<ParseResult, SetupSteps, LocalMachine, Task> action, bool changesMachine = true)
     {
         Option<bool> dryRun = new("--dry-run") { Description = "Run the checks and list the steps, but change nothing." };
         Option<bool> json = new("--json") { Description = "Print the result as JSON, and the progress to standard error." };
@@ -49,7 +49,7 @@ internal static class SetupCommand
             int code = await ReportAsync(
                 async () =>
                 {
-                    using IDisposable? held = steps.IsDryRun ? null : await machine.Store.LockAsync("command");
+                    using IDisposable? held = steps.IsDryRun || !changesMachine ? null : await machine.Store.LockAsync("command");
                     await action(parsed, steps, machine);
                 },
                 error => steps.Result["error"] = error);

@@ -34,12 +34,18 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string ApplyLayout = "apply-layout";
     public const string RepairEtcd = "repair-etcd";
     public const string Follow = "follow";
+    public const string Report = "report";
 
     /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
     public JoinKind? Kind { get; init; }
 
     /// <summary>The <see cref="MachineState.Address"/> that the sender is about to use.</summary>
     public string? Address { get; init; }
+
+    /// <summary>The time range of a report.</summary>
+    public DateTimeOffset Since { get; init; }
+
+    public DateTimeOffset Until { get; init; }
 
     public string? Token { get; init; }
 

@@ -7,6 +7,9 @@ internal sealed record SetupResponse
 
     public bool IsTransient { get; init; }
 
+    /// <summary>The server's part of a report, by file name.</summary>
+    public Dictionary<string, string>? Files { get; init; }
+
     public MachineRole? Role { get; init; }
 
     /// <summary>After a check, the server's clock.</summary>

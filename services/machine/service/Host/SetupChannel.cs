@@ -13,6 +13,7 @@ namespace Quorate.Machine.Service.Host;
 internal static class SetupChannel
 {
     private const int MessageBytesMax = 1024 * 1024;
+    private const int ReportBytesMax = 128 * MessageBytesMax;
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
@@ -44,7 +45,8 @@ internal static class SetupChannel
             await stream.AuthenticateAsClientAsync(trust, limit.Token);
             await WriteAsync(stream, request, limit.Token);
             limit.CancelAfter(ResponseTimeout);
-            SetupResponse response = await ReadAsync<SetupResponse>(stream, limit.Token);
+            int bytesMax = request.Action == SetupRequest.Report ? ReportBytesMax : MessageBytesMax;
+            SetupResponse response = await ReadAsync<SetupResponse>(stream, limit.Token, bytesMax);
             return response.Error is null ? response
                 : throw new SetupException($"{server.Host}: {response.Error}") { IsTransient = response.IsTransient };
         }
@@ -89,12 +91,12 @@ internal static class SetupChannel
         await stream.WriteAsync(frame, cancellation);
     }
 
-    public static async Task<T> ReadAsync<T>(SslStream stream, CancellationToken cancellation)
+    public static async Task<T> ReadAsync<T>(SslStream stream, CancellationToken cancellation, int bytesMax = MessageBytesMax)
     {
         byte[] header = new byte[sizeof(int)];
         await stream.ReadExactlyAsync(header, cancellation);
         uint length = BinaryPrimitives.ReadUInt32BigEndian(header);
-        byte[] body = length <= MessageBytesMax ? new byte[length] : throw new IOException("the message is too long");
+        byte[] body = length <= bytesMax ? new byte[length] : throw new IOException("the message is too long");
         await stream.ReadExactlyAsync(body, cancellation);
         return MachineJson.Read<T>(Encoding.UTF8.GetString(body)) ?? throw new IOException("the message is empty");
     }

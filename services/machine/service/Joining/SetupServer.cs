@@ -5,6 +5,7 @@ using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Repair;
+using Quorate.Machine.Service.Reports;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -76,6 +77,8 @@ internal static class SetupServer
                 return new();
             case SetupRequest.CheckDatabase:
                 return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(machine) };
+            case SetupRequest.Report:
+                return new() { Files = await MachineReport.CollectAsync(request.Since, request.Until, machine) };
             default:
                 await ExecuteAsync(request, machine);
                 return new();

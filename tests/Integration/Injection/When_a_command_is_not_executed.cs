@@ -16,14 +16,14 @@ public sealed class When_a_command_is_not_executed(RealEngines servers) : An_out
         OutsiderReply move =
             await Outside.AskAsync("RelocateService", """{"requestId": "r", "service": "web", "node": "n3", "dry_run": 1}""");
         using HttpResponseMessage http =
-            await Cluster.Api.PostAsync(new Uri("api/services/web/restart?dryRun=true", UriKind.Relative), null);
+            await Cluster.First.Http.PostAsync(new Uri("api/services/web/restart?dryRun=true", UriKind.Relative), null);
         await Outside.AskAsync("EnableService", """{"requestId": "r", "service": "nosuch"}""");
 
         Assert.Equal(("success", true), (restart.Result, restart.Body.GetProperty("dryRun").GetBoolean()));
         Assert.Equal("n3", move.Body.GetProperty("owner").GetString());
         Assert.Equal(HttpStatusCode.BadRequest, http.StatusCode);
         Assert.Equal(epoch, (await Cluster.GetAsync("web")).Epoch);
-        Assert.Contains("service:nosuch", await Cluster.Api.GetStringAsync(new Uri("api/operations", UriKind.Relative)));
+        Assert.Contains("service:nosuch", await Cluster.First.Http.GetStringAsync(new Uri("api/operations", UriKind.Relative)));
         await Outside.AskAsync("RestartService", """{"requestId": "r", "service": "web", "dryRun": false}""");
         Assert.True((await Cluster.GetAsync("web")).Epoch > epoch);
     }

@@ -57,7 +57,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     public TimeSpan GatherTime { get; set; }
 
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
-    public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
+    public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken, bool isPatient = false)
     {
         if (IsUsual(heartbeat))
         {
@@ -76,6 +76,12 @@ internal sealed class HeartbeatIntake : BackgroundService
         try
         {
             // What waited for a whole lease over the bus would look deaf beside its successors.
+            return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
+        }
+        catch (TimeoutException) when (isPatient)
+        {
+            // If its commit has begun, the grant is still worth the rest of the ttl. On a slow disk, all grants are this late.
+            pending.Abandon();
             return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
         }
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)

@@ -60,6 +60,9 @@ internal sealed class ReplicaView
     /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>
     public ConcurrentDictionary<NodeName, (Fact Silence, long SeenAt)> Renewals { get; } = new();
 
+    /// <summary>The ids of the schedulers' requests that wait for <see cref="NextLook"/>.</summary>
+    public ConcurrentDictionary<string, bool> AwaitedLooks { get; } = new();
+
     /// <summary>Why the last beat failed; null when it did not.</summary>
     public string? BeatFailure { get; set; }
 

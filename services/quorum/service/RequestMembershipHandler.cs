@@ -3,6 +3,7 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Fencing;
+using Quorate.Quorum.Service.Store;
 
 namespace Quorate.Quorum.Service;
 
@@ -11,6 +12,12 @@ internal sealed class RequestMembershipHandler(
     ReplicaView view, QuorumTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, FenceCheckRequests fenceChecks,
     ILogger<RequestMembershipHandler> logger) : IMessageHandler<RequestMembership>
 {
+    /// <summary>Heartbeats share this handler's queue, so only some requests may wait for a slow disk.</summary>
+    private const int AwaitedMax = 16;
+
+    /// <summary>The tick in progress, and the one after it.</summary>
+    private static readonly TimeSpan SlowLookTime = TimeSpan.FromSeconds(2 * SharedCommit.PatientSeconds);
+
     public async Task HandleAsync(RequestMembership message, Delivery delivery, CancellationToken cancellationToken)
     {
         if (message.FenceCheck is { } id)
@@ -20,7 +27,7 @@ internal sealed class RequestMembershipHandler(
         }
 
         logger.MembershipRequested(message.RequestedBy);
-        if (message.Look is { Length: > 0 } look && await LookAsync(cancellationToken))
+        if (message.Look is { Length: > 0 } look && await LookAsync(look, cancellationToken))
         {
             await bus.TryPublishAsync(view.Seen(options.Replica, look), cancellationToken);
         }
@@ -32,18 +39,23 @@ internal sealed class RequestMembershipHandler(
     }
 
     /// <summary>Who asks again finds another replica, or this one when the database is there again.</summary>
-    private async Task<bool> LookAsync(CancellationToken cancellationToken)
+    private async Task<bool> LookAsync(string id, CancellationToken cancellationToken)
     {
         Task look = view.NextLook;
         view.Kick();
+        bool isPatient = view.BeatFailure is null && view.AwaitedLooks.Count < AwaitedMax && view.AwaitedLooks.TryAdd(id, true);
         try
         {
-            await look.WaitAsync(timing.HeartbeatInterval, time, cancellationToken);
+            await look.WaitAsync(isPatient ? SlowLookTime : timing.HeartbeatInterval, time, cancellationToken);
             return true;
         }
         catch (TimeoutException)
         {
             return false;
+        }
+        finally
+        {
+            _ = isPatient && view.AwaitedLooks.TryRemove(id, out _);
         }
     }
 }

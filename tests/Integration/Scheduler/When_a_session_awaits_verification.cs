@@ -41,4 +41,22 @@ public sealed class When_a_session_awaits_verification(RealEngines servers) : IC
         Assert.Equal(1, unlockedRows[0]);
         Assert.Equal(1, value);
     }
+
+    [Fact, Trait("Rule", "S14")]
+    public async Task A_late_response_verifies_the_sessions_of_its_request_and_no_newer_one()
+    {
+        QuorateOptions options = new() { Database = await servers.NewPostgresDatabaseAsync() };
+        await using LampHost host = await LampHost.StartAsync(options);
+        ArbiterLooks looks = new(host.Services.GetRequiredService<IBusSender>(), options, TimeProvider.System);
+        TaskCompletionSource<string?> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using IAsyncDisposable quorum = await host.Services.GetRequiredService<IBusEndpoints>().ConnectAsync(
+            "quorum", endpoint => endpoint.On<RequestMembership>((request, _, _) => Task.FromResult(first.TrySetResult(request.Look))));
+        Assert.False(await looks.PrepareAsync(1, default));
+        Task<bool> newer = looks.PrepareAsync(2, default);
+
+        looks.Hear(new QuorumDouble().Seen(await first.Task.WaitAsync(TimeSpan.FromSeconds(20))));
+
+        Assert.True(await looks.PrepareAsync(1, default));
+        Assert.False(await newer);
+    }
 }

@@ -1,4 +1,5 @@
 using Quorate.Executor.Core.Agents;
+using Quorate.Model.Holdings;
 
 namespace Quorate.Executor.Core.Containers;
 
@@ -29,12 +30,12 @@ internal sealed record ContainerTarget(string Engine)
             },
             ("heartbeat", "docker-compose") when Value("dirpath") is { } path => new("docker")
             {
-                Directory = Path.GetDirectoryName(Path.GetFullPath(Value("ymlfile") ?? "docker-compose.yml", Path.Combine("/", path))),
+                Directory = Spelling.OfPath(string.Join('/', $"{path}/{Value("ymlfile")}".Split('/')[..^1])),
             },
             ("quorate", "container") when Engine() is { } engine => new(engine) { Name = Value("name") ?? "" },
             ("quorate", "compose") when Engine() is { } engine => Value("project") is { } project
                 ? new(engine) { Project = project }
-                : new(engine) { Directory = Path.GetFullPath(Value("directory") ?? "/", "/").TrimEnd('/') },
+                : new(engine) { Directory = Spelling.OfPath(Value("directory") ?? "/") },
             _ => null,
         };
     }

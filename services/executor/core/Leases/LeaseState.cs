@@ -100,6 +100,8 @@ public sealed record LeaseState
     /// <summary>True while only extensions keep the lease valid: services keep running, and none may start (rule S15).</summary>
     public bool IsInFailsafeAt(long now) => IsValidAt(now) && GrantedUntil <= now;
 
+    internal bool IsGrantedAt(long now) => IsValidAt(now) && !IsInFailsafeAt(now);
+
     /// <summary>
     /// True when this incarnation's queue brings nothing although the broker is there: heartbeats are answered over HTTP, and none has been over the bus
     /// for longer than it may (rule S3).

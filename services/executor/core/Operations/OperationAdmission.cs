@@ -95,7 +95,8 @@ public static class OperationAdmission
         if (lease.IsInFailsafeAt(now))
         {
             // A refusal would count as a failed start and move the service, although the next heartbeat usually brings a grant.
-            return new Admission.Ignore("failsafe permits no start; the scheduler repeats the operation after the lease is renewed");
+            return mayWait ? new Admission.Wait("failsafe permits no start")
+                : new Admission.Ignore("failsafe permits no start; the scheduler repeats the operation after the lease is renewed");
         }
 
         if (order.Generation > 0 && order.Generation < lease.GrantedGeneration)

@@ -26,11 +26,11 @@ internal sealed class FirstLease(BootClock clock)
     /// <summary>Returns when it is granted, or after the timeout.</summary>
     public Task WaitAsync(CancellationToken cancellation) => WaitAsync(_granted.Task, cancellation);
 
-    /// <summary>Also waits for the first grant after a held lease has expired.</summary>
+    /// <summary>Also waits for the first grant after a held lease has expired, or during failsafe.</summary>
     public Task WaitAsync(LeaseKeeper lease, CancellationToken cancellation)
     {
         Task renewed = lease.BecameValid.Next;
-        return WaitAsync(lease.Current is { IsAdmitted: true } held && !held.IsValidAt(clock.Now) ? renewed : _granted.Task, cancellation);
+        return WaitAsync(lease.Current is { IsAdmitted: true } held && !held.IsGrantedAt(clock.Now) ? renewed : _granted.Task, cancellation);
     }
 
     private async Task WaitAsync(Task granted, CancellationToken cancellation)

@@ -30,7 +30,7 @@ internal sealed class LeaseKeeper(
     /// <summary>Raised when <see cref="NewestAnswer"/> has another verdict or names another configuration.</summary>
     public ChangeSignal AnswerChanged { get; } = new();
 
-    /// <summary>Raised when the lease becomes valid.</summary>
+    /// <summary>Raised when the lease becomes valid without extensions.</summary>
     public ChangeSignal BecameValid { get; } = new();
 
     /// <summary>The lease as it is now.</summary>
@@ -112,10 +112,11 @@ internal sealed class LeaseKeeper(
                 {
                     Incarnation = greeting.Incarnation, DeadlineMilliseconds = deadline, KeepMilliseconds = limit,
                 });
-                if (!before.IsValidAt(clock.Now))
-                {
-                    BecameValid.Raise();
-                }
+            }
+
+            if (_state.IsGrantedAt(clock.Now) && !before.IsGrantedAt(clock.Now))
+            {
+                BecameValid.Raise();
             }
 
             // After the lease: the guard reads in this order, and holds or ends only one that has not run out.

@@ -21,13 +21,15 @@ internal sealed class ArbiterLooks(
     /// <summary>How long one decision waits for the answer; then it is tried again, as after an outage.</summary>
     private const int AsksMax = 4;
 
+    /// <summary>A slow database makes the pool grow, so the response to one request often comes after the next request.</summary>
+    private const int RememberedMax = 64;
+
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _lock = new();
     private ArbiterLook? _look;
     private long _lookedSessions;
-    private string _asked = "";
-    private long _askedSessions;
+    private readonly List<(string Id, long Sessions)> _asked = [];
     private readonly Wakeup _heard = new(time, continuations);
 
     /// <summary>Checks, without waiting, that a decision may be made from what this transaction reads.</summary>
@@ -74,10 +76,10 @@ internal sealed class ArbiterLooks(
         ArbiterLook look = new(stored.Era, stored.Generation, message.IsTrusted);
         lock (_lock)
         {
-            if (message.Look.Length > 0 && message.Look == _asked && _askedSessions > _lookedSessions)
+            if (_asked.Find(asked => asked.Id == message.Look).Sessions is var sessions && sessions > _lookedSessions)
             {
                 // What was seen in earlier sessions was perhaps another database.
-                (_look, _lookedSessions) = (look, _askedSessions);
+                (_look, _lookedSessions) = (look, sessions);
                 _heard.Raise();
             }
             else if (_look is not null)
@@ -111,13 +113,14 @@ internal sealed class ArbiterLooks(
         {
             if (_lookedSessions >= sessions)
             {
-                return (_look, _asked, Task.CompletedTask);
+                return (_look, "", Task.CompletedTask);
             }
-            if (_askedSessions < sessions)
+            if (_asked.LastOrDefault().Sessions < sessions)
             {
-                (_asked, _askedSessions) = (Guid.NewGuid().ToString("N"), sessions);
+                _asked.Add((Guid.NewGuid().ToString("N"), sessions));
+                _asked.RemoveRange(0, Math.Max(0, _asked.Count - RememberedMax));
             }
-            return (null, _asked, _heard.Next);
+            return (null, _asked[^1].Id, _heard.Next);
         }
     }
 }

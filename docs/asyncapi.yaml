@@ -1063,6 +1063,8 @@ components:
           reasons:
           - 'n1: it runs there already'
           changed: true
+          ignored:
+          - 'n1: it runs there already'
           dryRun: true
           version: 42
           oldVersion: 3
@@ -1456,6 +1458,8 @@ components:
             reasons:
             - 'n1: it runs there already'
             changed: true
+            ignored:
+            - 'n1: it runs there already'
             dryRun: true
             version: 42
             oldVersion: 3
@@ -2383,6 +2387,13 @@ components:
           - boolean
           - "null"
           description: 'Only for ApplyConfiguration: true if a new version was stored, or in a dry run would be.'
+        ignored:
+          type:
+          - array
+          - "null"
+          items:
+            type: string
+          description: 'Only in a response to reply_to: the fields of that message that had no effect.'
         dryRun:
           type:
           - boolean

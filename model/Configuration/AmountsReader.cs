@@ -6,7 +6,9 @@ namespace Quorate.Model.Configuration;
 /// <summary>Reads <c>capacity</c> and <c>uses</c>.</summary>
 internal sealed class AmountsReader(ImmutableArray<ClusterNode> nodes, ProblemList problems)
 {
-    private readonly HashSet<string> _offered = [.. nodes.SelectMany(node => node.Capacity?.Pairs ?? []).Select(pair => pair.Name)];
+    private readonly Dictionary<string, long> _offered = nodes.SelectMany(node => node.Capacity?.Pairs ?? [])
+        .GroupBy(pair => pair.Name).ToDictionary(same => same.Key, same => same.Max(pair => pair.Value));
+
     private readonly Dictionary<string, Amounts> _known = [];
 
     public static Amounts? CapacityOf(XElement node, ProblemList problems) => Read(node, "capacity", node.Text("capacity"), problems);
@@ -19,10 +21,15 @@ internal sealed class AmountsReader(ImmutableArray<ClusterNode> nodes, ProblemLi
             return null;
         }
 
-        IEnumerable<string> reported = uses.AsksLibvirt && !_offered.Contains("cpu") ? ["memory"] : [];
-        foreach (string name in uses.Pairs.Select(pair => pair.Name).Union(reported).Where(name => !_offered.Contains(name)))
+        IEnumerable<string> reported = uses.AsksLibvirt ? ["memory"] : [];
+        foreach (string name in uses.Pairs.Select(pair => pair.Name).Union(reported).Where(name => !_offered.ContainsKey(name)))
         {
             problems.Warning(ProblemCode.BadAmounts, service, $"no node has {name} in its capacity, so that amount limits nothing");
+        }
+
+        foreach ((string name, long value) in uses.Pairs.Where(pair => pair.Value > _offered.GetValueOrDefault(pair.Name, long.MaxValue)))
+        {
+            problems.Warning(ProblemCode.BadAmounts, service, $"no node offers {name}={value}, so {service.Label()} cannot start");
         }
 
         return _known.TryAdd(text, uses) ? uses : _known[text];

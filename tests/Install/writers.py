@@ -34,14 +34,14 @@ def import_image(machine: Machine, engines: tuple[str, ...]) -> None:
 
 def write_project(machine: Machine, name: str, exit_seconds: int, port: int) -> None:
     """A project as its author wrote it for one machine, with restart policies and a job."""
-    common = {"image": "localhost/writer:1", "volumes": VOLUMES, "network_mode": "host"}
+    common = {"image": "localhost/writer:1", "volumes": VOLUMES}
     services = {
         "writer": common | {"command": ["write", name, str(exit_seconds)], "restart": "always"},
         "job": common | {"command": ["true"]},
     }
     if port:
         services["web"] = common | {
-            "command": ["httpd", "-f"], "network_mode": "bridge", "ports": [f"{port}:80"], "restart": "always", "stop_signal": "SIGKILL",
+            "command": ["httpd", "-f"], "ports": [f"{port}:80"], "restart": "always", "stop_signal": "SIGKILL",
         }
     machine.run(f"mkdir -p /srv/{name}; cat >/srv/{name}/compose.yaml", stdin=json.dumps({"services": services}))
 

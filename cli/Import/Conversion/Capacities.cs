@@ -38,7 +38,7 @@ internal sealed class Capacities(CibDocument cib, List<ImportedService> services
             && only.Name == pair.Name && pair.Value.All(char.IsAsciiDigit));
         foreach (NamedValue pair in valid[false])
         {
-            report.Differs(pair.Id, "it is left out, because an amount needs a plain name and a whole number of 0 or more");
+            report.Differs(pair.Id, "it counts as 0, because an amount needs a plain name and a whole number of 0 or more");
         }
 
         return !valid.Contains(true) ? null : new(attribute, string.Join(' ', valid[true].GroupBy(pair => pair.Name)

@@ -82,7 +82,7 @@ internal static class ClusterFindings
         ("maintenance-mode", true) => "Quorate starts, checks and recovers the services",
         ("start-failure-is-fatal", false) => "after a failed start the next node is tried at once",
         ("placement-strategy", _) when value is not ("default" or "balanced") =>
-            "capacities are kept, but among equal nodes a service takes the one that stays emptiest",
+            "of equal nodes with enough capacity, a service takes the one that stays emptiest",
         ("migration-limit", _) when CibText.Score(value) > 0 => "the guests of a node can migrate at the same time",
         ("enable-acl", true) => "access is controlled by tokens (see security.md)",
         ("startup-fencing", false) => "a node that has been a member is fenced if it is missing when the cluster starts",

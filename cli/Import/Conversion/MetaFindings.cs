@@ -76,7 +76,13 @@ internal static class MetaFindings
 
         if (GuestElement.IsGuest(member) && cib.UsesUtilization)
         {
-            report.Note(member.Id, "its utilization is no longer updated from libvirt; see capacity.md for uses=\"libvirt\"");
+            report.Note(member.Id, "its utilization is no longer updated from libvirt; uses=\"libvirt\" does that for the amounts cpu "
+                + "and memory, so rename hv_memory on the nodes too (see capacity.md)");
+        }
+
+        if (member.Meta["priority"] is { } priority && member.Meta.Score("priority") is null)
+        {
+            report.Note(member.Id, $"priority={priority} is no number, and counts as 0");
         }
 
         if (member.Type.StartsWith("SAPHana", StringComparison.Ordinal) || member.Agent == "mssql:ag")

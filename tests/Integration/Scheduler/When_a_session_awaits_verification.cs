@@ -48,9 +48,9 @@ public sealed class When_a_session_awaits_verification(RealEngines servers) : IC
         QuorateOptions options = new() { Database = await servers.NewPostgresDatabaseAsync() };
         await using LampHost host = await LampHost.StartAsync(options);
         ArbiterLooks looks = new(host.Services.GetRequiredService<IBusSender>(), options, TimeProvider.System);
-        TaskCompletionSource<string?> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<string> first = new(TaskCreationOptions.RunContinuationsAsynchronously);
         await using IAsyncDisposable quorum = await host.Services.GetRequiredService<IBusEndpoints>().ConnectAsync(
-            "quorum", endpoint => endpoint.On<RequestMembership>((request, _, _) => Task.FromResult(first.TrySetResult(request.Look))));
+            "quorum", endpoint => endpoint.On<RequestMembership>((request, _, _) => Task.FromResult(first.TrySetResult(request.Look!))));
         Assert.False(await looks.PrepareAsync(1, default));
         Task<bool> newer = looks.PrepareAsync(2, default);
 

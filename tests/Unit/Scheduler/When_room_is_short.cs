@@ -26,6 +26,20 @@ public sealed class When_room_is_short
     }
 
     [Fact]
+    public void A_failback_leaves_no_follower_without_room()
+    {
+        ClonedCluster cluster = With("""
+            <failoverdomains><failoverdomain name='d'><failoverdomainnode name='a'/></failoverdomain>
+              <failoverdomain name='only' restricted='1'><failoverdomainnode name='a'/></failoverdomain></failoverdomains>
+            <service name='fixed' domain='only' uses='memory=20'/><service name='fs' domain='d' priority='1'/>
+            <vm name='x' uses='memory=20' priority='1'/>
+            <dependencies><dependency name='vm:x'><target name='service:fs' colocate='follow'/></dependency></dependencies>
+            """).Start().Lose("a");
+
+        Assert.Equal(["start service:fixed a"], cluster.Return("a").Operations);
+    }
+
+    [Fact]
     public void A_drain_makes_room_before_it_migrates()
     {
         ClonedCluster cluster = With(Guests.Replace("=16", "=12", StringComparison.Ordinal)).Start();
@@ -103,6 +117,7 @@ public sealed class When_room_is_short
     [InlineData("memory=1 memory=2", ConfigSeverity.Error)]
     [InlineData("memory=99999999999999", ConfigSeverity.Error)]
     [InlineData("libvirt", ConfigSeverity.Error)]
+    [InlineData("memory=9", ConfigSeverity.Warning)]
     [InlineData("memroy=1", ConfigSeverity.Warning)]
     public void A_wrong_amount_is_reported(string uses, ConfigSeverity severity) => Assert.Equal(severity, ClusterConfigurationReader.Read(
         "<cluster name='c' config_version='1'><clusternodes><clusternode name='a' nodeid='1' capacity='memory=8'/></clusternodes>"

@@ -12,7 +12,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public Arrangements Arrangements { get; init; } = new();
 
     /// <summary>The service and its followers, which need room on one node; null without followers or capacities.</summary>
-    public List<(ServiceDefinition, ServiceRecord)>? Company { get; } =
+    public List<(ServiceDefinition Definition, ServiceRecord Record)>? Company { get; } =
         Board.Room is not null && Board.Situation.Configuration.FollowersOf(Record.Name).Any()
             ? [(Definition, Record), .. Followers.OfAny(Board, Definition)] : null;
 

@@ -27,6 +27,11 @@ internal static class Followers
             .Select(follower => follower.Name);
     }
 
+    /// <summary>A service chooses the node for its followers, so it is as important as any of them.</summary>
+    public static int PriorityOf(Board board, ServiceName name) => board.Situation.Configuration.FindService(name) is not { } service ? 0
+        : !board.Situation.Configuration.FollowersOf(name).Any() ? service.Priority
+        : OfAny(board, service).Select(follower => follower.Definition.Priority).Append(service.Priority).Min();
+
     /// <summary>The followers that could not run if the role were on a node.</summary>
     public static SortedSet<ServiceName> BarredOn(Board board, ServiceDefinition role, NodeName node)
     {

@@ -7,11 +7,11 @@ internal static class OptionalMoves
 {
     /// <summary>The case for a failback or a preference.</summary>
     public static Case Narrow(Case @case, NodeName owner) =>
-        Rankings.Applies(@case.Definition) ? @case.Excluding(node => ObjectionTo(@case, owner, node)) : @case;
+        Rankings.Applies(@case.Definition) || @case.Company is not null ? @case.Excluding(node => ObjectionTo(@case, owner, node)) : @case;
 
     public static string? ObjectionTo(Case @case, NodeName owner, NodeName node) =>
-        node == owner || !Rankings.Applies(@case.Definition) ? null
-        : HasFailed(@case, node) ?? Promotion.WhyNotCurrent(@case, node) ?? LosesFollower(@case, owner, node)
+        node == owner ? null : !Rankings.Applies(@case.Definition) ? LacksRoom(@case, node)
+        : HasFailed(@case, node) ?? Promotion.WhyNotCurrent(@case, node) ?? LosesFollower(@case, owner, node) ?? LacksRoom(@case, node)
         ?? (Rankings.Penalty(@case.Board, @case.Definition, node) > Rankings.Penalty(@case.Board, @case.Definition, owner)
             ? $"move_where ranks it below {owner}" : null);
 
@@ -44,4 +44,8 @@ internal static class OptionalMoves
     public static string? LosesFollower(Case @case, NodeName owner, NodeName node) =>
         Followers.BarredOn(@case.Board, @case.Definition, node).Except(Followers.BarredOn(@case.Board, @case.Definition, owner))
             .Select(follower => $"its follower {follower} cannot run there").FirstOrDefault();
+
+    private static string? LacksRoom(Case @case, NodeName node) =>
+        @case.Board.Room?.Unfit(@case.Company?.Where(member => member.Record.Owner is not null) ?? [], node) is [var unfit, ..]
+            ? $"{unfit}, which runs with it, would have no room there" : null;
 }

@@ -26,7 +26,7 @@ public static class Planner
         IEnumerable<ServiceRecord> inOrder = concerned.Concat(arrangements.Movers.Where(record => named.Add(record.Name)))
             .OrderBy(record => situation.Configuration.FindService(record.Name) is { Exclusive: > 0 and var rank } ? rank : int.MaxValue)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.InClone?.Node is null)
-            .ThenBy(record => board.Room is null ? 0 : situation.Configuration.FindService(record.Name)?.Priority ?? 0)
+            .ThenBy(record => board.Room is null ? 0 : Followers.PriorityOf(board, record.Name))
             .ThenBy(record => situation.Configuration.PreferenceDepthOf(record.Name) ?? 0)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.Priority)
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))

@@ -58,6 +58,8 @@ internal static class AgentParameters
         ["source"] = "The directory that appears at the mount point.",
         ["vg_name"] = "The volume group.",
         ["lv_name"] = "One logical volume. Without it, the whole group is activated.",
+        ["directory"] = "The directory of the Compose project, on every node.",
+        ["image"] = "The container's image, with its tag.",
         ["resource"] = "The resource's name in DRBD's configuration.",
         ["target"] = "The clients that may mount the export: a host, network or wildcard.",
         ["file"] = "The script's absolute path, the same on every node.",

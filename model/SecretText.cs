@@ -76,6 +76,7 @@ public static partial class SecretText
             | --(passw(or)?d|secret|token)\x20+
             | authorization:\x20?(basic|bearer)\x20)
         (?<secret>"(\\.|[^"\\\n])*"|"[^"\n]*"|'[^'\n]*'(\\''[^'\n]*')*|\S+)
+        | (?<before>(?<quote>["'])\w*(passw(or)?d|passphrase|secret|token|_key|_pass)=)(?<secret>[^"'\s]+\x20[^"'\n]*\k<quote>\S*)
         | (?<before>\buser(name)?=[^\s,;%]+%)(?<secret>[^\s,]+)
         | (?<before>://[^\s:/@]*:)(?<secret>[^\s/]+)(?=@)
         """,

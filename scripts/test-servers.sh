@@ -12,7 +12,7 @@ install_all() {
     python3-pika=/usr/lib/python3/dist-packages/pika/__init__.py
   install_missing lvm2=/sbin/lvm libvirt-clients=/usr/bin/virsh iputils-ping=/bin/ping apache2-bin=/usr/sbin/apache2 \
     pgbouncer=/usr/sbin/pgbouncer curl=/usr/bin/curl etcd-server=/usr/bin/etcd prometheus=/usr/bin/promtool \
-    pacemaker-cli-utils=/usr/sbin/crm_simulate podman=/usr/bin/podman busybox-static=/usr/share/doc/busybox-static
+    pacemaker-cli-utils=/usr/sbin/crm_simulate podman=/usr/bin/podman runc='/usr/*bin/runc' busybox-static=/usr/share/doc/busybox-static
   [[ -z ${QUORATE_TEST_LONG:-} ]] || install_missing apache2=/etc/apache2/apache2.conf mariadb-server=/usr/bin/mysqld_safe \
     bind9=/usr/sbin/named bind9-host=/usr/bin/host samba=/usr/sbin/smbd smbclient=/usr/bin/smbclient slapd=/usr/sbin/slapd \
     ldap-utils=/usr/bin/ldapsearch tomcat10=/etc/tomcat10/server.xml

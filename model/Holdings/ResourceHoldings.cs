@@ -46,8 +46,7 @@ public static class ResourceHoldings
             (_, "heartbeat", "VirtualDomain") => OfGuest(node, Value("config")),
             (_, "quorate", "container") or (_, "heartbeat", "docker" or "podman") when Value("name") is [_, ..] name =>
                 [new(HoldingKind.Instance, $"container/{name}", name, node.Label) { IsCertain = call.Provider == "quorate" }],
-            (_, "quorate", "compose") when Value("project") is [_, ..] project =>
-                [new(HoldingKind.Instance, $"compose/{project}", $"project {project}", node.Label)],
+            (_, "quorate", "compose") => [OfProject(node, Value("project"), Value("directory"))],
             _ when ConfigurationParameterOf(call) is { } parameter && Value(parameter).Length > 0 =>
                 [OfPath(HoldingKind.Configuration, Value(parameter), node) with { IsCertain = !HasDefaultConfiguration(node) }],
             _ => OfInstance(node, call),
@@ -79,6 +78,13 @@ public static class ResourceHoldings
     private static Holding OfVolume(ResourceNode node, string group, string volume) =>
         new(HoldingKind.Device, DeviceKey.OfVolume(group, volume), $"{group}/{volume}".TrimEnd('/'), node.Label);
 
+    /// <summary>Compose names a project after its directory, and replaces the containers of another one with that name.</summary>
+    private static Holding OfProject(ResourceNode node, string project, string directory)
+    {
+        string name = project.Length > 0 ? project : Spelling.OfPath(directory).Split('/')[^1];
+        return new(HoldingKind.Instance, $"compose/{name.ToUpperInvariant()}", $"the Compose project {name}", node.Label);
+    }
+
     private static Holding OfDrbd(ResourceNode node, string resource) =>
         new(HoldingKind.Device, DeviceKey.OfDrbd(resource), $"/dev/drbd/by-res/{resource}", node.Label);
 
@@ -106,7 +112,6 @@ public static class ResourceHoldings
         ("heartbeat", "apache" or "nginx") => "configfile",
         ("heartbeat", "mysql" or "slapd" or "pgsql") => "config",
         ("heartbeat", "named") => "named_config",
-        ("quorate", "compose") => "directory",
         ("quorate", "samba" or "tomcat") => "config_file",
         _ => null,
     };

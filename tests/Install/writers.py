@@ -34,12 +34,13 @@ def import_image(machine: Machine, engines: tuple[str, ...]) -> None:
 
 def write_project(machine: Machine, name: str, exit_seconds: int, port: int) -> None:
     """A project as its author wrote it for one machine, with restart policies and a job."""
-    common = {"image": "localhost/writer:1", "volumes": VOLUMES}
+    common: dict[str, object] = {"image": "localhost/writer:1", "volumes": VOLUMES}
     services = {
         "writer": common | {"command": ["write", name, str(exit_seconds)], "restart": "always"},
         "job": common | {"command": ["true"]},
     }
     if port:
+        services["writer"]["depends_on"] = {"job": {"condition": "service_completed_successfully"}}
         services["web"] = common | {
             "command": ["httpd", "-f"], "ports": [f"{port}:80"], "restart": "always", "stop_signal": "SIGKILL",
         }

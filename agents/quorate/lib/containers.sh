@@ -88,8 +88,8 @@ require_image() { # IMAGE
     fail_with "$OCF_ERR_CONFIGURED" "the image $1 is missing, so a start depends on its registry; run: $engine pull $1"
 }
 
-# Podman before 5.1 cannot remove a restart policy, and Debian starts such containers at boot.
+# The guard removes a policy only when it runs the agent, and under Podman before 5.1 not at all.
 refuse_restart_policy() {
-  [[ $engine:$policy != podman:always || $state == running ]] ||
-    fail_with "$OCF_ERR_INSTALLED" "the stopped container $name would start at boot; run: podman rm $name"
+  [[ $policy != always || $state == running ]] ||
+    fail_with "$OCF_ERR_INSTALLED" "the stopped container $name would start a second copy with its engine; run: $engine rm $name"
 }

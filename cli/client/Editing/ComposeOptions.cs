@@ -9,18 +9,19 @@ internal sealed class ComposeOptions
 {
     private readonly Option<string?> _directory = Define("--compose", "DIRECTORY", "Run the Compose project in this directory.");
     private readonly Option<string?> _engine = Define("--engine", "ENGINE", "The project's engine: docker (the default) or podman.");
+    private readonly Option<string?> _project = Define("--project", "NAME", "The project's name, if another has that of its directory.");
     private readonly Option<string?> _address = Define("--address", "IP", "Add this floating address.");
     private readonly Option<string?> _device = Define("--device", "DEVICE", "Mount this device, or HOST:/EXPORT over NFS.");
     private readonly Option<string?> _mountPoint = Define("--mountpoint", "DIRECTORY", "Where to mount it. Default: that of --compose.");
 
     public EditCommand AddTo(EditCommand command)
     {
-        Array.ForEach<Option>([_directory, _engine, _address, _device, _mountPoint], command.Add);
+        Array.ForEach<Option>([_directory, _engine, _project, _address, _device, _mountPoint], command.Add);
         command.Validators.Add(result =>
         {
             string? Value(Option option) => result.GetResult(option)?.Tokens is [var token, ..] ? token.Value : null;
             string? error = Value(_engine) is not (null or "docker" or "podman") ? "--engine takes docker or podman"
-                : Value(_engine) is not null && Value(_directory) is null ? "--engine needs --compose"
+                : (Value(_engine) ?? Value(_project)) is not null && Value(_directory) is null ? "--engine and --project need --compose"
                 : Value(_mountPoint) is not null && Value(_device) is null ? "--mountpoint needs --device"
                 : Value(_device) is not null && (Value(_mountPoint) ?? Value(_directory)) is null ? "--device needs --mountpoint"
                 : Value(_directory) is not (null or ['/', ..]) ? "--compose takes an absolute path on the nodes"
@@ -56,7 +57,8 @@ internal sealed class ComposeOptions
 
         if (parsed.GetValue(_directory) is { } directory)
         {
-            yield return ("compose", [new("directory", directory), new("engine", parsed.GetValue(_engine) ?? "docker")]);
+            Assignment[] options = [new("engine", parsed.GetValue(_engine)), new("project", parsed.GetValue(_project))];
+            yield return ("compose", [new("directory", directory), .. options.Where(option => option.Value is not null)]);
         }
     }
 }

@@ -77,8 +77,15 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             BaseVersion = Version,
             IsForced = IsForced || preview is { Refusal: null },
         };
-        CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
-        return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
+        try
+        {
+            CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
+            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
+        }
+        catch (NoAnswerException failure) when (failure is not AccessRefusedException)
+        {
+            throw new NoAnswerException($"the change may have been applied; repeat it with --if-version {Version}. {failure.Message}");
+        }
     }
 
     /// <summary>Prints the new findings, and returns a refusal or null.</summary>

@@ -8,7 +8,7 @@ namespace Quorate.Tests.Integration.Agents;
 [Trait("Level", "2")]
 public sealed class When_a_container_is_stopped : IAsyncDisposable, IAsyncLifetime
 {
-    private const string Options = "--network=host --stop-timeout=1 --ulimit=nofile=1024:1024 --ulimit=nproc=4096:4096";
+    private const string Options = "--runtime=runc --network=host --stop-timeout=1 --ulimit=nofile=1024:1024 --ulimit=nproc=4096:4096";
 
     private readonly SecludedNode _node = new(ttlMilliseconds: 3_000);
 

@@ -7,7 +7,8 @@ public sealed class When_a_report_is_masked
 {
     private const string Current = """
         <cluster><totem token="3000"/><!-- was planted0 -->
-          <fencedevice ip="192.0.2.1" passwd="planted1&amp;x"/><container options="-e DB_PASSWORD=planted2"/></cluster>
+          <fencedevice ip="192.0.2.1" passwd="planted1&amp;x"/><container options="-e DB_PASSWORD=planted2 -e 'API_TOKEN=a planted7'"/>
+        </cluster>
         """;
 
     private readonly ReportMask _mask = new(

@@ -8,6 +8,8 @@ namespace Quorate.Executor.Guard.Containers;
 /// <summary>The commands of Docker and Podman for one resource.</summary>
 internal sealed class ContainerEngine(ContainerTarget target, CheckContext context)
 {
+    public const string TimedOut = "does not respond";
+
     private const int IdLength = 64;
     private const string ProjectLabel = "label=com.docker.compose.project";
     private const string Format = "--format={{.Id}} {{.Name}} {{.State.Status}} {{.HostConfig.RestartPolicy.Name}}";
@@ -50,7 +52,7 @@ internal sealed class ContainerEngine(ContainerTarget target, CheckContext conte
     private async Task<string[]> QueryAsync(params string[] arguments) => await context.TryAsync([target.Engine, .. arguments]) switch
     {
         { IsSuccess: true } result => result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries),
-        { End: AgentEnd.TimedOut or AgentEnd.Cancelled } => throw new IOException($"{target.Engine} does not respond"),
+        { End: AgentEnd.TimedOut or AgentEnd.Cancelled } => throw new IOException($"{target.Engine} {TimedOut}"),
         var failed => throw new IOException($"{target.Engine} does not work: {CheckContext.ErrorOf(failed)}"),
     };
 

@@ -56,6 +56,9 @@ internal sealed class ContainerRunner(IResourceAgents agents, AgentRunner runner
             "monitor" when VerifyingRunner.IsProbe(run) =>
                 await ProbeAsync(check, UnstartedResources.IsAtRest(journal, run.Resource), RunAgentAsync),
             "monitor" => responds ? await MonitorAsync(check, RunAgentAsync) : WithoutEngine(check),
+            // A busy engine can miss the few seconds of this check, so that is only a warning.
+            InstallationRules.Action when check.Silence?.EndsWith(ContainerEngine.TimedOut, StringComparison.Ordinal) == true =>
+                Exit(OcfExitCode.NotConfigured, check.Silence),
             _ when !responds => Exit(OcfExitCode.NotInstalled, check.Silence),
             "start" => await StartAsync(check, RunAgentAsync),
             ContainerTarget.LogsAction => Exit(OcfExitCode.Success) with { Output = await check.ReadLogsAsync() },

@@ -57,13 +57,12 @@ def compare_memory(first: Figures, last: Figures, minutes: tuple[int, int]) -> l
 
 
 def lose_machine(cluster: Installed, disruptions: Disruptions, options: argparse.Namespace) -> None:
-    """The load on the other machines continues until the cluster is redundant again."""
-    cluster.gather_leaders()
+    """The load pauses after the takeover, while the machine boots and copies the database."""
     starts = cluster.time_takeover()
     print_figures(f"Lost {cluster.victim} under load", {"first start (s)": min(starts), "last start (s)": max(starts)})
     disruptions.excuse({"restarted services": len(starts), "lost nodes": 1, "fenced nodes": 1})
+    stop_load(cluster, without=cluster.victim)
     cluster.restore_victim(fails_back=False)
-    stop_load(cluster)
     start_load(cluster, options.nice, options.writers, options.write_kb)
 
 
@@ -76,6 +75,7 @@ def soak(cluster: Installed, options: argparse.Namespace) -> list[str]:
     loads: list[Figures] = []
     for minute in range(1, options.minutes + 1):
         if saturated and minute == saturated[0]:
+            cluster.gather_leaders()
             start_load(cluster, options.nice, options.writers, options.write_kb)
         if saturated and minute == saturated[len(saturated) // 2]:
             lose_machine(cluster, disruptions, options)

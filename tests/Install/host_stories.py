@@ -99,6 +99,8 @@ def reboot(bed: Testbed) -> None:
     machine.shut_down()
     await_takeover(machine)
     machine.restore_power()
+    machine.await_boot()
+    require("timed out" not in machine.run("journalctl _PID=1 --unit docker.service"), "Docker has stopped by itself")
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
 
@@ -124,3 +126,6 @@ def play(bed: Testbed, names: Iterable[str]) -> None:
         STORIES[name](bed)
     writers.await_doctor(bed.servers[0])
     require(lives("shop"), "the project has written")
+    for machine in bed.servers:
+        journal = machine.run("docker exec quorate-machine journalctl _PID=1 --output cat")
+        require("restart counter is at 20." not in journal, f"no unit of {machine.name} has restarted in a loop")

@@ -110,6 +110,12 @@ internal static partial class CibText
 
     private static TimeSpan? IsoDuration(string text)
     {
+        // Pacemaker needs the T only to tell minutes from months.
+        if (text is ['P', .. var number, 'H' or 'S'] && number.All(char.IsAsciiDigit))
+        {
+            text = $"PT{text[1..]}";
+        }
+
         try
         {
             return text.StartsWith('P') && XmlConvert.ToTimeSpan(text) is var duration ? duration < DurationMax ? duration : DurationMax

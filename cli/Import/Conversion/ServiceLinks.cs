@@ -28,6 +28,19 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
 
         constraints.Handovers.ForEach(order => ReportHandover(order.Id, order.Started, order.Stopped));
         services.ForEach(JoinPrimaries);
+        services.ForEach(ReportStoppedNeed);
+    }
+
+    /// <summary>Pacemaker 2.1 can start a follower of a group that waits for a stopped resource.</summary>
+    private void ReportStoppedNeed(ImportedService follower)
+    {
+        foreach (Link link in follower.Main.Links.Where(link => link.Follows && !follower.IsStopped && !link.Target.Service.IsStopped))
+        {
+            if (services.Find(other => other.IsStopped && link.Target.Needs(other.Main, need => need.IsNeed)) is { } stopped)
+            {
+                report.Note(follower.Id, $"it does not start until {stopped.Id} is enabled, because it follows {link.Target.Name}");
+            }
+        }
     }
 
     private void ReportHandover(string id, Subject started, Subject stopped)

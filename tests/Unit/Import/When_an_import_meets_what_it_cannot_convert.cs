@@ -75,5 +75,16 @@ public sealed class When_an_import_meets_what_it_cannot_convert
         Assert.DoesNotContain("order-central-copy-Optional", cib.Ids(FindingKind.Difference));
     }
 
+    [Fact]
+    public void An_ISO_interval_needs_no_T() => Assert.Contains(
+        "interval=\"17s\"", Of(Primitive("web", operations: "<op name='monitor' interval='P17S'/>")).Import.Text);
+
+    [Fact]
+    public void A_follower_that_waits_for_a_stopped_resource_is_reported() => Assert.Contains(
+        "it does not start until disk is enabled",
+        Report(Of(
+            Primitive("disk", meta: "target-role=Stopped") + Primitive("db") + Primitive("web"),
+            "<rsc_order id='o' first='disk' then='db'/><rsc_colocation id='c' rsc='web' with-rsc='db' score='INFINITY'/>")));
+
     private static string Report(ImportedCib cib) => string.Join('\n', cib.Import.Report.Findings);
 }

@@ -72,6 +72,9 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
         ["postgresql/use_slots"] = false,
         ["postgresql/parameters/max_connections"] = 300,
         ["postgresql/parameters/max_slot_wal_keep_size"] = "4GB",
+
+        // After a crash, a flush of each data file takes minutes on a busy disk.
+        ["postgresql/parameters/recovery_init_sync_method"] = "syncfs",
         ["postgresql/parameters/wal_keep_size"] = $"{WalKeptMegabytes}MB",
         ["postgresql/parameters/wal_sender_timeout"] = $"{Scale(2000)}ms",
         ["postgresql/parameters/wal_retrieve_retry_interval"] = $"{Scale(100)}ms",

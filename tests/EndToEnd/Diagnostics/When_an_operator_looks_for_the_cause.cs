@@ -3,7 +3,7 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.EndToEnd.Diagnostics;
 
-/// <summary>Source: docs/troubleshooting.md. The steps share one lab because starting it takes longest.</summary>
+/// <summary>Source: docs/runbooks.md. The steps share one lab because starting it takes longest.</summary>
 [Trait("Level", "2")]
 public sealed class When_an_operator_looks_for_the_cause : IDisposable
 {

@@ -77,11 +77,11 @@ def parse_arguments() -> argparse.Namespace:
     cloning.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     cloning.add_argument("--pacemaker", action="store_true", help="play the stories of the databases under Pacemaker instead")
     for name, stories, text in (
-        ("containers", container_stories.STORIES, "run Docker and Podman containers as services"),
-        ("hosts", host_stories.STORIES, "set up a cluster on machines that have only Docker"),
+        ("containers", list(container_stories.STORIES), "run Docker and Podman containers as services"),
+        ("hosts", list(host_stories.STORIES), "set up a cluster on machines that have only Docker"),
     ):
         contained = actions.add_parser(name, parents=[common], help=text)
-        contained.add_argument("--only", nargs="+", default=(), choices=list(stories), help="the stories to play")
+        contained.add_argument("--only", nargs="+", default=(), choices=stories, help="the stories to play")
         contained.add_argument("--keep", action="store_true", help="leave the machines running")
         contained.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     migrating = actions.add_parser("migration", parents=[common], help="move a running Pacemaker cluster to Quorate and back")

@@ -32,14 +32,13 @@ internal sealed class ServiceLinks(List<ImportedService> services, Constraints c
     }
 
     /// <summary>Pacemaker 2.1 can start a follower of a group that waits for a stopped resource.</summary>
-    private void ReportStoppedNeed(ImportedService follower)
+    private void ReportStoppedNeed(ImportedService service)
     {
-        foreach (Link link in follower.Main.Links.Where(link => link.Follows && !follower.IsStopped && !link.Target.Service.IsStopped))
+        if (!service.IsStopped && service.Main.Links.Count > 0
+            && services.Find(other => other.IsStopped && service.Main.Needs(other.Main, link => link.IsNeed)) is { } stopped)
         {
-            if (services.Find(other => other.IsStopped && link.Target.Needs(other.Main, need => need.IsNeed)) is { } stopped)
-            {
-                report.Note(follower.Id, $"it does not start until {stopped.Id} is enabled, because it follows {link.Target.Name}");
-            }
+            string members = string.Join(", ", service.Members.Select(member => member.Id));
+            report.Note(service.Id, $"it does not start until {stopped.Id} is enabled; this holds for {members}");
         }
     }
 

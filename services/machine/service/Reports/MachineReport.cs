@@ -28,8 +28,9 @@ internal static class MachineReport
             ("quorate.log", $"{journal} --unit='quorate-*' | {newest}"),
             ("warnings.log", $"{journal} --priority=warning | {newest}"),
             ("status.txt", "/opt/quorate/quorate status"),
-            ("machine.txt", "date --utc; uname -a; cat /opt/quorate/build-id; uptime; free -m; df -h --local; ip -brief address; "
-                + $"journalctl --list-boots; systemctl list-units --all 'quorate-*'; cat {MachinePaths.ReportFile}"),
+            ("machine.txt", string.Join(
+                '\n', "date --utc", "uname -a", "cat /opt/quorate/build-id", "uptime", "free -m", "df -h --local", "ip -brief address",
+                "journalctl --list-boots", "systemctl list-units --all 'quorate-*'", $"cat {MachinePaths.ReportFile}")),
         ];
         Dictionary<string, string> files = new() { ["cluster.conf"] = mask.Configuration(versions[^1]), ["settings.txt"] = mask.Settings };
         foreach ((string name, string script) in parts)

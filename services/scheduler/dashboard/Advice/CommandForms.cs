@@ -47,7 +47,7 @@ internal static class CommandForms
         Page("operations", _ => "#/operations"),
         Page("messages", _ => "#/messages"),
         Page("explain NUMBER", given => $"#/messages{Links.Query(("number", given.Other), ("service", given.Service))}"),
-        .. Pages(_ => "#/doctor", "doctor", "simulate"),
+        .. Pages(_ => "#/doctor", "doctor", "simulate", "device test"),
         Page("arbiter status", _ => "#/database"),
         .. Pages(_ => "#/queues", "queues", "queues show ID", "queues replay ID", "queues drop ID", "queues drop ID --yes"),
         .. Pages(given => Links.Agent(given.Other), "agents list", "agents describe TYPE"),
@@ -55,13 +55,13 @@ internal static class CommandForms
         .. Pages(
             _ => "#/configuration", "validate FILE", "config apply FILE", "config diff FILE", "config show", "config edit",
             "config history", "config rollback", "service set", "service remove", "resource add", "resource set", "resource remove",
-            "domain add", "domain set", "domain remove"),
+            "domain add", "domain set", "domain remove", "device add", "device set", "device remove", "device list"),
 
         .. Shell(
             OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate"),
         .. Shell(OnServer, "broker users", "fence NODE --force", "fence ack NODE --start-alone", "database grant", "database revoke"),
-        .. Shell(OnMachine, "init", "join", "node refresh", "health", "import pacemaker"),
-        .. Shell("in a shell on any node", "timing", "rg_test", "demo", "attributes", "attributes set", "attributes delete"),
+        .. Shell(OnMachine, "init", "join", "node refresh", "health", "import pacemaker", "report"),
+        .. Shell("in a shell on any node", "timing", "rg_test", "demo", "drill", "attributes", "attributes set", "attributes delete"),
     ];
 
     private static CommandForm Dialog(string words, string command) => new(

@@ -104,6 +104,17 @@ def reboot(bed: Testbed) -> None:
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
 
+def override(bed: Testbed) -> None:
+    """A volume hides /opt, and then the file gets a typing error."""
+    machine, file = bed.servers[-1], "/var/lib/quorate-host/compose.override.yaml"
+    for key in ("volumes", "volums"):
+        machine.run(f"echo 'services: {{node: {{{key}: [/opt:/opt]}}}}' >{file}")
+        machine.run("docker exec quorate-machine systemctl restart quorate-node")
+        move_to(machine)
+        require("/opt:/opt" in machine.run("docker inspect quorate-node"), "the node has the volume")
+    machine.run(f"rm {file}")
+
+
 def upgrade(bed: Testbed) -> None:
     move_to(bed.servers[0])
     fences = len(bed.fence_device.switched_off)
@@ -116,7 +127,7 @@ def upgrade(bed: Testbed) -> None:
 
 
 STORIES: dict[str, Callable[[Testbed], None]] = {
-    story.__name__.replace("_", "-"): story for story in (silent_loss, killed_node, reboot, upgrade)
+    story.__name__.replace("_", "-"): story for story in (silent_loss, killed_node, reboot, override, upgrade)
 }
 
 

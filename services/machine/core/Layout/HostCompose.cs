@@ -25,6 +25,7 @@ internal static class HostCompose
         "machine",
         [
             "entrypoint: [/usr/lib/quorate/host/boot]", "restart: always", "stop_signal: SIGRTMIN+3", "shm_size: 256m",
+            $"working_dir: {Directory}",
             "cap_add: [SYS_ADMIN, SYS_NICE, SYS_PTRACE]", "security_opt: ['apparmor:unconfined', 'label:disable']",
         ],
         [

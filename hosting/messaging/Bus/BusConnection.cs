@@ -188,13 +188,19 @@ public sealed class BusConnection : IAsyncDisposable
         {
             string reason = $"cannot publish: {failure.Message}";
             _supervisor.BackOff.Failed();
-            if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began, _supervisor.BackOff.FailureTime))
+            if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began, FailureTimeOf(session)))
             {
                 session.Fail(reason);
             }
             throw;
         }
     }
+
+    /// <summary>This machine's proxy ends the sessions to a lost broker. A new one would only reach the same slow broker.</summary>
+    private TimeSpan FailureTimeOf(BusSession session) =>
+        Options.BusNodesAreProxies && session.Broker is { } broker && RabbitMqHost.IsLocal(Options, broker)
+            ? SessionBackOff.FailureTimeMax
+            : _supervisor.BackOff.FailureTime;
 
     private BusSession RequireSession() => _supervisor.Session ?? throw new BusUnavailableException("not connected to the broker");
 }

@@ -20,6 +20,8 @@ internal sealed class SessionBackOff(TimeProvider time)
     private long _failedAt;
     private long? _renewedAt;
 
+    public static TimeSpan FailureTimeMax => FirstFailureTime * (1 << DoublingsMax);
+
     /// <summary>A session is broken when all of its sends fail for this long.</summary>
     public TimeSpan FailureTime => FirstFailureTime * Factor;
 

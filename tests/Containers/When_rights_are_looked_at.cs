@@ -45,7 +45,7 @@ public sealed partial class When_rights_are_looked_at(ContainerCluster cluster)
     /// <summary>By address: that a name is not known there would keep nobody out. Each of them reaches something, or being away would prove nothing.</summary>
     [Theory]
     [InlineData("executor1", "rabbitmq", 5672, "reached")]
-    [InlineData("postgres", "postgres", 5432, "reached")]
+    [InlineData("postgres", "postgres", 5432, "reached\nreached")] // on both of its networks
     [InlineData("executor1", "scheduler1", 8080, "")]
     [InlineData("executor1", "postgres", 5432, "")]
     [InlineData("postgres", "rabbitmq", 5672, "")]

@@ -29,8 +29,9 @@ public sealed class When_a_container_is_stopped : IAsyncDisposable, IAsyncLifeti
     [DebianAgentsFact]
     public async Task A_paused_one_is_ended_although_its_agent_calls_it_stopped()
     {
+        // As the first process, sleep ignores SIGTERM, and the agent would wait for 80 s.
         (StopScenario service, int process) = await StartAsync(
-            $"<ocf name='c' agent='heartbeat:podman' image='sleeper' run_opts='{Options}' run_cmd='/busybox sleep 300' "
+            $"<ocf name='c' agent='heartbeat:podman' image='sleeper' run_opts='{Options} --stop-signal=KILL' run_cmd='/busybox sleep 300' "
             + "monitor_cmd='/busybox true'/>");
         await _node.InsideAsync("podman", "pause", "c");
 

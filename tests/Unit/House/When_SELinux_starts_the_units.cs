@@ -4,7 +4,7 @@ namespace Quorate.Tests.Unit.House;
 
 public sealed partial class When_SELinux_starts_the_units
 {
-    /// <summary>Source: docs/packages.md. Only a <c>bin_t</c> program starts in the domain that may use the private ports.</summary>
+    /// <summary>Source: docs/installation.md. Only a <c>bin_t</c> program starts in the domain that may use the private ports.</summary>
     [Theory]
     [InlineData("/usr/lib/quorate/")]
     [InlineData("/usr/local/lib/quorate/")]

@@ -929,6 +929,9 @@ components:
           expiresAt: 2026-01-31T12:01:00+00:00
           service: service:web
           node: n2
+          ban: n2
+          banSeconds: 3
+          unban: n2
     RestartService:
       name: RestartService
       summary: Stop the service and start it on the same node, like clusvcadm -R. The response is CommandAnswered.
@@ -942,6 +945,7 @@ components:
           service: service:web
           node: n2
           isRolling: true
+          resource: ip:10.0.0.1
     SetMaintenance:
       name: SetMaintenance
       summary: Turn maintenance mode on or off. In maintenance mode, services keep running without a lease, and failure detection, automatic recovery and automatic fencing are suspended. CommandAnswered is sent when all online nodes have confirmed, and lists the offline nodes; otherwise it is sent after 30 s and lists the nodes that did not confirm. Idempotent.
@@ -1288,6 +1292,8 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+          untriedNodes:
+          - n2
     ServiceHistory:
       name: ServiceHistory
       summary: The response to GetHistory.
@@ -2071,6 +2077,23 @@ components:
           - "null"
           minLength: 1
           description: The target node, if the command takes one. Null lets the scheduler choose.
+        ban:
+          type:
+          - string
+          - "null"
+          minLength: 1
+          description: 'Makes this the command ban: the service is kept off this node, and moves only if it runs there.'
+        banSeconds:
+          type:
+          - integer
+          - "null"
+          description: For how long the ban lasts; null until it is lifted.
+        unban:
+          type:
+          - string
+          - "null"
+          minLength: 1
+          description: 'Makes this the command unban: the service may run on this node again.'
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2105,6 +2128,11 @@ components:
           - boolean
           - "null"
           description: 'For a whole clone: true restarts one instance at a time, and switches over before that of the primary.'
+        resource:
+          type:
+          - string
+          - "null"
+          description: Restarts only this resource and those that depend on it. It is given as type:name, or by a unique name.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -3288,6 +3316,11 @@ components:
           - since
           - reason
           description: "For a whole clone: the member that decides its health. The plan and the diagnosis are that member's."
+        untriedNodes:
+          type:
+          - array
+          - "null"
+          description: The permitted nodes on which it has not run with its present resources; null for none.
       required:
       - service
       - action

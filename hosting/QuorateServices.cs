@@ -40,7 +40,8 @@ public static class QuorateServices
         else
         {
             services.AddSingleton(provider => DatabaseFactory.Create(
-                options.Database, provider.GetRequiredService<TimeProvider>(), provider.GetService<ILogger<PostgresDatabase>>()));
+                options.Database, provider.GetRequiredService<TimeProvider>(), provider.GetService<ILogger<PostgresDatabase>>(),
+                options.DatabaseFile));
         }
         services.AddSingleton<IDistributedLockProvider>(static provider => provider.GetRequiredService<IDatabase>().Locks);
         services.AddSingleton<OutboxSignal>();

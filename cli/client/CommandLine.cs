@@ -63,6 +63,8 @@ internal static class CommandLine
         ("restart", ServiceCommands.Restart),
         ("relocate", ServiceCommands.Relocate),
         ("migrate", ServiceCommands.Migrate),
+        ("ban", ServiceCommands.Ban),
+        ("unban", ServiceCommands.Unban),
         ("freeze", ServiceCommands.Freeze),
         ("unfreeze", ServiceCommands.Unfreeze),
         ("convalesce", ServiceCommands.Convalesce),

@@ -9,6 +9,7 @@ internal static class PacemakerWords
         "standby" => "use quorate drain NODE",
         "unstandby" or "online" => "use quorate undrain NODE",
         "cleanup" => "quorate enable SERVICE retries a start at once; a failed service needs quorate disable SERVICE first",
+        "clear" => "use quorate unban SERVICE --node NODE",
         "unmanage" => "use quorate freeze SERVICE",
         "stonith" => "use quorate device, or quorate fence NODE",
         _ => null,

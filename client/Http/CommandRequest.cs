@@ -17,4 +17,10 @@ internal sealed record CommandRequest
 
     /// <summary>For a fence: true to fence even if the database or the quorum depends on the node.</summary>
     public bool? IsForced { get; init; }
+
+    /// <summary>For a ban: how long it lasts.</summary>
+    public int? Seconds { get; init; }
+
+    /// <summary>For the restart of a resource.</summary>
+    public string? Resource { get; init; }
 }

@@ -34,6 +34,9 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         return command switch
         {
             { ExpiresAt: not null } => throw new ArgumentException("ExpiresAt is supported only on the bus", nameof(command)),
+            RelocateService { Ban: { } node } ban => Of(ban.Service, "ban", request with { Node = node.Value, Seconds = ban.BanSeconds }),
+            RelocateService { Unban: { } node } unban => Of(unban.Service, "unban", request with { Node = node.Value }),
+            RestartService { Resource: not null } one => Of(one.Service, "restart-resource", request with { Resource = one.Resource }),
             IServiceCommand order => Of(order.Service, VerbOf(order), request with { Node = order.Node?.Value }),
             DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart }),
             UndrainNode undrain => Of(undrain.Node, "undrain", request),

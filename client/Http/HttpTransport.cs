@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Headers;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Serialization.Metadata;
 
@@ -51,6 +52,14 @@ internal sealed class HttpTransport : IDisposable
     public TimeSpan RequestTimeout => _options.RequestTimeout;
 
     /// <summary>Trusts one certificate authority instead of the system's.</summary>
+    public static X509ChainPolicy TrustOnly(string pem)
+    {
+        X509ChainPolicy policy = TrustOnly(X509Certificate2.CreateFromPem(pem));
+        // During a rotation, a second authority follows the first.
+        policy.CustomTrustStore.ImportFromPem(pem.AsSpan(PemEncoding.Find(pem).Location.End));
+        return policy;
+    }
+
     public static X509ChainPolicy TrustOnly(X509Certificate2 authority) => new()
     {
         TrustMode = X509ChainTrustMode.CustomRootTrust,

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.V1;
 
 /// <summary>
@@ -61,4 +63,8 @@ public sealed record OperateService
 
     /// <summary>Set for a member of a clone; null from a scheduler before 0.4.0.</summary>
     public CloneTransition? Transition { get; init; }
+
+    /// <summary>On a convalesce: the resource to restart instead. The result names it, unless the node's release lacks this.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Resource { get; init; }
 }

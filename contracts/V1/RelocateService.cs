@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.V1;
 
 /// <summary>
@@ -17,4 +19,16 @@ public sealed record RelocateService : IServiceCommand
 
     /// <inheritdoc/>
     public NodeName? Node { get; init; }
+
+    /// <summary>Makes this the command <c>ban</c>: the service is kept off this node, and moves only if it runs there.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeName? Ban { get; init; }
+
+    /// <summary>For how long the ban lasts; null until it is lifted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? BanSeconds { get; init; }
+
+    /// <summary>Makes this the command <c>unban</c>: the service may run on this node again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public NodeName? Unban { get; init; }
 }

@@ -23,4 +23,8 @@ public sealed record RestartService : IServiceCommand
     [JsonConverter(typeof(OptionalFlagConverter))]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRolling { get; init; }
+
+    /// <summary>Restarts only this resource and those that depend on it. It is given as <c>type:name</c>, or by a unique name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Resource { get; init; }
 }

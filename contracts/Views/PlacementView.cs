@@ -31,4 +31,8 @@ public sealed record PlacementView
     /// <summary>For a whole clone: the member that decides its health. The plan and the diagnosis are that member's.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServiceView? Member { get; init; }
+
+    /// <summary>The permitted nodes on which it has not run with its present resources; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<NodeName>? UntriedNodes { get; init; }
 }

@@ -14,23 +14,27 @@ namespace Quorate.Hosting.Access;
 /// there is one way through, open or not.
 /// </summary>
 internal sealed class TokenHandler(
-    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory loggers, UrlEncoder encoder, ApiAccess access)
+    IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory loggers, UrlEncoder encoder, ApiAccess access,
+    ISharedTokens? shared = null)
     : AuthenticationHandler<AuthenticationSchemeOptions>(options, loggers, encoder)
 {
     public const string SchemeName = "Bearer";
 
-    protected override Task<AuthenticateResult> HandleAuthenticateAsync()
+    protected override async Task<AuthenticateResult> HandleAuthenticateAsync()
     {
         if (access.Tokens is not { } file)
         {
-            return Task.FromResult(Success("", ApiRole.All));
+            return Success("", ApiRole.All);
         }
         // Without a token as well: what is wrong with the file is logged also while nobody calls but the health checks.
         TokenTable tokens = file.Current(Logger);
-        return Task.FromResult(
-            Sent() is not { Length: > 0 } secret ? AuthenticateResult.NoResult()
-            : tokens.Find(secret) is { } token ? Success(token.Name, [token.Role])
-            : AuthenticateResult.Fail("the token is not known"));
+        if (Sent() is not { Length: > 0 } secret)
+        {
+            return AuthenticateResult.NoResult();
+        }
+
+        AccessToken? token = shared is null ? tokens.Find(secret) : await shared.FindAsync(secret, tokens.Find(secret));
+        return token is null ? AuthenticateResult.Fail("the token is not known") : Success(token.Name, [token.Role]);
     }
 
     protected override Task HandleChallengeAsync(AuthenticationProperties properties)
@@ -39,8 +43,8 @@ internal sealed class TokenHandler(
         return ApiProblem.WriteAsync(
             Context, StatusCodes.Status401Unauthorized, "a token is needed",
             Sent() is { Length: > 0 }
-                ? "this token is not known here and may have been replaced. "
-                    + "Ask an administrator to add one to Quorate:TokensFile with quorate token new"
+                ? "this token is not known here and may have been replaced or revoked, or have expired. "
+                    + "Ask an administrator to add one with quorate token add, or to Quorate:TokensFile with quorate token new"
                 : $"a token of role {RoleNeeded()} is required. Send Authorization: Bearer TOKEN; for the quorate command, "
                     + "set QUORATE_TOKEN, QUORATE_TOKEN_FILE or --token-file. Create a token with quorate token new");
     }

@@ -31,12 +31,11 @@ internal sealed class PostgresHost : IAsyncDisposable
     private long _system;
     private long _standbyTicks;
 
-    public PostgresHost(string setting, string name)
+    public PostgresHost(PostgresLogin login, string name)
     {
         Name = name;
-        Address = name.Contains(':') && !name.EndsWith(']') ? name : $"{name}:{new NpgsqlConnectionStringBuilder(setting).Port}";
-        _source = new NpgsqlDataSourceBuilder(Limits.ConnectionString(setting, name))
-            .ConfigureTypeLoading(static types => types.EnableTypeLoading(false))
+        Address = name.Contains(':') && !name.EndsWith(']') ? name : $"{name}:{new NpgsqlConnectionStringBuilder(login.Setting).Port}";
+        _source = login.Source(Limits, name)
             .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), InitializeAsync)
             .Build();
     }

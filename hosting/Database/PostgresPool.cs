@@ -15,7 +15,7 @@ internal sealed class PostgresPool : IAsyncDisposable
     {
         (_primary, _limits) = (primary, limits);
         _servers = primary.Hosts.ToDictionary(static host => host, host => new Lazy<PostgresSessions>(
-            () => new PostgresSessions(limits.ConnectionString(primary.Setting, host), host, InitializeAsync)));
+            () => new PostgresSessions(primary.Login.Source(limits, host), host, InitializeAsync)));
         primary.Reviewed += AbortDeadSessions;
     }
 

@@ -10,12 +10,10 @@ internal sealed class PostgresSessions : IAsyncDisposable
     private readonly string _host;
     private CancellationTokenSource? _connecting;
 
-    public PostgresSessions(string connectionString, string host, Func<NpgsqlConnection, Task> initialize)
+    public PostgresSessions(NpgsqlDataSourceBuilder source, string host, Func<NpgsqlConnection, Task> initialize)
     {
         _host = host;
-        // Quorate uses only built-in types. Loading the catalog would delay the first session on a new primary, in every pool.
-        _source = new NpgsqlDataSourceBuilder(connectionString)
-            .ConfigureTypeLoading(static types => types.EnableTypeLoading(false))
+        _source = source
             .UsePhysicalConnectionInitializer(static _ => throw new NotSupportedException("use OpenAsync"), connection =>
             {
                 _sockets.Add(connection);

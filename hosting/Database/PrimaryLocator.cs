@@ -29,24 +29,24 @@ internal sealed class PrimaryLocator : IAsyncDisposable
     private long _lostAt;
     private bool _hasReviewedAll;
 
-    public PrimaryLocator(string setting, TimeProvider time, ILogger? logger)
+    public PrimaryLocator(PostgresLogin login, TimeProvider time, ILogger? logger)
     {
         _outage = logger is null ? null : new OutageLog(logger, "The database", time);
-        Setting = setting;
-        string hosts = new NpgsqlConnectionStringBuilder(setting).Host ?? "";
+        Login = login;
+        string hosts = new NpgsqlConnectionStringBuilder(login.Setting).Host ?? "";
         Hosts = [.. hosts.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Distinct()];
         _servers = Hosts.Count switch
         {
-            0 => throw new ArgumentException("Quorate:Database has an empty Host", nameof(setting)),
+            0 => throw new ArgumentException("Quorate:Database has an empty Host", nameof(login)),
             1 => [],
-            _ => [.. Hosts.Select(host => new PostgresHost(setting, host))],
+            _ => [.. Hosts.Select(host => new PostgresHost(login, host))],
         };
     }
 
     /// <summary>Raised after each probe and while one is overdue, with <see cref="LastPrimary"/>.</summary>
     public event Action<PostgresHost>? Reviewed;
 
-    public string Setting { get; }
+    public PostgresLogin Login { get; }
 
     public IReadOnlyList<string> Hosts { get; }
 

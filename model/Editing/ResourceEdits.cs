@@ -9,23 +9,7 @@ public static class ResourceEdits
 {
     /// <summary>Appends a resource of a built-in type or the OCF agent <c>PROVIDER:TYPE</c>. Its default name is the service's.</summary>
     public static EditResult Add(string text, ResourceScope scope, string type, IReadOnlyList<Assignment> assignments) =>
-        scope.Edit(text, null, parent =>
-        {
-            string? agent = AgentDescriptions.OcfName(type);
-            if (ResourceTypeCatalog.BuiltIn.FindInAnyCase(agent is null ? type : "ocf") is not { } known)
-            {
-                return AgentDescriptions.UnknownType(type);
-            }
-
-            XElement resource = parent.Append(known.Name);
-            if (!assignments.Any(assignment => assignment.Name == "ref"))
-            {
-                resource.SetAttributeValue("name", known.Primary.Name == "name" ? scope.Service?.Name : null);
-                resource.SetAttributeValue("agent", agent);
-            }
-
-            return Assignment.Apply(resource, assignments);
-        });
+        scope.Edit(text, null, parent => Add(parent, scope.Service?.Name, type, assignments));
 
     /// <summary>Changes a resource. Through a reference it changes the definition, unless that has other uses.</summary>
     public static EditResult Set(string text, ResourceScope scope, string resource, IReadOnlyList<Assignment> assignments) =>
@@ -48,6 +32,24 @@ public static class ResourceEdits
             element.Remove();
             return null;
         });
+
+    internal static string? Add(XElement parent, string? defaultName, string type, IReadOnlyList<Assignment> assignments)
+    {
+        string? agent = AgentDescriptions.OcfName(type);
+        if (ResourceTypeCatalog.BuiltIn.FindInAnyCase(agent is null ? type : "ocf") is not { } known)
+        {
+            return AgentDescriptions.UnknownType(type);
+        }
+
+        XElement resource = parent.Append(known.Name);
+        if (!assignments.Any(assignment => assignment.Name == "ref"))
+        {
+            resource.SetAttributeValue("name", known.Primary.Name == "name" ? defaultName : null);
+            resource.SetAttributeValue("agent", agent);
+        }
+
+        return Assignment.Apply(resource, assignments);
+    }
 
     internal static string? Set(XElement element, IReadOnlyList<Assignment> assignments)
     {

@@ -72,7 +72,8 @@ public static class AgentDescriptions
     private static AgentParameterView Parameter(XElement element) => new()
     {
         Name = element.Text("name") ?? "",
-        IsRequired = BooleanText.Parse(element.Text("required") ?? "0") == true && element.Element("deprecated") is null,
+        IsRequired = BooleanText.Parse(element.Text("required") ?? "0") == true && element.Element("deprecated") is null
+            && element.Text("deprecated") != "1",
         Type = element.Element("content")?.Text("type"),
         Default = element.Element("content")?.Text("default"),
         Description = Paragraph(element.Element("longdesc") ?? element.Element("shortdesc")),

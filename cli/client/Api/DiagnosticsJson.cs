@@ -9,4 +9,5 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(ServiceResourcesView))]
 [JsonSerializable(typeof(ServiceLogsView))]
 [JsonSerializable(typeof(DoctorView))]
+[JsonSerializable(typeof(TokenView[]))]
 internal sealed partial class DiagnosticsJson : JsonSerializerContext;

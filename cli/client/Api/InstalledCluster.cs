@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using Quorate.Client.Http;
 using Quorate.Hosting.Settings;
 using Quorate.Machine.Core.Layout;
 
@@ -37,8 +37,7 @@ internal static class InstalledCluster
             token ??= SecretFile.Read(MachinePaths.TokenFile);
             SystemAuthorities.ReplaceWith(MachinePaths.AuthorityFile);
             SocketsHttpHandler handler = new() { ConnectTimeout = ConnectTimeout, UseProxy = false };
-            handler.SslOptions.CertificateChainPolicy =
-                HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(File.ReadAllText(MachinePaths.AuthorityFile)));
+            handler.SslOptions.CertificateChainPolicy = HttpTransport.TrustOnly(File.ReadAllText(MachinePaths.AuthorityFile));
             return new ClusterApi(addresses, handler, token);
         }
         catch (Exception failure) when (

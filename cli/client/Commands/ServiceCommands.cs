@@ -30,8 +30,18 @@ internal static class ServiceCommands
     {
         Command command = Create("restart", "Stop a service and start it again on the same node.", takesNode: false);
         command.Options.Add(Rolling);
+        command.Options.Add(Resource);
         return command;
     }
+
+    public static Command Ban()
+    {
+        Command command = Create("ban", "Keep a service off a node. If it runs there, it moves.", takesNode: true);
+        command.Options.Add(Duration);
+        return command;
+    }
+
+    public static Command Unban() => Create("unban", "Let a service run on a node again.", takesNode: true);
 
     public static Command Relocate() => Create("relocate", "Move a service to another node.", takesNode: true);
 
@@ -49,6 +59,14 @@ internal static class ServiceCommands
     public static Command Unpark() => Create("unpark",
         "Resume management of a service that was quarantined after an internal error (flag parked). Check "
         + "first where it is running.", takesNode: false);
+
+    private static readonly Option<int?> Duration = DurationOption.Create("--for", "How long it lasts, such as 2h. Default: no limit.");
+
+    private static readonly Option<string?> Resource = new("--resource")
+    {
+        Description = "Restart only this resource and those that depend on it.",
+        HelpName = "[TYPE:]NAME",
+    };
 
     private static readonly Option<bool> Rolling = new("--rolling")
     {
@@ -72,6 +90,11 @@ internal static class ServiceCommands
     {
         Argument<string> service = new("SERVICE") { Description = "The service. The default type is 'service:'." };
         Option<string?> node = new("--node", "-n") { Description = "The target node. Default: the best eligible node.", HelpName = "NODE" };
+        if (verb is "ban" or "unban")
+        {
+            (node.Description, node.Required) = ("The node.", true);
+        }
+
         WaitOptions waiting = new();
         Command command = new(verb, description) { service };
         if (takesNode)
@@ -85,10 +108,13 @@ internal static class ServiceCommands
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
             string? confirmed = verb == "disable" ? parsed.GetValue(ConfirmStoppedOn) : null;
             string? flag = ((Option<bool>[])[Hold, Rolling]).Where(command.Options.Contains).FirstOrDefault(parsed.GetValue)?.Name;
-            string asked = confirmed is not null ? "confirm-stopped" : verb + flag?[1..];
+            string? resource = verb == "restart" ? parsed.GetValue(Resource) : null;
+            string asked = confirmed is not null ? "confirm-stopped" : resource is not null ? "restart-resource" : verb + flag?[1..];
             CommandRequest request = new()
             {
                 Node = takesNode ? parsed.GetValue(node) : confirmed,
+                Resource = resource,
+                Seconds = verb == "ban" ? parsed.GetValue(Duration) : null,
                 RequestId = waiting.RequestId(parsed),
             };
             TimeSpan? wait = waiting.Wait(parsed);

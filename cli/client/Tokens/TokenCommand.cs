@@ -13,7 +13,10 @@ internal static class TokenCommand
     private const string FileDefault = "tokens";
 
     /// <summary>The subcommand with its own one.</summary>
-    public static Command Create() => new("token", "Create tokens for the HTTP API.") { New() };
+    public static Command Create() => new("token", "Manage the tokens of the HTTP API.")
+    {
+        ClusterTokenCommands.Add(), ClusterTokenCommands.List(), ClusterTokenCommands.Expire(), ClusterTokenCommands.Revoke(), New(),
+    };
 
     private static Command New()
     {
@@ -36,7 +39,7 @@ internal static class TokenCommand
             DefaultValueFactory = _ => FileDefault,
         };
         Option<bool> json = JsonOutput.Option();
-        Command make = new("new", "Create and print a token. Only its hash is stored, so it cannot be shown again.")
+        Command make = new("new", "Create a token in a tokens file, and print it once. It needs no cluster.")
         {
             role, name, file, json,
         };

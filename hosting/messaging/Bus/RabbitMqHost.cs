@@ -55,7 +55,7 @@ internal static class RabbitMqHost
     {
         configurator.SendTopology.ConfigureErrorSettings = ParkedBounds.Apply;
         configurator.SendTopology.ConfigureDeadLetterSettings = ParkedBounds.Apply;
-        Uri address = new(options.Bus);
+        Uri address = new(AddressOf(options));
         string[] user = address.UserInfo.Split(':', 2);
         string virtualHost = Uri.UnescapeDataString(address.AbsolutePath.TrimStart('/'));
         configurator.Host(broker.HostName, (ushort)broker.Port, virtualHost.Length == 0 ? "/" : virtualHost, host =>
@@ -85,7 +85,7 @@ internal static class RabbitMqHost
     /// <summary>For a connection beside the transport's. It does not recover by itself.</summary>
     public static ConnectionFactory Factory(QuorateOptions options)
     {
-        UriBuilder address = new(options.Bus);
+        UriBuilder address = new(AddressOf(options));
         address.Scheme = IsEncrypted(address.Uri) ? "amqps" : "amqp";
         TimeSpan timeout = HasOthers(options) ? ClusterConnectWait : ConnectWait;
         ConnectionFactory factory = new()
@@ -190,6 +190,12 @@ internal static class RabbitMqHost
         Factory(options).Endpoint is var first && first.HostName == broker.HostName && first.Port == broker.Port
         && new[] { options.Node, Environment.MachineName, "localhost", "127.0.0.1" }
             .Contains(broker.HostName, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>The file's address if it differs from the one at the start only in its password.</summary>
+    private static string AddressOf(QuorateOptions options) =>
+        Uri.TryCreate(SecretFile.TryRead(options.BusFile), UriKind.Absolute, out Uri? current)
+            && new UriBuilder(current) { Password = "" }.ToString() == new UriBuilder(options.Bus) { Password = "" }.ToString()
+            ? current.OriginalString : options.Bus;
 
     private static bool IsEncrypted(Uri address) => address.Scheme == "amqps";
 }

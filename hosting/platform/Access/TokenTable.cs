@@ -17,6 +17,9 @@ public sealed class TokenTable
     /// <summary>How many tokens count.</summary>
     public int Count => _tokens.Length;
 
+    /// <summary>In the order of the file.</summary>
+    public IReadOnlyList<AccessToken> All => _tokens;
+
     /// <summary>Reads the text of a tokens file.</summary>
     /// <param name="text">All of it.</param>
     /// <param name="source">The file's name, for the message.</param>

@@ -24,4 +24,17 @@ public static class SecretFile
             throw new SettingsException($"{path} cannot be read: {failure.Message}", failure);
         }
     }
+
+    /// <summary>For a process that already has an earlier value. Null for an empty path or an unusable file.</summary>
+    internal static string? TryRead(string path)
+    {
+        try
+        {
+            return path.Length == 0 ? null : Read(path);
+        }
+        catch (SettingsException)
+        {
+            return null;
+        }
+    }
 }

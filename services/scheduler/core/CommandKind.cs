@@ -20,4 +20,7 @@ public enum CommandKind
     Convalesce,
     ConfirmStopped,
     Unpark,
+    Ban,
+    Unban,
+    RestartResource,
 }

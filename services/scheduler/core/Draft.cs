@@ -152,6 +152,7 @@ internal sealed class Draft(ServiceSituation situation)
             RenamedFrom = order.RenamedFrom?.Service,
             RenamedBelowEpoch = order.RenamedFrom?.NextEpoch ?? 0,
             Adopts = order.Adopts,
+            Resource = order.Action == NodeAction.Convalesce ? Next.Journey?.Resource : null,
             Transition = CloneTransitions.Of(Next, order),
             IsConfirmedStopped = isConfirmed,
             AnnouncesStop = announcesStop,

@@ -27,7 +27,8 @@ public static class IncompleteServices
 
     /// <summary>The reason that status shows.</summary>
     public static string StatusReason(ServiceRecord record) =>
-        DeferredStop.Reason(record) + (FlagReason(record) is { } reason && reason != record.Reason ? $"; {reason}" : "");
+        DeferredStop.Reason(record) + (FlagReason(record) is { } reason && reason != record.Reason ? $"; {reason}" : "")
+        + NodeBans.Suffix(record);
 
     /// <summary>True if the service has run and no operator has stopped it since. It is then recovered even if it is incomplete.</summary>
     public static bool IsInUse(ServiceRecord record) => record is { Owner: not null } or

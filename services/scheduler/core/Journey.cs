@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Quorate.Contracts;
 
 namespace Quorate.Scheduler.Core;
@@ -45,4 +46,9 @@ public sealed record Journey(Intent Intent)
 
     /// <summary>True when the node was tried on this journey.</summary>
     public bool HasTried(NodeName node) => Tried.Contains(node);
+
+    /// <summary>The resource that an operator restarts.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? Resource { get; init; }
 }

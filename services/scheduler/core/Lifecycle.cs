@@ -69,6 +69,12 @@ public static class Lifecycle
             PlacementAction.AwaitFencing => ApplyAwaitFencing(draft, plan),
             _ => ApplyNothing(draft, plan),
         };
+        if (!decision.IsChanged && NodeBans.Lift(
+            draft, ban => ban.Until <= situation.Now || situation.Definition is null || situation.Configuration.FindNode(ban.Node) is null))
+        {
+            return draft.Done("a ban has ended");
+        }
+
         return decision.IsChanged ? decision with { Next = plan.NoteIn(decision.Next) } : decision;
     });
 

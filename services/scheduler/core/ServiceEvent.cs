@@ -11,7 +11,11 @@ public abstract record ServiceEvent
     }
 
     /// <summary>An operator asks. The shell has already refused unknown services and answered repeated request ids.</summary>
-    public sealed record CommandReceived(CommandKind Kind, string RequestId, NodeName? Node) : ServiceEvent;
+    public sealed record CommandReceived(CommandKind Kind, string RequestId, NodeName? Node) : ServiceEvent
+    {
+        /// <summary>The seconds of a ban, or the resource to restart.</summary>
+        internal string? Argument { get; init; }
+    }
 
     /// <summary>An executor answered an order.</summary>
     public sealed record OperationEnded(Contracts.V1.OperationEnded Report) : ServiceEvent;

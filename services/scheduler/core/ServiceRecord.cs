@@ -153,6 +153,15 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal ImmutableList<NodeFailure>? FailedOn { get; init; }
 
+    /// <summary>See <see cref="NodeBans"/>; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ImmutableList<NodeBan>? Bans { get; init; }
+
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal ProvenNodes? RanOn { get; init; }
+
     /// <summary>For a role: the promotion score that its instance had as a replica; null if that is not known.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

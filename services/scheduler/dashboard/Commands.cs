@@ -8,6 +8,7 @@ internal static class Commands
 {
     public const string ConfirmStopped = "confirm-stopped";
     public const string Unpark = "unpark";
+    public const string RestartResource = "restart-resource";
     public const string DrainRestarting = "drain-restarting";
     public const string SimulateLoss = "simulate-loss";
     public const string Replay = "replay";
@@ -29,6 +30,10 @@ internal static class Commands
         _ => ["disable"],
     };
 
+    /// <summary>An instance of a clone cannot move.</summary>
+    public static string[] BansFor(ServiceView service) =>
+        service.CloneRole == "instance" ? [] : service.Flags.Contains("banned") ? ["ban", "unban"] : ["ban"];
+
     public static IEnumerable<string> For(NodeView node) => node.State switch
     {
         NodeState.Lost => [OrderName.Fence, OrderName.AcknowledgeFence],
@@ -40,7 +45,7 @@ internal static class Commands
     public static NodeName? HostOf(ServiceView service) => service.Owner ?? (service.Flags.Contains("held") ? service.LastOwner : null);
 
     public static bool IsOfService(string command) => command is "enable" or "disable" or "stop" or "stop-hold" or "restart" or "relocate"
-        or "migrate" or "freeze" or "unfreeze" or "convalesce" or ConfirmStopped or Unpark;
+        or "migrate" or "freeze" or "unfreeze" or "convalesce" or ConfirmStopped or Unpark or "ban" or "unban" or RestartResource;
 
     public static bool IsOfNode(string command) =>
         command is OrderName.Drain or DrainRestarting or OrderName.Undrain or OrderName.Fence or OrderName.AcknowledgeFence or SimulateLoss;
@@ -51,7 +56,7 @@ internal static class Commands
     /// <summary>The command as <c>GET /api/preview</c> names it; null if that route does not simulate it.</summary>
     public static string? PreviewOf(string command) => command switch
     {
-        Unpark or Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
+        Unpark or RestartResource or Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
         DrainRestarting => OrderName.Drain,
         _ => command,
     };
@@ -76,6 +81,9 @@ internal static class Commands
         "stop-hold" => ("Stop and hold", "Stops the service until it is enabled, even if a node joins or leaves."),
         "restart" => ("Restart", "Stops the service and starts it on the same node."),
         "relocate" => ("Relocate", "Stops the service and starts it on another node."),
+        RestartResource => ("Restart resource", "Restarts the resource and those that depend on it. The others keep running."),
+        "ban" => ("Ban", "Keeps the service off a node, also in a failover. If it runs there, it moves."),
+        "unban" => ("Unban", "Lets the service run on the node again."),
         "migrate" => ("Migrate", "Moves the virtual machine while it runs."),
         "freeze" => ("Freeze", "Suspends recovery. The service is not started, stopped or moved."),
         "unfreeze" => ("Unfreeze", "Resumes recovery."),
@@ -119,7 +127,7 @@ internal static class Commands
 /// <param name="Command">One of <see cref="Commands"/>.</param>
 /// <param name="Service">The subject of a service command.</param>
 /// <param name="Node">The subject of a node command, or the node that a service command names.</param>
-/// <param name="Id">A parked message.</param>
+/// <param name="Id">A parked message, a resource, or the seconds of a ban.</param>
 internal sealed record CommandCall(string Command, ServiceName? Service = null, string? Node = null, string? Id = null)
 {
     /// <summary>The query of the command's dialog.</summary>

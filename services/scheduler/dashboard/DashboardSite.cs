@@ -41,6 +41,8 @@ public static class DashboardSite
             ("GET", [_, "previews", "agents"]) => SendFragmentAsync<AgentReport>(context, api, page: null),
             ("GET", [_, "previews", "service"]) => SendFragmentAsync<ServiceForm>(context, api, page: null),
             ("GET", [_, "previews", "resource"]) => SendFragmentAsync<ResourceForm>(context, api, page: null),
+            ("GET", [_, "previews", "device"]) => SendFragmentAsync<DeviceForm>(context, api, page: null),
+            ("GET", [_, "previews", "removal"]) => SendFragmentAsync<RemovalReview>(context, api, page: null),
             ("POST", [_, "previews", "service"]) => SendFragmentAsync<ServiceReview>(context, api, page: null),
             _ => SendProblemAsync(context, StatusCodes.Status404NotFound, "The dashboard has no such page."),
         };

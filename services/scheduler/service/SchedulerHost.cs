@@ -24,6 +24,7 @@ using Quorate.Scheduler.Service.Redundancy;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
+using Quorate.Scheduler.Service.Tokens;
 
 namespace Quorate.Scheduler.Service;
 
@@ -137,7 +138,10 @@ public static class SchedulerHost
         services.AddHttpContextAccessor().AddSingleton<CommandAuthor>();
         services.AddSingleton<CommandIntake>();
         services.AddSingleton<CloneAdmission>().AddSingleton<CloneCommands>().AddSingleton<PartResults>();
-        services.AddSingleton<ParkedMessageAudit>();
+        services.AddSingleton<CommandAudit>().AddSingleton<ParkedMessageAudit>();
+        services.AddSingleton<TokensApi>().AddSingleton<SharedTokens>();
+        services.AddSingleton<ISharedTokens>(static provider => provider.GetRequiredService<SharedTokens>());
+        services.AddHostedService(static provider => provider.GetRequiredService<SharedTokens>());
         services.AddSingleton<QueuesApi>();
         services.AddSingleton<IUndeliveredMessages, UnreachedNodes>();
         services.AddSingleton<ArbiterSights>();

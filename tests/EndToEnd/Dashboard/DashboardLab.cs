@@ -32,7 +32,8 @@ public sealed class DashboardLab : IAsyncLifetime
             ProcessRun run = await Lab.QuorateAsync("token", "new", "--role", role, "--name", "oncall", "--file", FileCalled("tokens"));
             _tokens[role] = run.MustSucceed().Output.Trim();
         }
-        environment["QUORATE_LAB_SET_SCHEDULER"] = $"Quorate__TokensFile={FileCalled("tokens")}";
+        environment["QUORATE_LAB_SET_SCHEDULER"] = $"Quorate__TokensFile={FileCalled("tokens")} "
+            + $"Quorate__FenceAgentDirectories={Lab.Root}/examples/fence";
         await Lab.RunAsync("kill", "scheduler2");
         await Lab.RunAsync("start", "scheduler2");
         _playwright = await Playwright.CreateAsync();

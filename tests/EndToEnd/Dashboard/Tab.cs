@@ -11,6 +11,7 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
     private const int Width = 1280, Height = 800, PhoneWidth = 375;
 
     private readonly ConcurrentQueue<string> _faults = [];
+    private TaskCompletionSource<IDialog>? _question;
 
     public IPage Page => page;
 
@@ -31,7 +32,7 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
         page.SetDefaultTimeout(TimeoutMilliseconds);
         page.Load += (_, _) => tab.Loads++;
         page.PageError += (_, error) => tab._faults.Enqueue(error);
-        page.Dialog += (_, dialog) => tab._faults.Enqueue($"{dialog.Type}: {dialog.Message}");
+        page.Dialog += (_, dialog) => tab.FailIf(tab._question?.TrySetResult(dialog) != true, $"{dialog.Type}: {dialog.Message}");
         page.Console += (_, line) => tab.FailIf(line.Text.Contains("Content Security Policy", StringComparison.Ordinal), line.Text);
         page.Request += (_, request) => tab.FailIf(!request.Url.StartsWith($"{address}/", StringComparison.Ordinal), request.Url);
         page.Response += (_, response) => tab.FailIf(response.Status == 500, $"500 from {response.Url}");
@@ -55,6 +56,15 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
 
     public Task PressAsync(string button, string within = "#app") =>
         page.Locator(within).GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).ClickAsync();
+
+    /// <summary>Presses a button that makes the browser ask a question, and accepts its default.</summary>
+    public async Task PressAndAcceptAsync(string button, string within)
+    {
+        _question = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task pressed = PressAsync(button, within);
+        IDialog question = await _question.Task.WaitAsync(TimeSpan.FromMilliseconds(TimeoutMilliseconds));
+        await Task.WhenAll(question.AcceptAsync(question.DefaultValue), pressed);
+    }
 
     /// <summary>Opens a command's preview, checks its text, confirms it and waits for success.</summary>
     public async Task CommandAsync(string button, string preview, string within = "#app")

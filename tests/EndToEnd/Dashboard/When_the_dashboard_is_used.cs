@@ -1,4 +1,3 @@
-// Longer than 400 lines because a second class would start a second lab.
 using System.Security;
 using Microsoft.Playwright;
 using Quorate.Contracts;
@@ -8,9 +7,9 @@ using Xunit.Abstractions;
 namespace Quorate.Tests.EndToEnd.Dashboard;
 
 /// <summary>Chromium against a lab. Each test leaves the cluster healthy.</summary>
-[Collection(OutageCollection.Name)]
+[Collection(DashboardCollection.Name)]
 [Trait("Level", "2")]
-public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutputHelper output) : IClassFixture<DashboardLab>
+public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutputHelper output)
 {
     private const string N1 = "[aria-label='Node n1']", N2 = "[aria-label='Node n2']", N3 = "[aria-label='Node n3']";
 
@@ -306,34 +305,6 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
             await tab.ExpectAsync("main", text);
             await tab.CheckLayoutAsync(page.Split('?')[0]);
         }
-    }
-
-    [Fact]
-    public async Task A_service_is_added_from_agent_metadata_after_a_preview()
-    {
-        await using Tab tab = await fixture.SignInAsync();
-        await tab.FollowAsync("Add service");
-        ILocator name = tab.Page.GetByLabel("name", new() { Exact = true }).First;
-        await name.FillAsync("web");
-        await tab.Page.GetByLabel("domain").SelectOptionAsync("front");
-        await tab.AddResourceAsync("quorate:Witness", "wiki", Lab.FileCalled("witness"));
-        await tab.ExpectAsync(".draft-resource", "Directory that all nodes share");
-        await tab.Page.GetByLabel("Inside").SelectOptionAsync("quorate:Witness wiki");
-        await tab.AddResourceAsync("quorate:Witness", "wiki-app", Lab.FileCalled("witness"));
-        await name.PressAsync("Enter");
-        await tab.ExpectAsync("#service-review", "already exists");
-        await tab.FollowAsync("Overview");
-        await tab.FollowAsync("Add service");
-        await name.FillAsync("wiki");
-
-        await name.PressAsync("Enter");
-        await tab.ExpectAsync("#service-review tbody tr", "wiki start n1");
-        await tab.CheckLayoutAsync("add-service");
-        await tab.Page.Locator("#add-service").PressAsync("Enter");
-
-        await tab.ExpectAsync("#resources tr:has(.indent + .indent)", "wiki-app");
-        await Lab.WaitForServiceAsync("wiki", "n1", LabStory.StepTimeout);
-        await tab.RollBackAsync();
     }
 
     [Fact]

@@ -225,17 +225,21 @@ internal sealed class ExecutingNode : IAsyncDisposable
         return digest;
     }
 
-    public async Task<OperationEnded> OrderAsync(NodeAction action, long epoch, string digest, int attempt = 1, ServiceName? service = null)
+    public async Task<OperationEnded> OrderAsync(
+        NodeAction action, long epoch, string digest, int attempt = 1, ServiceName? service = null, string? resource = null)
     {
         int before = Answers.Count;
-        await SendOrderAsync(service ?? Web, action, epoch, digest, attempt);
+        await SendOrderAsync(service ?? Web, action, epoch, digest, attempt, resource);
         await UntilAsync(() => Answers.Count > before, $"an answer to {action}, epoch {epoch}");
         return Answers.ToArray()[before];
     }
 
     /// <summary>Sends an order and does not wait for its answer.</summary>
-    public Task SendOrderAsync(ServiceName service, NodeAction action, long epoch, string digest, int attempt = 1) => SendAsync(new OperateService
+    public Task SendOrderAsync(
+        ServiceName service, NodeAction action, long epoch, string digest, int attempt = 1,
+        string? resource = null) => SendAsync(new OperateService
     {
+        Resource = resource,
         Service = service,
         Epoch = epoch,
         Attempt = attempt,

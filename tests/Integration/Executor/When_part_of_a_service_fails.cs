@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using Quorate.Quorum.Core;
 
 namespace Quorate.Tests.Integration.Executor;
 
@@ -31,6 +32,21 @@ public sealed class When_part_of_a_service_fails : IAsyncLifetime, IAsyncDisposa
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
 
     public async ValueTask DisposeAsync() => await _node.DisposeAsync();
+
+    [Fact]
+    public async Task An_operators_restart_covers_what_starts_later_within_an_independent_subtree()
+    {
+        string digest = await StartedAsync(Part("a", "") + Part("b", "__independent_subtree=\"1\"") + Part("c", "") + Part("d", ""));
+
+        await _node.OrderAsync(NodeAction.Convalesce, 2, digest, resource: "ocf:b");
+        await _node.OrderAsync(NodeAction.Convalesce, 3, digest, resource: "ocf:c");
+
+        Assert.Equal(["stop b", "start b", "stop d", "stop c", "start c", "start d"], Done().Skip(4));
+        Assert.Empty(_node.Failures);
+        await File.WriteAllTextAsync(BreakerOf("d"), "");
+        Assert.Equal(OperationOutcome.Failed, (await _node.OrderAsync(NodeAction.Convalesce, 4, digest, resource: "ocf:d")).Outcome);
+        await _node.UntilAsync(() => _node.Failures.Any(failure => failure.Epoch == 4), "the service fails");
+    }
 
     [Fact]
     public async Task An_independent_subtree_alone_stops_and_starts_again()

@@ -3,6 +3,7 @@ using System.Xml.Linq;
 using Quorate.Contracts.Views;
 using Quorate.Model.Editing;
 using Quorate.Model.Resources;
+using Quorate.Quorum.Core;
 using Quorate.Scheduler.Dashboard.Adding;
 using Quorate.Tests.Unit.House;
 
@@ -30,6 +31,22 @@ public sealed class When_the_form_adds_a_service
             + """<ocf name="www" agent="heartbeat:nginx" options="&quot;&amp;"><script name="s" file="/s" /></ocf></ip>"""
             + """<systemd name="u" unit="u.service" /></service>""",
             XElement.Parse(edit.Text).Descendants("service").Last().ToString(SaveOptions.DisableFormatting));
+    }
+
+    [Fact]
+    public void An_edit_keeps_all_that_the_form_does_not_show()
+    {
+        const string Text = """
+            <cluster><rm><service name="s" domain="d"><!-- kept --><action name="stop" timeout="9"/><ip address="192.0.2.1"/>
+            <script name="x" file="/a" note="1&#10;2"/></service></rm></cluster>
+            """;
+        ServiceDraft script = new("script", new() { ["name"] = "x", ["file"] = "/b", ["note"] = "12" }, []) { Origin = 2 };
+
+        EditResult edit = new ServiceDraft("service", new() { ["name"] = "s", ["domain"] = "" }, [script]).Replace(Text, new("service:s"));
+
+        Assert.Equal(
+            """<service name="s"><!-- kept --><action name="stop" timeout="9" /><script name="x" file="/b" note="1&#xA;2" /></service>""",
+            XElement.Parse(edit.Text).Descendants("service").Single().ToString(SaveOptions.DisableFormatting));
     }
 
     [Theory]

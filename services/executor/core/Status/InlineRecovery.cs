@@ -131,6 +131,14 @@ public sealed record InlineRecovery
     public InlineRecovery? NotStartedAgain(int step, ResourceNode subtree) =>
         subtree.Independence == Independence.NonCritical ? this with { Quiesced = Quiesced.Add(WayTo(step).First(place => ReferenceEquals(place.Node, subtree)).Path) } : null;
 
+    /// <summary>What an operator's restart of a resource covers: all that start after it, within its independent subtree.</summary>
+    /// <param name="step">The resource's place in start order, from 0.</param>
+    public ResourceNode RestartedWith(int step)
+    {
+        string within = WayTo(step).LastOrDefault(place => place.Node.Independence != Independence.None).Path ?? Root;
+        return FailedTail.Of(_tree, step, other => IsQuiesced(other) || WayTo(other).All(place => place.Path != within));
+    }
+
     /// <summary>A subtree as it is started again: without what was left stopped in it.</summary>
     public ResourceNode Remaining(ResourceNode subtree) =>
         !Quiesced.IsEmpty

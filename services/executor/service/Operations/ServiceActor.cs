@@ -175,6 +175,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             NodeAction.Stop => await StopAsync(order, cancellation),
             NodeAction.Probe when order.AnnouncesStop => new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = MayRun },
             NodeAction.Probe => await ProbeAsync(order, cancellation),
+            NodeAction.Convalesce when order.Resource is { } one && _checks is { } run => await run.RestartAsync(one, cancellation),
             NodeAction.Convalesce => await ConvalesceAsync(cancellation),
             NodeAction.Receive => await ReceiveAsync(order, cancellation),
             NodeAction.Migrate => await MigrateAsync(order, cancellation),

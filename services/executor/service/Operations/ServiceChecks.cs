@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Status;
 using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Service.Guard;
@@ -94,6 +96,29 @@ internal sealed class ServiceChecks
         }
 
         return null;
+    }
+
+    /// <summary>Restarts a resource for an operator. After a failure, all checks are due at once.</summary>
+    public async Task<OperationResult> RestartAsync(string resource, CancellationToken cancellation)
+    {
+        int step = _steps.Select(each => each.Label).ToList().IndexOf(resource);
+        if (step < 0 || _recovery.IsQuiesced(step))
+        {
+            return new() { Outcome = OperationOutcome.Refused, Detail = "it does not run here; see quorate convalesce" };
+        }
+
+        ResourceNode part = _recovery.RestartedWith(step);
+        string? failure = await RestartAsync(part, cancellation);
+        foreach (StatusCheck check in _runs.Keys.Where(_ => failure is not null))
+        {
+            _schedule = _schedule.Ended(check, _context.Clock.Now - (long)check.Interval.TotalMilliseconds);
+        }
+
+        return new()
+        {
+            Outcome = failure is null ? OperationOutcome.Succeeded : OperationOutcome.Failed, IsRunning = true, Resource = resource,
+            Detail = failure ?? $"restarted {string.Join(", ", part.Children.Select(each => each.Label))}",
+        };
     }
 
     private async Task<bool> CheckAsync(StatusCheck check, CancellationToken cancellation)

@@ -34,7 +34,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ServiceName[] instances = [.. configuration.InstancesOf(name.Name).Select(instance => instance.Name)];
         return command switch
         {
-            CommandKind.Relocate or CommandKind.Migrate when role.Length > 0 => role,
+            CommandKind.Relocate or CommandKind.Migrate or CommandKind.Ban or CommandKind.Unban when role.Length > 0 => role,
             CommandKind.Freeze or CommandKind.Unfreeze => [.. role, .. instances],
             _ => instances,
         };

@@ -232,7 +232,7 @@ public static class Doctor
         configuration.FindService(service.Name)?.InClone is { } clone && clone.Node == lost
         && loss.Services.Any(other => other.Node is { } node && node != lost && other.Name == CloneMember.InstanceOf(clone.Name, node));
 
-    private static string Names(HashSet<ServiceName> services) =>
+    internal static string Names(HashSet<ServiceName> services) =>
         string.Join(", ", services.Order().Take(NamesMax)) + (services.Count > NamesMax ? $" and {services.Count - NamesMax} more" : "");
 
     private static IEnumerable<FindingView> Label(string check, IEnumerable<Finding> findings, NodeName? node = null) =>

@@ -64,6 +64,7 @@ internal static class Concern
         || (record.Owner is not null && situation.Changes.ContainsKey(record.Name))
         || MissingDependency(board, record) is not null
         || IsMisplaced(board, record)
+        || record.Bans is not null
         || NodeRequirements.ObjectionToStay(board, record) is not null
         || Preferences.HasTargetMoved(board, record)
         || (record is { State: ServiceState.Started, Owner: { } owner }

@@ -80,7 +80,8 @@ internal sealed class Course
 
             ServiceSituation situation = SituationOf(service) with
             {
-                Others = command == CommandKind.Relocate ? [.. _records.Values.Where(other => other.Name != service)] : [],
+                Others = command is CommandKind.Relocate or CommandKind.Ban
+                    ? [.. _records.Values.Where(other => other.Name != service)] : [],
                 Parked = Situation.Parked,
                 Attributes = _inquiry.Situation.Attributes,
             };

@@ -45,7 +45,7 @@ internal static class Followers
         [
             .. board.Room?.Unfit(followers, node) ?? [],
             .. from follower in followers
-               where IsRuledOut(board, follower.Definition, node)
+               where IsRuledOut(board, follower.Definition, node) || NodeBans.Find(follower.Record, node, board.Situation.Now) is not null
                    || (follower.Record is { IsFrozen: true } or { Hold: not null } && board.NodeOf(follower.Record) is { } held
                        && held != node)
                    || (NodeFailures.Has(follower.Record, node, board.Situation.Membership, time)

@@ -12,26 +12,7 @@ internal static class Foresight
     public static (ResultCode Code, string Reason)? RefusalOfRelocation(ServiceSituation situation, NodeName? target)
     {
         ServiceRecord service = situation.Service;
-        ServiceRecord stopped = service with
-        {
-            State = ServiceState.Stopped,
-            Owner = null,
-            OwnerIncarnation = null,
-            Journey = new(Intent.Relocate) { Target = target, Origin = service.Owner, RequestIds = [""] },
-        };
-        ServicePlan? foreseen = SturdyPlanner.Plan(
-            new PlacementSituation
-            {
-                Configuration = situation.Configuration,
-                Membership = situation.Membership,
-                Services = [.. situation.Others, stopped],
-                OtherLoad = situation.OtherLoad ?? [],
-                Parked = situation.Parked,
-                Attributes = situation.Attributes,
-                Now = situation.Now,
-            },
-            new PlacementEvent.ServicesNeedPlacement([service.Name])).Services.FirstOrDefault(plan => plan.Service == service.Name);
-        if (foreseen is not { } plan)
+        if (Plan(situation, target) is not { } plan)
         {
             // An error of our own, which is told where services are placed: no reason to refuse what an operator wants.
             return null;
@@ -48,6 +29,31 @@ internal static class Foresight
             ? (ResultCode.Depend, $"{refusal}; it stays on {service.Owner}")
             : leadsBack ? (ResultCode.Relocated, $"no other node can take it: {Objections(plan, service.Owner)}; it stays on {service.Owner}")
             : null;
+    }
+
+    /// <summary>The plan for a running service once it has stopped for a relocation.</summary>
+    public static ServicePlan? Plan(ServiceSituation situation, NodeName? target)
+    {
+        ServiceRecord service = situation.Service;
+        ServiceRecord stopped = service with
+        {
+            State = ServiceState.Stopped,
+            Owner = null,
+            OwnerIncarnation = null,
+            Journey = new(Intent.Relocate) { Target = target, Origin = service.Owner, RequestIds = [""] },
+        };
+        return SturdyPlanner.Plan(
+            new PlacementSituation
+            {
+                Configuration = situation.Configuration,
+                Membership = situation.Membership,
+                Services = [.. situation.Others, stopped],
+                OtherLoad = situation.OtherLoad ?? [],
+                Parked = situation.Parked,
+                Attributes = situation.Attributes,
+                Now = situation.Now,
+            },
+            new PlacementEvent.ServicesNeedPlacement([service.Name])).Services.FirstOrDefault(plan => plan.Service == service.Name);
     }
 
     private static string? ObjectionOf(ServicePlan plan, NodeName node) => plan.Scores.FirstOrDefault(score => score.Node == node).Objection;

@@ -23,6 +23,7 @@ internal static class NodeFilters
     [
         AlreadyTried,
         BeingLeft,
+        Banned,
         UnverifiedStop,
         Exclusivity,
         HeldResources,
@@ -39,7 +40,7 @@ internal static class NodeFilters
     public static ImmutableArray<NodeFilter> WithoutConstraints { get; } = All.Remove(Constraints);
 
     /// <summary>For the node that a service has left, if no other node could start it.</summary>
-    public static ImmutableArray<NodeFilter> ForReturn { get; } = All.Remove(BeingLeft);
+    public static ImmutableArray<NodeFilter> ForReturn { get; } = All.Remove(BeingLeft).Remove(Banned);
 
     public static string? Objection(this ImmutableArray<NodeFilter> filters, Candidate candidate)
     {
@@ -65,6 +66,10 @@ internal static class NodeFilters
         && (journey.StartsFailed == 0 || candidate.Definition.InClone is null)
             ? "it is leaving this node"
             : null;
+
+    private static string? Banned(Candidate candidate) =>
+        candidate.Record.Bans is null || candidate.Record.Owner == candidate.Node ? null
+        : NodeBans.Objection(candidate.Record, candidate.Node, candidate.Board.Situation.Now);
 
     private static string? UnverifiedStop(Candidate candidate) =>
         candidate.Record.Hold is { } hold && !candidate.Board.IsVoid(candidate.Record, hold) && hold.Node != candidate.Node

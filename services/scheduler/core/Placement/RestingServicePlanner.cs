@@ -104,7 +104,8 @@ internal static class RestingServicePlanner
         (ResultCode result, string reason) = @case.WhyNobody();
         return journey is not null ? @case.GaveUp(result, reason) : @case.LeaveAlone(reason, null) with
         {
-            IsReasonShown = (NodeRequirements.AppliesTo(@case.Definition) || @case.LacksRoom) && record.StartFailures == 0,
+            IsReasonShown = (NodeRequirements.AppliesTo(@case.Definition) || @case.LacksRoom || record.Bans is not null)
+                && record.StartFailures == 0,
             IsDormant = ClonePlanner.IsDormant(@case),
         };
     }

@@ -25,7 +25,7 @@ internal static class CommandRules
             return Refuse(draft, command, ResultCode.Quorum, "the cluster is not quorate");
         }
 
-        if (draft.Next.IsFrozen && command.Kind is not (CommandKind.Freeze or CommandKind.Unfreeze))
+        if (draft.Next.IsFrozen && command.Kind is not (CommandKind.Freeze or CommandKind.Unfreeze or CommandKind.Ban or CommandKind.Unban))
         {
             return Refuse(draft, command, ResultCode.Frozen, "the service is frozen; unfreeze it first");
         }
@@ -45,7 +45,8 @@ internal static class CommandRules
         }
 
         if (draft.Situation.Membership.IsLocked
-            && command.Kind is (CommandKind.Enable or CommandKind.Restart or CommandKind.Relocate or CommandKind.Migrate))
+            && command.Kind is (CommandKind.Enable or CommandKind.Restart or CommandKind.Relocate or CommandKind.Migrate
+                or CommandKind.RestartResource))
         {
             return Refuse(draft, command, ResultCode.Again,
                 "the cluster is locked, so no service can start; unlock it first (quorate unlock)");
@@ -68,6 +69,9 @@ internal static class CommandRules
             CommandKind.Freeze => FreezeWorkflow.OnFreeze(draft, command),
             CommandKind.Unfreeze => FreezeWorkflow.OnUnfreeze(draft, command),
             CommandKind.Convalesce => ConvalescenceWorkflow.OnConvalesce(draft, command),
+            CommandKind.RestartResource => ResourceRestartWorkflow.OnRestart(draft, command),
+            CommandKind.Ban => BanWorkflow.OnBan(draft, command),
+            CommandKind.Unban => BanWorkflow.OnUnban(draft, command),
             CommandKind.ConfirmStopped => DisableWorkflow.OnConfirmStopped(draft, command),
             _ => RelocationWorkflow.OnRelocate(draft, command),
         };

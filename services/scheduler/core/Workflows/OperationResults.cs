@@ -69,6 +69,9 @@ internal static class OperationResults
             case NodeAction.Condstart:
                 ReconfigurationWorkflow.OnCondstarted(draft, report, service.Pending!); // checked by isOurs
                 break;
+            case NodeAction.Convalesce when service.Journey?.Resource is { } resource:
+                ResourceRestartWorkflow.OnRestarted(draft, report, resource);
+                break;
             case NodeAction.Convalesce:
                 ConvalescenceWorkflow.OnConvalesced(draft, report);
                 break;

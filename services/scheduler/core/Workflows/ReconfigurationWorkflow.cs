@@ -131,6 +131,7 @@ internal static class ReconfigurationWorkflow
                 };
                 draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
                 PartialServices.Note(draft, report);
+                ProvenNodes.Note(draft);
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)
                 {
                     draft.SeekPlacement();

@@ -45,7 +45,8 @@ internal static class RelocationWorkflow
         }
 
         // Unlike rgmanager, check for another node before the service is stopped.
-        if (!draft.Situation.Membership.Nodes.Any(node => node.Name != service.Owner && ScoreOf(draft, node.Name) != Score.Illegal))
+        if (!draft.Situation.Membership.Nodes.Any(node => node.Name != service.Owner && ScoreOf(draft, node.Name) != Score.Illegal
+            && NodeBans.Find(service, node.Name, draft.Situation.Now) is null))
         {
             return CommandRules.Refuse(draft, command, ResultCode.Relocated, $"no other node may run it; it stays on {service.Owner}");
         }
@@ -115,6 +116,11 @@ internal static class RelocationWorkflow
             if (membership.WhyUnhealthy(node) is { } why)
             {
                 return (ResultCode.Domain, $"{node} {why}; choose another node");
+            }
+
+            if (NodeBans.Objection(draft.Next, node, draft.Situation.Now) is { } banned)
+            {
+                return (ResultCode.Domain, banned);
             }
 
             if (ScoreOf(draft, node) == Score.Illegal)

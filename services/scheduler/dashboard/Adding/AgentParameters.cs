@@ -89,7 +89,9 @@ internal static class AgentParameters
     /// <summary>The required parameters first, and none that has no effect.</summary>
     public static IReadOnlyList<AgentParameterView> Of(AgentView agent) =>
     [
-        .. (agent.Name.Contains(':', StringComparison.Ordinal) ? OfOcf(agent) : OfBuiltIn(agent)).DistinctBy(parameter => parameter.Name)
+        .. (agent.Name.Contains(':', StringComparison.Ordinal) ? OfOcf(agent)
+            : agent.Name.StartsWith("fence_", StringComparison.Ordinal) ? OfFence(agent) : OfBuiltIn(agent))
+            .DistinctBy(parameter => parameter.Name)
             .OrderBy(parameter => !IsNeeded(parameter)),
     ];
 
@@ -109,6 +111,14 @@ internal static class AgentParameters
             IsRequired = true,
             Description = agent.Parameters.FirstOrDefault(own => own.Name == "name")?.Description ?? "Identifies the resource.",
         });
+
+    /// <summary>The cluster sets the action, and each node has its own plug.</summary>
+    private static IEnumerable<AgentParameterView> OfFence(AgentView agent) =>
+    [
+        new() { Name = "name", IsRequired = true, Description = "Identifies the device." },
+        new() { Name = "nodes", IsRequired = true, Description = "The nodes that it fences, as NODE or NODE=PLUG, separated by commas." },
+        .. agent.Parameters.Where(option => option.Name is not ("action" or "plug" or "port" or "nodename" or "help" or "version")),
+    ];
 
     private static IEnumerable<AgentParameterView> OfBuiltIn(AgentView type) =>
         from parameter in type.Parameters

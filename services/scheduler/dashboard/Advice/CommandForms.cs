@@ -20,7 +20,9 @@ internal static class CommandForms
     [
         .. new[] { "enable", "disable", "stop", "restart", "relocate", "migrate", "freeze", "unfreeze", "convalesce", Commands.Unpark }
             .Select(command => Dialog($"{command} SERVICE", command)),
-        .. from command in new[] { "enable", "relocate", "migrate" }
+        Dialog("ban SERVICE", "ban"),
+        Dialog("unban SERVICE", "unban"),
+        .. from command in new[] { "enable", "relocate", "migrate", "ban", "unban" }
            from option in new[] { "--node", "-n" }
            select Dialog($"{command} SERVICE {option} NODE", command),
         Dialog("disable SERVICE --confirm-stopped NODE", Commands.ConfirmStopped),
@@ -55,7 +57,10 @@ internal static class CommandForms
         .. Pages(
             _ => "#/configuration", "validate FILE", "config apply FILE", "config diff FILE", "config show", "config edit",
             "config history", "config rollback", "service set", "service remove", "resource add", "resource set", "resource remove",
-            "domain add", "domain set", "domain remove", "device add", "device set", "device remove", "device list"),
+            "domain add", "domain set", "domain remove", "device set"),
+        .. Pages(_ => "#/fencing", "device add", "device remove", "device list"),
+        .. Pages(_ => "#/tokens", "token add", "token list", "token expire", "token revoke"),
+        .. Shell(OnServer, "backup", "restore", "rotate"),
 
         .. Shell(
             OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate"),

@@ -1,11 +1,11 @@
-// The form that adds a service. Its content survives updates of the page and visits to other pages.
+// The form of a service or a fence device. Its content survives updates of the page and visits to other pages.
 
 import { describe, fragment } from "./api.js";
 import { fieldsOf, PREVIEW_TIMEOUT_MS, send } from "./commands.js";
 import { create, find, on, render } from "./dom.js";
 import { load } from "./reports.js";
 
-/** @typedef {{ type: string, attributes: Record<string, string>, resources: Draft[] }} Draft */
+/** @typedef {{ type: string, origin: string | null, attributes: Record<string, string>, resources: Draft[] }} Draft */
 
 /** Forms with unapplied content, by their source. @type {Map<string | undefined, HTMLElement>} */
 const drafts = new Map();
@@ -24,16 +24,22 @@ function inputsOf(part) {
 function draftOf(part) {
     return {
         type: part.getAttribute("data-type") ?? "",
+        origin: part.getAttribute("data-origin"),
         attributes: Object.fromEntries(inputsOf(part).map(input => [input.dataset.attribute ?? "", input.value.trim()])),
         resources: [...part.querySelectorAll(":scope > .resources > .draft-resource")].map(draftOf),
     };
 }
 
-/** Withdraws the preview, and offers each resource as a parent. */
+/** Withdraws the preview. */
 function noteChange() {
     drafts.set(page().dataset.load, page());
     review().replaceChildren();
-    const parents = find("#resource-parent", HTMLSelectElement);
+    offerParents();
+}
+
+function offerParents() {
+    const parents = document.getElementById("resource-parent");
+    if (!(parents instanceof HTMLSelectElement)) return;
     const chosen = parents.value;
     parents.length = 1;
     for (const part of form().querySelectorAll(".draft-resource")) {
@@ -46,6 +52,7 @@ on("rendered", "#app:has(#adding)", () => {
     const draft = drafts.get(page().dataset.load);
     if (draft && draft !== page()) page().replaceWith(draft);
 });
+on("focusin", "#resource-parent", offerParents);
 on("input", "#service-form [data-attribute]", noteChange);
 on("click", "#add-resource", async button => {
     const [target, result] = [form(), find("#resource-result", HTMLOutputElement)];
@@ -72,7 +79,7 @@ on("click", ".draft-resource .remove", button => {
     find("#resource-type", HTMLSelectElement).focus();
 });
 on("click", "#reset", () => {
-    if (drafts.has(page().dataset.load) && !confirm("Discard this service?")) return;
+    if (drafts.has(page().dataset.load) && !confirm("Discard your changes?")) return;
     drafts.delete(page().dataset.load);
     return load(page());
 });
@@ -81,7 +88,7 @@ on("submit", "#service-form", async () => {
     target.replaceChildren(progress);
     target.focus();
     try {
-        const html = await fragment("previews/service", PREVIEW_TIMEOUT_MS, draftOf(form()));
+        const html = await fragment(`previews/service${form().dataset.query ?? ""}`, PREVIEW_TIMEOUT_MS, draftOf(form()));
         if (!progress.parentNode) return; // The form has changed since.
         render(target, html);
         target.scrollIntoView({ block: "nearest" });
@@ -90,13 +97,13 @@ on("submit", "#service-form", async () => {
     }
 });
 on("click", "#add-service", async button => {
-    const [applied, fields] = [page(), form()];
-    fields.inert = true;
+    const [applied, fields] = [page(), document.getElementById("service-form")];
+    fields?.toggleAttribute("inert", true);
     if (await send(button, find("#service-review output", HTMLOutputElement), fieldsOf(button))) {
         drafts.delete(applied.dataset.load);
         if (applied.isConnected) location.hash = button.dataset.next ?? "";
     }
-    fields.inert = false;
+    fields?.toggleAttribute("inert", false);
 });
 addEventListener("signedout", () => { drafts.clear(); });
 addEventListener("beforeunload", event => {

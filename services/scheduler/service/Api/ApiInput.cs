@@ -90,6 +90,8 @@ internal static class ApiInput
             Incarnation = query.Text("incarnation", body.Incarnation),
             AllowsRestart = query.Flag("allowsRestart", body.AllowsRestart),
             IsForced = query.Flag("isForced", body.IsForced),
+            Seconds = query.Number("seconds", body.Seconds),
+            Resource = query.Text("resource", body.Resource),
         };
         return query.Fault is null && IsUsable(request) ? (request, "") : (null, query.Fault ?? RequestIdExpected);
     }

@@ -48,7 +48,8 @@ internal sealed class CommandIntake(
 
     /// <summary>True when the stored command is this one; another one under the same request id is a mistake of the caller.</summary>
     public static bool IsSame(OperationRow stored, IServiceCommand command) =>
-        stored.Service == command.Service.Value && stored.Command == ServiceCommands.NameOf(command) && stored.Node == command.Node?.Value;
+        stored.Service == command.Service.Value && stored.Command == ServiceCommands.NameOf(command)
+        && stored.Node == ServiceCommands.NodeOf(command)?.Value && stored.Argument == ServiceCommands.ArgumentOf(command);
 
     /// <summary>What the caller of such a mistake is told.</summary>
     public static string UsedForAnother(OperationRow stored) =>
@@ -60,8 +61,9 @@ internal sealed class CommandIntake(
 
     /// <summary>Stores a command and sends it to the service's saga; a known request id is not sent again.</summary>
     /// <returns>The row; null when <see cref="WaitingMax"/> wait already, and nothing was stored.</returns>
-    public Task<OperationRow?> AcceptAsync(string requestId, ServiceName service, string command, NodeName? node, CancellationToken ct) =>
-        AcceptAsync(RowOf(ServiceCommands.Message(command, requestId, service, node), time.GetUtcNow()), ct);
+    public Task<OperationRow?> AcceptAsync(
+        string requestId, ServiceName service, string command, NodeName? node, CancellationToken ct, string? argument = null) =>
+        AcceptAsync(RowOf(ServiceCommands.Message(command, requestId, service, node, argument), time.GetUtcNow()), ct);
 
     /// <summary>Passes an operator's word about a lost node to the quorum service.</summary>
     public Task<OperationRow?> AcknowledgeFenceAsync(string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct) =>
@@ -203,7 +205,8 @@ internal sealed class CommandIntake(
         Operation = Guid.NewGuid().ToString("N"),
         Service = command.Service.Value,
         Command = ServiceCommands.NameOf(command),
-        Node = command.Node?.Value,
+        Node = ServiceCommands.NodeOf(command)?.Value,
+        Argument = ServiceCommands.ArgumentOf(command),
         State = OperationRow.Accepted,
         RequestedAt = now.ToUnixTimeMilliseconds(),
     };
@@ -231,7 +234,8 @@ internal sealed class CommandIntake(
         Incarnation? incarnation = row.Incarnation is { } named ? new Incarnation(named) : null;
         return (row.Command, target) switch
         {
-            _ when !row.IsForQuorum => (ServiceCommands.Message(row.Command, id, new ServiceName(row.Service), target), row.Service),
+            _ when !row.IsForQuorum =>
+                (ServiceCommands.Message(row.Command, id, new ServiceName(row.Service), target, row.Argument), row.Service),
             (OrderName.MaintenanceOn, _) => (new SetMaintenance { RequestId = id, IsOn = true }, Cluster),
             (OrderName.MaintenanceOff, _) => (new SetMaintenance { RequestId = id, IsOn = false }, Cluster),
             (OrderName.Lock, _) => (new LockServices { RequestId = id }, Cluster),

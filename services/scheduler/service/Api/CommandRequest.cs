@@ -14,4 +14,10 @@ public sealed record CommandRequest(
 
     /// <summary>Only for fence: true to fence even if the database or the quorum depends on the node.</summary>
     public bool? IsForced { get; init; }
+
+    /// <summary>Only for ban: how long it lasts. Without it, the ban lasts until it is lifted.</summary>
+    public int? Seconds { get; init; }
+
+    /// <summary>Only for restart-resource: <c>type:name</c>, or a unique name.</summary>
+    public string? Resource { get; init; }
 }

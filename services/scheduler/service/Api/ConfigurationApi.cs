@@ -28,6 +28,7 @@ internal static class ConfigurationApi
         RolloutApi.Map(api);
         ConfigurationPreviewApi.Map(api);
         AgentsApi.Map(api);
+        FenceAgentsApi.Map(api);
     }
 
     /// <summary>Why a command cannot be one; null where it can.</summary>

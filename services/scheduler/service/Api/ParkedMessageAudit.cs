@@ -1,14 +1,10 @@
-using Quorate.Contracts;
-using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Outbox;
-using Quorate.Scheduler.Service.Events;
-using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>Records the replay or removal of parked messages as a command with its author.</summary>
-internal sealed class ParkedMessageAudit(UnitOfWorkFactory units, CommandAuthor author, TimeProvider time)
+internal sealed class ParkedMessageAudit(UnitOfWorkFactory units, CommandAudit audit)
 {
     public const string Replay = "replay-parked";
     public const string Drop = "drop-parked";
@@ -22,22 +18,8 @@ internal sealed class ParkedMessageAudit(UnitOfWorkFactory units, CommandAuthor 
 
     private async Task RecordAsync(UnitOfWork work, IReadOnlyList<ParkedMessageView> done, bool isReplay, CancellationToken ct)
     {
-        string id = CommandIntake.NewRequestId();
         string named = string.Join(", ", done.Take(MessagesNamedMax).Select(message => $"{message.Id} ({message.Type}, {message.Queue})"));
         string more = done.Count > MessagesNamedMax ? $" and {done.Count - MessagesNamedMax} more" : "";
-        CommandAnswered answer = new()
-        {
-            RequestId = id,
-            Operation = id,
-            Command = isReplay ? Replay : Drop,
-            Author = author.Of(work),
-            Result = ResultCode.Success,
-            Code = (int)ResultCode.Success,
-            Reasons = [$"{(isReplay ? "replayed" : "dropped")} {named}{more}"],
-        };
-        DateTimeOffset now = time.GetUtcNow();
-        await OperationStore.AddAnsweredAsync(work, answer, now, ct);
-        await EventStore.AppendAsync(work, now, "operation", null, null, EventText.Of(answer), answer, ct);
-        await work.Outbox.PublishAsync(answer, OperationRow.Cluster);
+        await audit.RecordAsync(work, isReplay ? Replay : Drop, $"{(isReplay ? "replayed" : "dropped")} {named}{more}", ct);
     }
 }

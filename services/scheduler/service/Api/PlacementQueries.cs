@@ -52,6 +52,7 @@ internal sealed class PlacementQueries(
             Service = view,
             Action = plan?.Action.ToString().ToLowerInvariant() ?? "none",
             Node = plan?.Node,
+            UntriedNodes = ProvenNodes.Untried(situation.Configuration, asked.Record) is [_, ..] untried ? untried : null,
             Reason = plan?.Reason
                 ?? (asked.Parked is null
                     ? $"placement failed with an internal error: {together.LeftOut.GetValueOrDefault(name)?.Message}"

@@ -10,7 +10,8 @@ namespace Quorate.Scheduler.Service.Api;
 /// <summary><c>GET /api/preview</c>: simulates one service, node or cluster command.</summary>
 internal static class PreviewApi
 {
-    private static readonly string[] OfServices = [.. ServiceCommands.Names.Except([ServiceCommands.Unpark])];
+    private static readonly string[] OfServices =
+        [.. ServiceCommands.Names.Except([ServiceCommands.Unpark, ServiceCommands.RestartResource])];
     private static readonly string[] OfNodes = [OrderName.Drain, OrderName.Undrain, OrderName.Fence, OrderName.AcknowledgeFence];
     private static readonly string[] OfCluster = [OrderName.MaintenanceOn, OrderName.MaintenanceOff, OrderName.Lock, OrderName.Unlock];
 

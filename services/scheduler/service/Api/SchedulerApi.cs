@@ -9,6 +9,7 @@ using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
+using Quorate.Scheduler.Service.Tokens;
 
 namespace Quorate.Scheduler.Service.Api;
 
@@ -37,13 +38,14 @@ internal static class SchedulerApi
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
             .WithSummary("enable, disable, stop, stop-hold, restart, restart-rolling, relocate, migrate, freeze, unfreeze or "
                 + "convalesce a service, "
-                + "confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
+                + "restart-resource, ban, unban, confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields);
         OperationsApi.Map(api);
         SimulateApi.Map(api);
         PreviewApi.Map(api);
         TimelineApi.Map(api);
         CallerApi.Map(api);
+        TokensApi.Map(api);
         NodesApi.Map(api);
         AttributesApi.Map(api);
         ConfigurationApi.Map(api);
@@ -188,11 +190,18 @@ internal static class SchedulerApi
     {
         NodeName? node = string.IsNullOrEmpty(body.Node) ? null : new NodeName(body.Node);
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        if (await intake.AcceptAsync(requestId, service, command, node, ct) is not { } operation)
+        string? argument = command == ServiceCommands.RestartResource ? body.Resource ?? ""
+            : command == ServiceCommands.Ban ? body.Seconds?.ToString(CultureInfo.InvariantCulture) : null;
+        if ((command is ServiceCommands.Ban or ServiceCommands.Unban && node is null) || !CommandIntake.IsText(argument ?? ""))
+        {
+            return ApiInput.BadRequest($"{command} needs a valid {(command == ServiceCommands.RestartResource ? "resource" : "node")}");
+        }
+        if (await intake.AcceptAsync(requestId, service, command, node, ct, argument) is not { } operation)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
         }
-        if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value)
+        if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value
+            || operation.Argument != argument)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
         }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
@@ -20,22 +21,37 @@ internal static class ServiceCommands
     public const string Convalesce = "convalesce";
     public const string ConfirmStopped = "confirm-stopped";
     public const string Unpark = "unpark";
+    public const string Ban = "ban";
+    public const string Unban = "unban";
+    public const string RestartResource = "restart-resource";
 
     public static readonly IReadOnlyList<string> Names =
-        [Enable, Disable, Stop, StopHold, Restart, RestartRolling, Relocate, Migrate, Freeze, Unfreeze, Convalesce, ConfirmStopped, Unpark];
+    [
+        Enable, Disable, Stop, StopHold, Restart, RestartRolling, Relocate, Migrate, Freeze, Unfreeze, Convalesce, ConfirmStopped, Unpark,
+        Ban, Unban, RestartResource,
+    ];
 
     /// <summary>What the route of these commands uses.</summary>
-    public static readonly RequestFields Fields = RequestFields.OfCommand("node") with
+    public static readonly RequestFields Fields = RequestFields.OfCommand("node seconds resource") with
     {
-        IsInapplicable = (http, name) =>
-            name == "node" && http.RouteValues["command"] is not (Enable or Relocate or Migrate or ConfirmStopped),
+        IsInapplicable = (http, name) => (name, http.RouteValues["command"]) is
+            ("node", not (Enable or Relocate or Migrate or ConfirmStopped or Ban or Unban)) or ("seconds", not Ban)
+            or ("resource", not RestartResource),
     };
 
     public static bool IsKnown(string command) => Names.Contains(command, StringComparer.Ordinal);
 
     /// <summary>The bus message of a command. <paramref name="command"/> must be a known one.</summary>
-    public static IServiceCommand Message(string command, string requestId, ServiceName service, NodeName? node) => command switch
+    public static IServiceCommand Message(
+        string command, string requestId, ServiceName service, NodeName? node, string? argument = null) => command switch
     {
+        Ban when node is not null => new RelocateService
+        {
+            RequestId = requestId, Service = service, Ban = node,
+            BanSeconds = argument is null ? null : int.Parse(argument, CultureInfo.InvariantCulture),
+        },
+        Unban when node is not null => new RelocateService { RequestId = requestId, Service = service, Unban = node },
+        RestartResource => new RestartService { RequestId = requestId, Service = service, Node = node, Resource = argument ?? "" },
         Enable => new EnableService { RequestId = requestId, Service = service, Node = node },
         Disable => new DisableService { RequestId = requestId, Service = service, Node = node },
         Stop => new StopService { RequestId = requestId, Service = service, Node = node },
@@ -67,6 +83,9 @@ internal static class ServiceCommands
         Convalesce => CommandKind.Convalesce,
         ConfirmStopped => CommandKind.ConfirmStopped,
         Unpark => CommandKind.Unpark,
+        Ban => CommandKind.Ban,
+        Unban => CommandKind.Unban,
+        RestartResource => CommandKind.RestartResource,
         _ => throw new ArgumentOutOfRangeException(nameof(command), command, "not a service command"),
     };
 
@@ -78,6 +97,9 @@ internal static class ServiceCommands
         StopService { Hold: true } => StopHold,
         StopService => Stop,
         MigrateService => Migrate,
+        RestartService { Resource: not null } => RestartResource,
+        RelocateService { Ban: not null } => Ban,
+        RelocateService { Unban: not null } => Unban,
         RestartService { IsRolling: true } => RestartRolling,
         RestartService => Restart,
         RelocateService => Relocate,
@@ -88,4 +110,11 @@ internal static class ServiceCommands
         UnparkService => Unpark,
         _ => throw new ArgumentOutOfRangeException(nameof(command), command.GetType().Name, "not a service command"),
     };
+
+    public static NodeName? NodeOf(IServiceCommand command) =>
+        command is RelocateService move ? move.Ban ?? move.Unban ?? move.Node : command.Node;
+
+    /// <summary>The seconds of a ban, or the resource to restart.</summary>
+    public static string? ArgumentOf(IServiceCommand command) => command is RelocateService { Ban: not null } ban
+        ? ban.BanSeconds?.ToString(CultureInfo.InvariantCulture) : (command as RestartService)?.Resource;
 }

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
@@ -8,13 +9,14 @@ using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Status;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Diagnostics;
 
 /// <summary>Collects the facts for <see cref="Doctor"/>. Concurrent callers share a run, which bounds the load on the devices.</summary>
 internal sealed class DoctorQuery(
     StatusQuery status, ConfigurationHolder configuration, NodeInspections nodes, FenceChecks fencing, Simulation simulation,
-    QuorateOptions options, IHostApplicationLifetime lifetime)
+    UnitOfWorkFactory units, ServiceCache cache, QuorateOptions options, IHostApplicationLifetime lifetime)
 {
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
@@ -56,6 +58,7 @@ internal sealed class DoctorQuery(
 
         NodeInspection?[] responses = await inspections;
         NodeEvidence[] evidence = [.. online.Select((node, index) => new NodeEvidence(node, responses[index], losses[index]))];
-        return Doctor.Examine(current, cluster, evidence, await devices);
+        IReadOnlyList<StoredService> rows = await units.Create().RunAsync((work, token) => cache.ReadAllAsync(work, _ => { }, token), ct);
+        return DrillFindings.AddTo(Doctor.Examine(current, cluster, evidence, await devices), current, rows.Select(row => row.Record));
     }
 }

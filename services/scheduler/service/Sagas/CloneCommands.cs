@@ -68,6 +68,7 @@ internal sealed class CloneCommands(SqlSchedulerStore store, ServiceTransitions 
                 Service = member.Value,
                 Command = whole.Command == ServiceCommands.RestartRolling ? ServiceCommands.Restart : whole.Command,
                 Node = whole.Node,
+                Argument = whole.Argument,
                 Author = whole.Author,
                 State = OperationRow.Accepted,
                 RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),

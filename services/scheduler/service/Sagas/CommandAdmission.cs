@@ -25,7 +25,11 @@ internal static class CommandAdmission
             return await RespondAsync(Invalid(
                 command, $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character"));
         }
-        if (command.Node is { } node && !CommandIntake.IsText(node.Value))
+        if (!CommandIntake.IsText(ServiceCommands.ArgumentOf(command) ?? ""))
+        {
+            return await RespondAsync(Invalid(command, "resource must be a name without control characters"));
+        }
+        if (ServiceCommands.NodeOf(command) is { } node && !CommandIntake.IsText(node.Value))
         {
             return await RespondAsync(Invalid(command, "node must be a node's name without control characters"));
         }
@@ -54,7 +58,10 @@ internal static class CommandAdmission
             if (await work.TakeCommandAsync(row.RequestId))
             {
                 NodeName? target = row.Node is null ? null : new NodeName(row.Node);
-                ServiceEvent.CommandReceived received = new(ServiceCommands.KindOf(row.Command), row.RequestId, target);
+                ServiceEvent.CommandReceived received = new(ServiceCommands.KindOf(row.Command), row.RequestId, target)
+                {
+                    Argument = row.Argument,
+                };
                 taken.Add(new SagaInput($"{row.Command} {row.RequestId}", received));
             }
         }

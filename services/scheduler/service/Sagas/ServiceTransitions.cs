@@ -52,7 +52,7 @@ internal sealed class ServiceTransitions(
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
         saga.Inputs = inputs;
         if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
-            && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate }))
+            && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }))
         {
             saga.Situation = await WithNeighborsAsync(work, saga.Situation);
         }

@@ -15,12 +15,13 @@ internal sealed class UnexecutedCommands(Simulation simulation, CommandAuthor au
 {
     public async Task<CommandAnswered> PreviewAsync(IServiceCommand command, CancellationToken cancellation)
     {
-        (SimulationView? view, string problem, _) = command is UnparkService
-            ? (null, "unpark has no dry run", false)
+        (SimulationView? view, string problem, _) = command is UnparkService or RestartService { Resource: not null }
+            ? (null, $"{ServiceCommands.NameOf(command)} has no dry run", false)
             : await simulation.RunAsync(
                 new SimulationRequest(null, null, null, null, null)
                 {
-                    Command = (ServiceCommands.KindOf(ServiceCommands.NameOf(command)), command.Service), Target = command.Node,
+                    Command = (ServiceCommands.KindOf(ServiceCommands.NameOf(command)), command.Service),
+                    Target = ServiceCommands.NodeOf(command),
                 },
                 cancellation);
         SimulatedAnswerView? answer = view?.Answers is [var first, ..] ? first : null;
@@ -41,7 +42,8 @@ internal sealed class UnexecutedCommands(Simulation simulation, CommandAuthor au
     /// <summary>The row gets a request id of its own, because the sender may use its id again.</summary>
     public async Task RecordAsync(UnitOfWork work, IServiceCommand command, CommandAnswered refusal, CancellationToken cancellation)
     {
-        if (CommandIntake.IsText($"{command.RequestId}{command.Service}{command.Node}") && CommandIntake.IsUsable(command.RequestId))
+        if (CommandIntake.IsText($"{command.Service}{ServiceCommands.NodeOf(command)}{ServiceCommands.ArgumentOf(command)}")
+            && CommandIntake.IsUsable(command.RequestId))
         {
             OperationRow row = CommandIntake.RowOf(command, time.GetUtcNow());
             (row.RequestId, row.Author) = ($"{command.RequestId} (refused {row.Operation})", author.Of(work));

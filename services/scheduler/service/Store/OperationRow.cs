@@ -31,6 +31,9 @@ internal sealed class OperationRow
 
     public string? Node { get; set; }
 
+    /// <summary>The seconds of a ban, or the resource to restart.</summary>
+    public string? Argument { get; set; }
+
     /// <summary>The life of the node that is meant (rule S5); null when none was named or the command is about a service.</summary>
     public string? Incarnation { get; set; }
 

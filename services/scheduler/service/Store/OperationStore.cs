@@ -14,16 +14,17 @@ internal static class OperationStore
 {
     private const string Columns =
         "request_id, operation, service, command, node, incarnation, state, result, is_refused, owner, reasons, requested_at, answered_at, "
-        + "allows_restart, author";
+        + "allows_restart, author, argument";
 
     /// <summary>Stores a command that is new; one that is known stays as it is. Returns the row as it stands.</summary>
     public static Task<OperationRow> AddAsync(UnitOfWork uow, OperationRow operation, CancellationToken ct) =>
         uow.Connection.QuerySingleAsync<OperationRow>(new CommandDefinition(
             $"""
             INSERT INTO scheduler_operation
-                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author, parent)
+                (request_id, operation, service, command, node, incarnation, state, requested_at, allows_restart, author, parent, argument)
             VALUES
-                (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author, @Parent)
+                (@RequestId, @Operation, @Service, @Command, @Node, @Incarnation, @State, @RequestedAt, @AllowsRestart, @Author, @Parent,
+                 @Argument)
             ON CONFLICT (request_id) DO NOTHING;
             SELECT {Columns} FROM scheduler_operation WHERE request_id = @RequestId{uow.Dialect.ForUpdate}
             """,

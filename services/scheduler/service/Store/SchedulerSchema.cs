@@ -182,5 +182,7 @@ internal static class SchedulerSchema
         "ALTER TABLE scheduler_confirmation ADD COLUMN knows_clones_at BIGINT",
         "ALTER TABLE scheduler_operation ADD COLUMN parent TEXT",
         "CREATE INDEX scheduler_operation_parent ON scheduler_operation (parent) WHERE parent IS NOT NULL",
+        "ALTER TABLE scheduler_operation ADD COLUMN argument TEXT",
+        "CREATE TABLE scheduler_token (hash TEXT PRIMARY KEY, name TEXT NOT NULL, role TEXT NOT NULL, expires_at BIGINT)",
     ];
 }

@@ -145,6 +145,10 @@ internal static class ServiceStore
         {
             flags.Add("no-successor");
         }
+        if (record.Bans is not null)
+        {
+            flags.Add("banned");
+        }
         return flags;
     }
 

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using System.Net;
+using System.Text.Json;
+using Quorate.Cli.Api;
+using Quorate.Cli.Commands;
+using Quorate.Cli.Display;
+using Quorate.Client.Http;
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Tokens;
+
+/// <summary><c>quorate token add|list|expire|revoke</c>.</summary>
+internal static class ClusterTokenCommands
+{
+    private static readonly Argument<string> Name = new("NAME") { Description = "The token's name." };
+
+    public static Command Add()
+    {
+        Option<string> role = new("--role") { Description = "The token's role.", HelpName = "operator|observer", Required = true };
+        Option<int?> life = DurationOption.Create("--for", "How long it is valid, such as 90d. Default: no limit.");
+        return Define(
+            new("add", "Create a token for all schedulers, and print it once.") { Name, role, life },
+            parsed => [("role", parsed.GetValue(role)), ("seconds", parsed.GetValue(life))]);
+    }
+
+    public static Command List() => Define(new("list", "List the tokens."), _ => []);
+
+    public static Command Expire()
+    {
+        Option<int?> left = DurationOption.Create("--in", "The remaining time, such as 7d.", isRequired: true);
+        return Define(new("expire", "Set when the tokens of a name end.") { Name, left }, parsed => [("seconds", parsed.GetValue(left))]);
+    }
+
+    public static Command Revoke() => Define(new("revoke", "End the tokens of a name now.") { Name }, _ => []);
+
+    private static Command Define(Command command, Func<ParseResult, (string, object?)[]> query)
+    {
+        Option<bool> json = JsonOutput.Option();
+        command.Add(json);
+        command.SetAction(async (parsed, cancellation) =>
+        {
+            bool isList = command.Arguments.Count == 0;
+            string path = isList ? "api/tokens" : $"api/tokens/{Uri.EscapeDataString(parsed.GetRequiredValue(Name))}/{command.Name}";
+            using ClusterApi api = ClusterApi.FromEnvironment();
+            using HttpResponseMessage response = await api.SendAsync(
+                isList ? HttpMethod.Get : HttpMethod.Post, ApiPath.Of(path, query(parsed)), null, ClusterApi.AnswerTimeout, cancellation);
+            string body = await response.Content.ReadAsStringAsync(cancellation);
+            if (response.StatusCode == HttpStatusCode.BadRequest)
+            {
+                await Console.Error.WriteLineAsync($"quorate: {ClusterApi.Said(body)}");
+                return ExitCode.Refused;
+            }
+
+            TokenView[] tokens = response.IsSuccessStatusCode
+                ? ClusterApi.Read(body, DiagnosticsJson.Default.TokenViewArray, response) : throw ClusterApi.Unexpected(response, body);
+            Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(tokens, DiagnosticsJson.Default.TokenViewArray)]
+                : tokens is [{ Token: { } secret }] ? [secret]
+                : TextTable.Lines(tokens.Select(Row).Prepend(["NAME", "ROLE", "SOURCE", "STATE", "EXPIRES"]), Terminal.Width));
+            return ExitCode.Done;
+        });
+        return command;
+    }
+
+    private static string[] Row(TokenView token) =>
+    [
+        token.Name, token.Role, token.Source, token.IsValid ? "valid" : token.ExpiresAt is null ? "revoked" : "expired",
+        token.ExpiresAt is { } end ? $"{end:u}" : "-",
+    ];
+}

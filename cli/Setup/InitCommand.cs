@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Joining;
 
 namespace Quorate.Cli.Setup;
@@ -27,16 +28,21 @@ internal static class InitCommand
             steps.Result["node"] = role.Node;
             if (!steps.IsDryRun)
             {
-                string token = Enrollment.IssueToken(NodeCommand.TokenSecondsDefault, machine).ToString();
-                steps.Result["token"] = token;
-                Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
-                string join = parsed.GetValue(adopt) ? "quorate join --adopt" : "quorate join";
-                Console.WriteLine($"  {join} {token}{(machine.State.Address is null ? "" : " --address IP")}");
+                PrintJoin(parsed.GetValue(adopt), steps, machine);
                 if (LayoutChange.Advice(machine.Cluster, machine.Host.Read(MachinePaths.ClusterConf)) is { } advice)
                 {
                     Console.WriteLine($"\n{advice}");
                 }
             }
         });
+    }
+
+    public static void PrintJoin(bool adopts, SetupSteps steps, LocalMachine machine)
+    {
+        string token = Enrollment.IssueToken(NodeCommand.TokenSecondsDefault, machine).ToString();
+        steps.Result["token"] = token;
+        Console.WriteLine($"\nWithin {NodeCommand.TokenSecondsDefault / 60} minutes, run on each other machine:\n");
+        string join = adopts ? "quorate join --adopt" : "quorate join";
+        Console.WriteLine($"  {join} {token}{(machine.State.Address is null ? "" : " --address IP")}");
     }
 }

@@ -44,9 +44,13 @@ internal static class NodeCommand
         Argument<string> node = new("NODE") { Description = "The node's name." };
         Option<bool> force = new("--force") { Description = "Only stop and reset this machine, without checks or changes to the cluster." };
         Option<bool> keep = new("--keep-services") { Description = "With --force, in maintenance mode: leave the services running." };
+        Option<bool> lost = new("--database-lost")
+        {
+            Description = "Keep the services without maintenance mode. They can run twice unless you reset all machines at once.",
+        };
         Command command = new("remove", "Remove a machine from the cluster. Run it on that machine or, if that is down, on a server.")
         {
-            node, force, keep,
+            node, force, keep, lost,
         };
         command.Validators.Add(result =>
         {
@@ -54,13 +58,19 @@ internal static class NodeCommand
             {
                 result.AddError("--keep-services needs --force");
             }
+
+            if (result.GetValue(lost) && !result.GetValue(keep))
+            {
+                result.AddError("--database-lost needs --keep-services");
+            }
         });
         return SetupCommand.Define(
             command,
             (parsed, steps, machine) =>
             {
                 NodeRemoval removal = new(parsed.GetRequiredValue(node), machine);
-                return parsed.GetValue(force) ? removal.ForceAsync(steps, parsed.GetValue(keep)) : removal.RunAsync(steps);
+                return parsed.GetValue(force)
+                    ? removal.ForceAsync(steps, parsed.GetValue(keep), parsed.GetValue(lost)) : removal.RunAsync(steps);
             });
     }
 

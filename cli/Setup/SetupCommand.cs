@@ -5,6 +5,7 @@ using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Joining;
+using Quorate.Machine.Service.Rotating;
 
 namespace Quorate.Cli.Setup;
 
@@ -95,6 +96,14 @@ internal static class SetupCommand
             new("renew", "Give every server a new certificate, without a restart. Run it on a server."),
             (_, steps, machine) => CertificateRenewal.RenewAllAsync(steps, machine)),
     };
+
+    public static Command Rotate()
+    {
+        Option<bool> prepare = new("--prepare") { Description = "Only add the new authority, so that clients can trust it first." };
+        return Define(
+            new("rotate", "Replace the certificate authority and all generated passwords. Services keep running.") { prepare },
+            (parsed, steps, machine) => new RotationRun(steps, machine).RunAsync(parsed.GetValue(prepare)));
+    }
 
     public static Command DatabaseGroup() => new("database", "Manage the PostgreSQL cluster that quorate init created.")
     {

@@ -4,9 +4,9 @@ import http.client
 import json
 import socket
 import ssl
+from pathlib import Path
 from typing import Any
 
-from layout import STATE
 from machine import Machine
 from testbed import Testbed
 
@@ -26,15 +26,15 @@ class Refused(Unavailable):
 class Api:
     def __init__(self, testbed: Testbed) -> None:
         self._testbed = testbed
-        source = testbed.machines["alpha"]
-        self._token = source.run("cat /etc/quorate/token.operator").strip()
-        self._context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._context.check_hostname = False
-        self._context.load_verify_locations(cadata=source.run("cat /etc/quorate/trust/ca.pem"))
-        certificate = STATE / "client.pem"
-        certificate.touch(0o600)
-        certificate.write_text(source.run("cat /etc/quorate/etcd/server.pem"))
-        self._context.load_cert_chain(certificate)
+        self.read_credentials()
+
+    def read_credentials(self) -> None:
+        files = Path(f"/proc/{self._testbed.machines['alpha'].pid}/root/etc/quorate")
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname = False
+        context.load_verify_locations(files / "trust/ca.pem")
+        context.load_cert_chain(files / "etcd/server.pem")
+        self._token, self._context = (files / "token.operator").read_text().strip(), context
 
     def request(self, machine: Machine, port: int, path: str, body: object = None, seconds: float = REQUEST_SECONDS_MAX) -> tuple[int, Any]:
         """A GET, or with a body a POST."""

@@ -16,6 +16,7 @@ import standby_brokers
 import survivors
 import switch
 import two_servers
+import upkeep
 from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
@@ -192,6 +193,10 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,
     "planned-refresh": planned.refresh,
+    "rotation": upkeep.rotation,
+    "restore": partial(upkeep.restore, keeps_services=False),
+    "restore-running": partial(upkeep.restore, keeps_services=True),
+    "report": upkeep.report,
     "failed-stops": fence_rules.failed_stops,
     **switch.INCIDENTS,
     **OVERLAPS,

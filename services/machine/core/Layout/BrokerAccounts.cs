@@ -34,8 +34,8 @@ internal static class BrokerAccounts
     public static BusGrant Grant(ClusterRecord cluster, BusParty party, string node)
     {
         BusGrant grant = BusPermissions.Of(party, "", party == BusParty.Executor ? new NodeName(node) : null);
-        return cluster.Broker is null ? grant
-            : grant with { User = $"quorate-{Secrets.Derive(cluster.Authority, "user prefix")[..PrefixDigits]}.{grant.User}" };
+        string prefix = Secrets.Derive(cluster.FirstAuthority ?? cluster.Authority, "user prefix")[..PrefixDigits];
+        return cluster.Broker is null ? grant : grant with { User = $"quorate-{prefix}.{grant.User}" };
     }
 
     public static string Password(ClusterRecord cluster, BusParty party, string node) => party switch

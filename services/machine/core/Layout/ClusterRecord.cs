@@ -15,8 +15,13 @@ internal sealed partial record ClusterRecord
 
     public required string Name { get; init; }
 
-    /// <summary>The certificate authority, in PEM.</summary>
+    /// <summary>The certificate authority, in PEM. During a rotation it is followed by another, which is trusted too.</summary>
     public required string Authority { get; init; }
+
+    /// <summary>Set by the first rotation, because the user names on an existing broker derive from it.</summary>
+    public string? FirstAuthority { get; init; }
+
+    public RotationStep Rotation { get; init; }
 
     /// <summary>The machines that run the control plane, or will. Clients know all of them, so their join restarts nothing.</summary>
     public required IReadOnlyList<string> Servers { get; init; }
@@ -149,6 +154,11 @@ internal sealed partial record ClusterRecord
         if (Members.Count >= MembersMax || Members.Any(member => member.Secret == secret))
         {
             throw new SetupException($"cannot add {node}: it has joined under another name, or the cluster has {MembersMax} machines");
+        }
+
+        if (Rotation != RotationStep.None)
+        {
+            throw new SetupException(SecretRotation.Unfinished);
         }
 
         if (isWitness)

@@ -5,6 +5,9 @@ internal static class DatabaseAccess
 {
     public const string Writer = "quorate_writer";
 
+    /// <summary>The roles whose passwords are generated.</summary>
+    public static readonly string[] Users = ["postgres", "replicator", Writer];
+
     public static string WriterConnection(ClusterRecord cluster, string? server = null) =>
         cluster.RequireSecrets().Database ?? Connection(cluster, server ?? string.Join(',', cluster.Servers), "quorate", Writer);
 
@@ -23,5 +26,7 @@ internal static class DatabaseAccess
 
     private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
         $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={Password(cluster, user)};"
-        + $"SSL Mode=VerifyFull;Root Certificate={MachinePaths.AuthorityFile};GSS Encryption Mode=Disable";
+        + $"SSL Mode=VerifyFull;Root Certificate={MachinePaths.AuthorityFile};GSS Encryption Mode=Disable"
+        // A running process takes over a rotated password, but with this difference not that of another term.
+        + (user == Writer && cluster.Term > 0 ? $";Application Name=quorate-{cluster.Term}" : "");
 }

@@ -42,7 +42,7 @@ internal static class EngineFiles
         return
         [
             .. MachineLayout.When(cluster.IsIpv6, new GeneratedFile($"{RabbitDirectory}/inetrc", "{inet6, true}.\n")),
-            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().For(cookie), user),
+            new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().Identity(cookie), user),
             new($"{RabbitDirectory}/environment",
                 RabbitEnvironment(machine.Node, cluster.IsIpv6) + Line("ERL_EPMD_ADDRESS=", machine.Address)),
             new($"{RabbitDirectory}/distribution.config", $$"""
@@ -124,7 +124,7 @@ internal static class EngineFiles
         {MachineFiles.Notice}
         ETCD_NAME={machine.Node}
         ETCD_DATA_DIR=/var/lib/quorate-etcd
-        ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().For("etcd cluster id")}
+        ETCD_INITIAL_CLUSTER_TOKEN={cluster.RequireSecrets().Identity("etcd cluster id")}
         ETCD_LISTEN_CLIENT_URLS=https://{machine.Listener(Ports.Etcd)}{(machine.Address is null ? "" : LocalEtcd)}
         ETCD_ADVERTISE_CLIENT_URLS=https://{machine.Node}:{Ports.Etcd}
         ETCD_LISTEN_PEER_URLS=https://{machine.Listener(Ports.EtcdPeer)}

@@ -33,7 +33,8 @@ internal static class MachineFiles
     {
         string node = machine.Node;
         Member member = cluster.Get(node);
-        string certificate = read(MachinePaths.CertificateFile);        EngineSettings settings = Settings(cluster, machine, read);
+        string certificate = read(MachinePaths.CertificateFile);
+        EngineSettings settings = Settings(cluster, machine, read);
         return
         [
             new(MachinePaths.AuthorityFile, cluster.Authority),
@@ -115,7 +116,7 @@ internal static class MachineFiles
     private static string Tokens(ClusterRecord cluster, string existing)
     {
         string[] lines = existing.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        string[] generated = [.. cluster.Members.SelectMany(member => new[]
+        string[] generated = [.. cluster.Members.SelectMany(member => member.Identities()).SelectMany(member => new[]
         {
             new AccessToken(ApiRole.Node, member.Name, AccessToken.HashOf(member.NodeToken())).Line,
             new AccessToken(ApiRole.Operator, $"root@{member.Name}", AccessToken.HashOf(member.OperatorToken())).Line,

@@ -13,6 +13,15 @@ internal sealed record Member(string Name, string Secret, string? Sponsor, bool 
     /// <summary>The cluster's term at its admission.</summary>
     public int Term { get; init; }
 
+    /// <summary>During a rotation, its next or its previous secret.</summary>
+    public string? OtherSecret { get; init; }
+
+    /// <summary>The step of the rotation that it has completed.</summary>
+    public RotationStep Rotated { get; init; }
+
+    /// <summary>The member once for each secret that is valid.</summary>
+    public Member[] Identities() => OtherSecret is null ? [this] : [this, this with { Secret = OtherSecret }];
+
     public string NodeToken() => Secrets.Derive(Secret, "node token");
 
     public string OperatorToken() => Secrets.Derive(Secret, "operator token");

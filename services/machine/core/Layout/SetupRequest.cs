@@ -23,6 +23,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     // From a member.
     public const string Fetch = "fetch";
     public const string Leave = "leave";
+    public const string ConfirmRotation = "confirm-rotation";
 
     // From a server.
     public const string Store = "store";
@@ -35,6 +36,11 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string RepairEtcd = "repair-etcd";
     public const string Follow = "follow";
     public const string Report = "report";
+    public const string AdvanceRotation = "advance-rotation";
+    public const string ApplyRotation = "apply-rotation";
+
+    /// <summary>The step of a rotation that is confirmed, or that ends.</summary>
+    public RotationStep Step { get; init; }
 
     /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
     public JoinKind? Kind { get; init; }

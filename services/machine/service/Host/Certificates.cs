@@ -96,7 +96,7 @@ internal static class Certificates
 
     public static X509Certificate2 Own() => X509Certificate2.CreateFromPemFile(MachinePaths.CertificateFile);
 
-    public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(X509Certificate2.CreateFromPem(authority));
+    public static X509ChainPolicy TrustOnly(string authority) => HttpTransport.TrustOnly(authority);
 
     /// <summary>True for a certificate that expires soon, or that an earlier release issued while the clock was ahead.</summary>
     public static bool IsDue(string pem, DateTimeOffset now)

@@ -23,6 +23,9 @@ internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 
     public string Node => field ??= State.Node;
 
+    /// <summary>Authenticates this machine. A rotation replaces the one that it chose.</summary>
+    public string Secret => Store.FindCluster()?.Find(State.Node)?.Secret ?? State.Secret;
+
     public MachineLayout Layout => new(Cluster, Node);
 
     public bool IsContainerHost => Host.Exists("/usr/lib/quorate/host");

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Machine.Core;
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
 
 namespace Quorate.Machine.Service.Host;
@@ -78,9 +79,10 @@ internal sealed class MachineStore(LocalMachine machine)
     }
 
     /// <summary>A new certificate for one of the layout's files.</summary>
-    public GeneratedFile Issue(MachineLayout layout, string file) => new(
+    public GeneratedFile Issue(MachineLayout layout, string file, bool keepsKey = true) => new(
         file,
-        Certificates.Issue(layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), machine.Host.Read(file), layout.AliasesOf(file)),
+        Certificates.Issue(
+            layout.Cluster, layout.Node, machine.Host.Time.GetUtcNow(), keepsKey ? machine.Host.Read(file) : "", layout.AliasesOf(file)),
         "root");
 
     public Task RegenerateAsync() => UpdateAsync(() => Task.FromResult(machine.Cluster));

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
@@ -11,11 +10,16 @@ namespace Quorate.Machine.Service.Host;
 internal sealed class RunningCluster(LocalMachine machine) : IDisposable
 {
     private static readonly TimeSpan AcceptTimeMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeMax = TimeSpan.FromSeconds(5);
 
     private readonly QuorateHttpClient _api = new(SecretFile.Read(MachinePaths.AddressFile).Split(','), new()
     {
         Token = SecretFile.Read(MachinePaths.TokenFile),
-        CertificateAuthority = X509Certificate2.CreateFromPem(machine.Cluster.Authority),
+        Handler = new SocketsHttpHandler
+        {
+            UseProxy = false, ConnectTimeout = ConnectTimeMax,
+            SslOptions = { CertificateChainPolicy = Certificates.TrustOnly(machine.Cluster.Authority) },
+        },
     });
 
     public void Dispose() => _api.Dispose();

@@ -1,3 +1,5 @@
+using Quorate.Machine.Core.Layout;
+
 namespace Quorate.Machine.Service.Host;
 
 /// <summary>Keeps the copies of the cluster record in step.</summary>
@@ -15,7 +17,10 @@ internal sealed class ServerPeers(LocalMachine machine)
     ];
 
     public Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null) =>
-        machine.Host.SendAsync(server, new(action, machine.Node, machine.State.Secret) { Cluster = record }, machine.Cancellation);
+        machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Cluster = record }, machine.Cancellation);
+
+    public Task SendAsync(string server, string action, RotationStep step) =>
+        machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Step = step }, machine.Cancellation);
 
     /// <summary>Prints a warning and returns null if the request fails.</summary>
     public async Task<SetupResponse?> TrySendAsync(string server, string action, ClusterRecord? record = null)

@@ -12,10 +12,10 @@ internal static class ServiceRelease
 
     /// <summary>Why the services cannot be left running; null if they can.</summary>
     /// <remarks>The guard's own record counts, because the cluster no longer responds once other servers are removed.</remarks>
-    public static async Task<string?> CheckAsync(LocalMachine machine) =>
+    public static async Task<string?> CheckAsync(LocalMachine machine, bool isClusterLost) =>
         !Directory.Exists(GuardDirectory) ? null
         : machine.IsContainerHost ? "--keep-services is not available on a container host"
-        : !IsInMaintenance()
+        : !isClusterLost && !IsInMaintenance()
             ? "--keep-services needs maintenance mode, or another node would start the same services; run quorate maintenance on"
         : await FindWatchdogAsync(machine) is { } device && CannotBeDisarmed(device, machine.Host)
             ? $"{device} cannot be disarmed (nowayout), and would reset this machine; drain the node and reboot it instead"

@@ -1,4 +1,5 @@
 using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Host;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -9,11 +10,12 @@ internal static class CertificateRenewal
         machine.Layout.CertificateFiles.Any(file => Certificates.IsDue(machine.Host.Read(file), machine.Host.Time.GetUtcNow()))
             ? RenewLocalAsync(machine) : Task.CompletedTask;
 
-    public static async Task RenewLocalAsync(LocalMachine machine)
+    public static async Task RenewLocalAsync(LocalMachine machine, bool keepsKeys = true)
     {
         await machine.Store.UpdateAsync(async () =>
         {
-            await machine.Store.WriteAsync([.. machine.Layout.CertificateFiles.Select(file => machine.Store.Issue(machine.Layout, file))]);
+            await machine.Store.WriteAsync(
+                [.. machine.Layout.CertificateFiles.Select(file => machine.Store.Issue(machine.Layout, file, keepsKeys))]);
             return machine.Cluster;
         });
         // Quorate's daemons check the file at each handshake.

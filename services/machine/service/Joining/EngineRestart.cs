@@ -1,3 +1,4 @@
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 
@@ -7,6 +8,9 @@ namespace Quorate.Machine.Service.Joining;
 internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
 {
     private static readonly TimeSpan PeersWait = TimeSpan.FromSeconds(90);
+
+    /// <summary>Restarts every engine, and fails if one cannot be restarted safely.</summary>
+    public bool IsRequired { get; init; }
 
     public async Task RunAsync()
     {
@@ -20,7 +24,7 @@ internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
 
         foreach (IEngine engine in IEngine.Of(machine))
         {
-            if (await engine.Unit.IsOutdatedAsync(machine))
+            if (IsRequired || await engine.Unit.IsOutdatedAsync(machine))
             {
                 await steps.RunAsync($"restart {engine.Unit.Title}, which was updated", () => RestartAsync(engine));
             }
@@ -35,6 +39,11 @@ internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
         bool isNeeded = await engine.WorksAsync(machine.Node) && !(engine is BrokerRepair broker && broker.ChangesVersion());
         if (isNeeded && await FindMissingPeerAsync(engine) is { } peer)
         {
+            if (IsRequired)
+            {
+                throw new SetupException($"{engine.Unit.Title} does not work on {peer}; see quorate doctor");
+            }
+
             machine.Host.Log(
                 LogEvent.Progress, $"Action required: {engine.Unit.Title} was not restarted, because it does not work on {peer}. "
                 + "Repeat this command when quorate doctor reports no lost redundancy.");
@@ -46,7 +55,7 @@ internal sealed class EngineRestart(SetupSteps steps, LocalMachine machine)
         await engine.Unit.StopAsync(machine);
         await AccountChanges.SeparateAsync(engine.Unit, machine);
         await engine.Unit.StartAsync(machine);
-        if (isNeeded)
+        if (isNeeded || IsRequired)
         {
             await Retry.UntilAsync(engine.Unit.Title, () => engine.WorksAsync(machine.Node), machine);
         }

@@ -75,7 +75,7 @@ internal static class Enrollment
     public static async Task<MachineRole> JoinAsync(
         JoinToken token, string node, JoinKind kind, bool adopts, IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
-        string secret = machine.Store.FindState()?.Secret ?? AccessToken.NewSecret();
+        string secret = machine.Store.FindState() is null ? AccessToken.NewSecret() : machine.Secret;
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
             new(token.Server, Ports.Setup), SetupChannel.Trusting(token),
             new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString(), KnowsProxies = true },

@@ -1,4 +1,5 @@
 using System.Net;
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 
@@ -70,7 +71,7 @@ internal static class MachineRefresh
     {
         try
         {
-            SetupRequest request = new(SetupRequest.CheckAddress, machine.Node, machine.State.Secret) { Address = address.ToString() };
+            SetupRequest request = new(SetupRequest.CheckAddress, machine.Node, machine.Secret) { Address = address.ToString() };
             await machine.Host.SendAsync(server, request, machine.Cancellation);
         }
         catch (SetupException failure) when (failure.IsTransient)

@@ -16,7 +16,8 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
     private IEnumerable<string> OtherServers =>
         machine.Cluster.JoinedServers().Except([role.Node]).OrderBy(name => name != Member.Sponsor);
 
-    public async Task RunAsync(bool isJoining)
+    /// <param name="fill">Runs when the engines are up and still unused.</param>
+    public async Task RunAsync(bool isJoining, Func<Task>? fill = null)
     {
         await steps.RunAsync("write settings and credentials to /etc/quorate", WriteFilesAsync);
         if (machine.Store.FindState() is { IsComplete: true })
@@ -35,6 +36,7 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
             await steps.RunAsync($"start {unit.Title}", () => JoinAsync(unit));
         }
 
+        await (fill?.Invoke() ?? Task.CompletedTask);
         await (role.IsWitness ? steps.RunAsync("fetch cluster.conf", FetchConfigurationAsync)
             : isJoining ? steps.RunAsync($"fetch cluster.conf, adding {role.Node} if it is missing", FetchConfigurationAsync)
             : steps.RunAsync("set up access to the broker", () => BrokerUsers.ImportAsync(machine.Cluster, machine)));

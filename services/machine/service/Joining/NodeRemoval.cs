@@ -3,6 +3,7 @@ using Quorate.Contracts.Views;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Etcd;
+using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Repair;
 
 namespace Quorate.Machine.Service.Joining;
@@ -49,12 +50,12 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
     }
 
     /// <summary>For a cluster that is being dismantled or no longer exists. The other machines see an ordinary shutdown.</summary>
-    public async Task ForceAsync(SetupSteps steps, bool keepsServices)
+    public async Task ForceAsync(SetupSteps steps, bool keepsServices, bool isClusterLost = false)
     {
         SetupException.ThrowIfAny(
         [
             IsSelf ? null : $"--force resets only this machine, which is {_state.Node}",
-            keepsServices ? await ServiceRelease.CheckAsync(machine) : null,
+            keepsServices ? await ServiceRelease.CheckAsync(machine, isClusterLost) : null,
         ]);
         if (keepsServices)
         {

@@ -1,11 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Repair;
 using Quorate.Machine.Service.Reports;
+using Quorate.Machine.Service.Rotating;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -26,7 +28,8 @@ internal static class SetupServer
 
         bool isAllowed = isJoining ? request.Secret.Length is >= SecretCharactersMin and <= SecretCharactersMax
             : IsMember(cluster, request)
-                && (request.Action is SetupRequest.Fetch or SetupRequest.Leave || cluster.RunsReplica(request.Node));
+                && (request.Action is SetupRequest.Fetch or SetupRequest.Leave or SetupRequest.ConfirmRotation
+                    || cluster.RunsReplica(request.Node));
         if (!isAllowed)
         {
             throw new SetupException("the sender is not authorized. If it joined recently, run on this server: quorate node refresh");
@@ -135,10 +138,13 @@ internal static class SetupServer
         SetupRequest.ApplyLayout => ApplyLayoutAsync(machine),
         SetupRequest.RepairEtcd => RepairService.RepairEtcdAsync(machine),
         SetupRequest.Follow when request.Cluster is { } offered => Follower.FollowAsync(offered, machine),
+        SetupRequest.AdvanceRotation => RotationRun.AdvanceAsync(request.Step, machine),
+        SetupRequest.ApplyRotation => new RotationPart(machine).ApplyAsync(),
+        SetupRequest.ConfirmRotation => machine.Peers.ChangeAsync(newest => SecretRotation.Confirm(newest, request.Node, request.Step)),
         SetupRequest.Restart => Daemons.RestartAsync(machine),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };
 
     private static bool IsMember(ClusterRecord cluster, SetupRequest request) =>
-        cluster.Find(request.Node) is { } member && Secrets.AreEqual(member.Secret, request.Secret);
+        cluster.Find(request.Node) is { } member && member.Identities().Any(each => Secrets.AreEqual(each.Secret, request.Secret));
 }

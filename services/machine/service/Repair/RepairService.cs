@@ -3,6 +3,8 @@ using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Etcd;
+using Quorate.Machine.Service.Host;
+using Quorate.Machine.Service.Rotating;
 
 namespace Quorate.Machine.Service.Repair;
 
@@ -29,7 +31,8 @@ internal static class RepairService
             ServerProblem[] problems =
             [
                 .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(),
-                .. watches.Select(watch => watch.Problem).Append(definitions.Problem).OfType<ServerProblem>(),
+                .. watches.Select(watch => watch.Problem).Append(definitions.Problem).Append(PasswordWatch.Problem(cluster))
+                    .OfType<ServerProblem>(),
             ];
             string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
             ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems)
@@ -48,6 +51,7 @@ internal static class RepairService
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
+            Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),

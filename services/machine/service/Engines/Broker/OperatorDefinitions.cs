@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
+using Quorate.Machine.Core.Layout;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
 /// <summary>A copy of the users, permissions and policies that operators added to the brokers, for a new formation.</summary>
 internal static class OperatorDefinitions
 {
-    private const string Copy = $"{MachinePaths.SetupDirectory}/broker-definitions.json";
+    public const string Copy = $"{MachinePaths.SetupDirectory}/broker-definitions.json";
 
     private static readonly (string Section, string? UserField)[] Sections =
     [

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Reflection;
+using System.Text.RegularExpressions;
 using Quorate.Cli;
 using Quorate.Cli.Demo;
 
@@ -13,16 +14,22 @@ public sealed class When_the_command_line_is_documented
 
         This page is generated from the help texts. [Command line](cli.md) has an overview, the exit codes and rgmanager's tools.
         Every command also takes `--help` and `--token-file FILE`. Put `--` before a name that begins with `-`.
+        All but `demo` and `rg_test` take `--json`. These arguments have the same meaning wherever a command does not describe them:
         """;
 
     [Fact]
     public void The_reference_has_every_command_and_option()
     {
         string file = Path.Combine(Repository.Root, "docs", "cli-reference.md");
-        IEnumerable<string> sections = CommandLine.Subcommands.Concat(Admin().Subcommands)
-            .OrderBy(entry => entry.Word, StringComparer.Ordinal).SelectMany(entry => Describe("quorate", entry.Create()));
+        Command[] commands =
+        [
+            .. CommandLine.Subcommands.Concat(Admin().Subcommands)
+                .OrderBy(entry => entry.Word, StringComparer.Ordinal).Select(entry => entry.Create()),
+        ];
+        string[] common = CommonRows(commands);
+        IEnumerable<string> sections = commands.SelectMany(command => Describe("quorate", command, common));
 
-        string page = string.Join("\n\n", sections.Prepend(Introduction)) + "\n";
+        string page = string.Join("\n\n", sections.Prepend(string.Join('\n', common)).Prepend(Introduction)) + "\n";
         if (Environment.GetEnvironmentVariable("QUORATE_REWRITE") == "1")
         {
             File.WriteAllText(file, page);
@@ -52,25 +59,41 @@ public sealed class When_the_command_line_is_documented
         .GetMethods(BindingFlags.Static | BindingFlags.NonPublic).Single(method => method.ReturnType == typeof(AdminCommands))
         .Invoke(null, null)!;
 
-    private static IEnumerable<string> Describe(string parent, Command command)
+    /// <summary>The most frequent description of each argument, if at least three commands have it.</summary>
+    private static string[] CommonRows(Command[] commands) =>
+    [
+        .. commands.SelectMany(WithChildren).SelectMany(Rows).GroupBy(row => row).Where(same => same.Count() >= 3)
+            .OrderByDescending(same => same.Count()).Select(same => same.Key).DistinctBy(row => row.Split('`')[1])
+            .Order(StringComparer.Ordinal),
+    ];
+
+    private static IEnumerable<Command> WithChildren(Command command) =>
+        command.Subcommands.Where(child => !child.Hidden).SelectMany(WithChildren).Prepend(command);
+
+    /// <summary>The introduction covers <c>--json</c>, unless its help text says more than docs/cli.md.</summary>
+    private static IEnumerable<Option> Options(Command command) => command.Options.Where(option => !option.Hidden
+        && !Regex.IsMatch(Text(option), @"^Print (the \w+ as )?JSON(, and the progress to standard error)?\.$"));
+
+    private static IEnumerable<string> Rows(Command command) => command.Arguments.Select(argument => Row(argument.Name, argument))
+        .Concat(Options(command).Select(option => Row(Usage(option), option)));
+
+    private static IEnumerable<string> Describe(string parent, Command command, string[] common)
     {
         string name = $"{parent} {command.Name}";
-        Option[] options = [.. command.Options.Where(option => !option.Hidden)];
-        string[] rows =
+        string[] arguments =
         [
-            .. command.Arguments.Select(argument => Row(argument.Name, argument)),
-            .. options.Select(option => Row(Usage(option), option)),
+            .. command.Arguments.Select(Usage),
+            .. Options(command).Where(option => common.Contains(Row(Usage(option), option))).Select(option => $"[{option.Name}]"),
         ];
-        string usage = string.Join(' ', command.Arguments.Select(Usage).Prepend(name)) + (options.Length > 0 ? " [OPTIONS]" : "");
         string[] paragraphs =
         [
             $"{(parent.Contains(' ') ? "###" : "##")} {name}",
+            arguments.Length > 0 ? $"`{string.Join(' ', arguments)}`" : "",
             Text(command),
-            command.Arguments.Count > 0 ? $"`{usage}`" : "",
-            rows.Length > 0 ? $"| Argument | Meaning |\n|---|---|\n{string.Join('\n', rows)}" : "",
+            string.Join('\n', Rows(command).Except(common)),
         ];
         return paragraphs.Where(paragraph => paragraph.Length > 0)
-            .Concat(command.Subcommands.Where(child => !child.Hidden).SelectMany(child => Describe(name, child)));
+            .Concat(command.Subcommands.Where(child => !child.Hidden).SelectMany(child => Describe(name, child, common)));
     }
 
     private static string Usage(Argument argument)
@@ -92,7 +115,7 @@ public sealed class When_the_command_line_is_documented
                 FormattableString.Invariant($" Default: {number}."),
             _ => "",
         };
-        return $"| `{usage.Replace("|", "\\|", StringComparison.Ordinal)}` | {Text(symbol)}{note} |";
+        return $"- `{usage}`: {Text(symbol)}{note}";
     }
 
     private static string Text(Symbol symbol)

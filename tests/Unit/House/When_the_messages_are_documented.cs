@@ -18,6 +18,7 @@ public sealed class When_the_messages_are_documented
         at 1000. In logs, the number is the event id. `quorate messages` and `quorate explain 33` show the same entries offline.
 
         Severities follow syslog: emergency, alert, critical, error, warning, notice, info. An alert needs immediate action.
+        Each entry gives the severity, the component and the cause, and then what to do.
 
         """;
 
@@ -110,18 +111,24 @@ public sealed class When_the_messages_are_documented
     private static string Describe()
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n"));
+        string row = MessageCatalogue.All.First(message => message.Headline.StartsWith("#34:", StringComparison.Ordinal)).Remedy;
+        string lockRemedy = MessageCatalogue.Of(CatalogueMessage.EvaluationLockFailed).Remedy;
+        string database = lockRemedy[..(lockRemedy.IndexOf('.', StringComparison.Ordinal) + 1)];
         foreach (MessageDefinition message in MessageCatalogue.All)
         {
             text.Append($"\n## {Escaped(message.Headline)}\n\n");
-            text.Append($"{message.Severity}, raised by {message.Component.ToString().ToLowerInvariant()}. {message.Cause}\n\n");
+            text.Append($"{message.Severity} ({message.Component.ToString().ToLowerInvariant()}). {message.Cause}\n\n");
             if (message.WhyImpossible is { } why)
             {
                 text.Append($"**Obsolete:** {why}\n\n");
             }
 
-            text.Append($"**What to do:** {message.Remedy}\n");
+            string remedy = message.Remedy.Replace(row, "See [Unreadable rows](#unreadable-rows).", StringComparison.Ordinal)
+                .Replace(database, "[Check the database](#database-errors).", StringComparison.Ordinal);
+            text.Append($"{remedy}\n");
         }
 
+        text.Append($"\n## Database errors\n\n{database}\n\n## Unreadable rows\n\n{row}\n");
         return text.ToString();
     }
 

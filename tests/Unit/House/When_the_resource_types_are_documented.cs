@@ -44,19 +44,21 @@ public sealed class When_the_resource_types_are_documented
     private static string Describe()
     {
         StringBuilder text = new(Introduction.ReplaceLineEndings("\n") + "\n");
-        StringBuilder sections = new();
         text.Append("| Type | Agent | Attribute: agent parameter | Ignored attributes | Tested with |\n|---|---|---|---|---|\n");
         foreach (ResourceType type in ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal))
         {
             text.Append($"| `{type.Name}` | {RunBy(type)} | {string.Join(", ", Becomes(type))} | {string.Join(", ", StaysBehind(type))} |");
             text.Append($" {type.TestedWith ?? (type.Agent is { Class: AgentClass.Group } ? "" : "no real software")} |\n");
-            if (Remarks(type) is { Length: > 0 } remarks)
-            {
-                sections.Append($"\n## {type.Name}\n\n- {string.Join("\n- ", remarks)}\n");
-            }
         }
 
-        return text.Append(sections).ToString();
+        var sections = ResourceTypeCatalog.BuiltIn.Types.OrderBy(type => type.Name, StringComparer.Ordinal)
+            .GroupBy(type => string.Join("\n- ", Remarks(type)), type => type.Name).Where(section => section.Key.Length > 0);
+        foreach (var section in sections)
+        {
+            text.Append($"\n## {string.Join(", ", section)}\n\n- {section.Key}\n");
+        }
+
+        return text.ToString();
     }
 
     private static string[] Remarks(ResourceType type) =>

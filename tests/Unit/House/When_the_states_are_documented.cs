@@ -51,6 +51,7 @@ public sealed class When_the_states_are_documented
             "a verified stop, fencing of the node, or `quorate disable SERVICE --confirm-stopped NODE`"),
         ("flapping", "five consecutive runs failed within three minutes of their start, so [recovery is delayed](recovery.md)",
             "automatically, after a run of three minutes; or `quorate disable SERVICE`"),
+        ("banned", "an operator [keeps it off a node](maintenance.md#bans)", "`quorate unban SERVICE --node NODE`, or the end of `--for`"),
         ("migration-failed",
             "a guest that should leave its node [could not migrate](maintenance.md#guests-that-cannot-migrate), and keeps running",
             "a later attempt that succeeds, `quorate drain NODE --allow-restart`, or `quorate undrain NODE`"),
@@ -69,8 +70,9 @@ public sealed class When_the_states_are_documented
         ServiceStateMachine machine = new();
         string[] events = [.. machine.Events.Select(known => known.Name).Where(IsOurs).Order(StringComparer.Ordinal)];
 
-        // A stop that holds is a StopService like the other.
-        Assert.Equal(Enum.GetValues<CommandKind>().Count(kind => kind != CommandKind.StopHold) + 2, events.Length);
+        // These are fields of another command's message.
+        CommandKind[] variants = [CommandKind.StopHold, CommandKind.Ban, CommandKind.Unban, CommandKind.RestartResource];
+        Assert.Equal(Enum.GetValues<CommandKind>().Except(variants).Count() + 2, events.Length);
         Assert.All(States, row =>
         {
             var state = machine.GetState(row.State.ToString());
@@ -109,10 +111,13 @@ public sealed class When_the_states_are_documented
         Line(text, "", "`quorate status` also shows a service's flags:", "", "| Flag | Meaning | Cleared by |", "|---|---|---|");
         Line(text, Flags.Select(row => $"| {row.Flag} | {row.Meaning} | {row.End} |"));
         Line(text, "", "## Commands by state", "",
-            "Each cell shows the next state and the operation sent to a node, or the error. Node `a` is the current or last owner.",
+            "Each cell shows the next state and the operation sent to a node, or the [result code](#result-codes).",
+            "Node `a` is the current or last owner.",
             "`...` means that the service waits for placement. Without quorum, every command is refused (-9).",
             "A frozen service accepts only `unfreeze`; other commands are refused (-11).", "");
-        CommandKind[] commands = Enum.GetValues<CommandKind>();
+        // The results of the omitted commands depend on their arguments.
+        CommandKind[] commands =
+            [.. Enum.GetValues<CommandKind>().Except([CommandKind.Ban, CommandKind.Unban, CommandKind.RestartResource])];
         Line(text, $"| | {string.Join(" | ", commands.Select(Text))} |", $"|---|{string.Concat(Enumerable.Repeat("---|", commands.Length))}");
         foreach ((ServiceState state, _, _) in States)
         {
@@ -129,6 +134,9 @@ public sealed class When_the_states_are_documented
             Line(text, $"| **{Text(state)}** | {Ended(state, OperationOutcome.Succeeded)} | {Ended(state, OperationOutcome.Failed)} | {Checked(state)} | {Gone(state)} |");
         }
 
+        Line(text, "", "## Result codes", "");
+        Line(text, Enum.GetValues<ResultCode>().OrderByDescending(code => (int)code)
+            .Select(code => string.Create(CultureInfo.InvariantCulture, $"- `{(int)code}`: {ResultCodeText.Of(code)}")));
         return text.ToString();
     }
 
@@ -150,7 +158,7 @@ public sealed class When_the_states_are_documented
         List<string> words = [];
         if (decision.Answered("asked") is { } result)
         {
-            words.Add(result == ResultCode.Success ? "done" : string.Create(CultureInfo.InvariantCulture, $"{(int)result} {ResultCodeText.Of(result).ToLowerInvariant()}"));
+            words.Add(result == ResultCode.Success ? "done" : ((int)result).ToString(CultureInfo.InvariantCulture));
         }
 
         if (decision.Next.State != before)

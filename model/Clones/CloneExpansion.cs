@@ -41,11 +41,11 @@ internal sealed class CloneExpansion(
         yield return clone;
 
         ImmutableArray<ResourceNode> promoted = [.. ResourceOrder.Start(clone.Tree).Where(node => node.InClone is not null).Select(AsRole)];
-        if (isPromotable && promoted.IsEmpty)
+        if (isPromotable && promoted.IsEmpty && !clone.Tree.Children.IsEmpty)
         {
             Report(clone, $"{clone.Name} is promotable but has no <ocf> resource to promote; add one");
         }
-        else if (isPromotable)
+        else if (isPromotable && !promoted.IsEmpty)
         {
             ServiceDefinition role = clone with
             {

@@ -14,6 +14,7 @@ from pathlib import Path
 import ansible_stories
 import clone_stories
 import container_stories
+import guide_stories
 import host_stories
 import images
 import installation
@@ -86,6 +87,9 @@ def parse_arguments() -> argparse.Namespace:
         contained.add_argument("--reuse", action="store_true", help="use machines that this action has kept, and keep them")
     migrating = actions.add_parser("migration", parents=[common], help="move a running Pacemaker cluster to Quorate and back")
     migrating.add_argument("--keep", action="store_true", help="leave the machines running")
+    guided = actions.add_parser("guides", parents=[common], help="follow the guides to a pair with PostgreSQL")
+    guided.add_argument("--keep", action="store_true", help="leave the machines running")
+    guided.add_argument("--reuse", action="store_true", help="skip the first guide, and use kept machines")
     playbook = actions.add_parser("ansible", parents=[common], help="build and change the cluster with the Ansible collection")
     playbook.add_argument("--release", choices=images.RELEASES, default="bookworm", help="the Debian release (default: bookworm)")
     actions.add_parser("up", parents=[judged, shaped], help="install the cluster and keep it")
@@ -228,6 +232,12 @@ def run_migration(options: argparse.Namespace) -> None:
         migration.play(bed, package)
 
 
+def run_guides(options: argparse.Namespace) -> None:
+    package = None if options.reuse else images.package(options.packages)
+    with story_machines(None if options.reuse else PAIR, options.keep or options.reuse) as bed:
+        guide_stories.play(bed, package)
+
+
 def run_containers(options: argparse.Namespace) -> None:
     are_hosts = options.action == "hosts"
     package = None if options.reuse else images.package(options.packages)
@@ -297,6 +307,8 @@ def main() -> int:
             run_containers(options)
         elif options.action == "migration":
             run_migration(options)
+        elif options.action == "guides":
+            run_guides(options)
         elif options.action == "ansible":
             run_playbooks(options)
         elif not run_test(options):

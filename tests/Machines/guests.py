@@ -5,7 +5,9 @@ from xml.etree import ElementTree
 from cluster import Cluster
 from machines import Guest, check, parallel, wait
 
-TINY_GUEST = """<domain type="qemu"><name>tiny</name><memory unit="MiB">16</memory><os><type arch="x86_64">hvm</type></os><devices>
+TINY_GUEST = """<domain type="qemu">
+  <name>tiny</name>
+  <memory unit="MiB">16</memory><os><type arch="x86_64">hvm</type></os><devices>
   <disk type="file"><source file="/var/tmp/tiny.img"/><target dev="hda"/><driver type="raw" cache="none"/><shareable/></disk>
   <controller type="usb" model="none"/><memballoon model="none"/>
 </devices></domain>"""

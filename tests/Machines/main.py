@@ -21,7 +21,7 @@ Story = Callable[[Cluster], None]
 ROOT = HERE.parent.parent
 STORIES: list[Story] = [
     nodes.install, nodes.unit, nfs.nfsserver, nfs.nfsexport, nodes.reboot, nodes.watchdog, nodes.pause,
-    resources.drbd, resources.drbdclone, guests.libvirt, guests.adoption, guests.imported, resources.scsi,
+    resources.drbd, resources.drbdclone, nfs.nfsguide, guests.libvirt, guests.adoption, guests.imported, resources.scsi,
 ]
 STORIES_BY_CLUSTER: dict[type[Cluster], list[Story]] = {Cluster: STORIES, Pair: [pair]}
 

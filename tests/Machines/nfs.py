@@ -4,7 +4,8 @@ import contextlib
 import itertools
 from collections.abc import Iterator
 
-from cluster import Cluster, service
+import guide
+from cluster import INSTALL_SECONDS, Cluster, service
 from machines import ADDRESSES, Failure, Guest, check, parallel, say, wait
 
 VERSIONS = ("3", "4.2")
@@ -120,3 +121,16 @@ def nfsserver(cluster: Cluster) -> None:
 def nfsexport(cluster: Cluster) -> None:
     """The same with nfsexport and nfslock, where only NFS 3 holds a lock."""
     fail_over(cluster, "nfsexport")
+
+
+def nfsguide(cluster: Cluster) -> None:
+    """The commands of docs/guide-nfs.md lead from empty disks to a client that outlasts a power loss."""
+    machines = {guest.name: guest for guest in (*cluster.guests, cluster.client)}
+    cluster.configure("")
+    output = guide.follow(
+        "guide-nfs.md", "", lambda name, script: machines[name].run(script, INSTALL_SECONDS), lambda name: machines[name].cut_power())
+    check("the client reads both lines", "written on beta\nwritten on alpha" in output)
+    cluster.await_service("files", cluster.alpha)
+    cluster.client.run("umount /mnt")
+    cluster.configure("")
+    wait("the clone is removed", lambda: not cluster.status()["services"], cluster.wait_seconds)

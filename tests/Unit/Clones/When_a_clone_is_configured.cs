@@ -27,6 +27,10 @@ public sealed class When_a_clone_is_configured
     }
 
     [Fact]
+    public void An_empty_promotable_clone_has_no_primary_yet() => Assert.Equal(
+        ["clone:x@a", "clone:x@b"], Read("<clone name='x' promotable='1'/>").Configuration!.Services.Select(service => service.Name.Value));
+
+    [Fact]
     public void The_role_has_its_own_timeouts_and_monitor()
     {
         ResourceNode role = Read("""

@@ -1,0 +1,26 @@
+"""Runs the blocks of a guide in docs/ as they are written."""
+
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+DOCS = Path(__file__).resolve().parents[2] / "docs"
+
+
+def follow(page: str, values: str, run: Callable[[str, str], str], cut_power: Callable[[str], None]) -> str:
+    """Returns all output. `values` overrides the reader's values, and `run` takes a machine's name and a script."""
+    shell, output = "cd; export DEBIAN_FRONTEND=noninteractive\n", ""
+    for place, script in re.findall(r"^```sh\n# (.*?)\n(.*?)^```", (DOCS / page).read_text(), re.MULTILINE | re.DOTALL):
+        if place == "your values":
+            shell += f"{script}{values}\n"
+        elif victim := re.match(r"cut the power of (\w+)", place):
+            cut_power(victim[1])
+        else:
+            token = "".join(re.findall(r"quorate join (\S{40,})", output)[-1:])
+            for name in place.removeprefix("on ").split(" and "):
+                print(f"--- {page}, on {name}:\n{script}", flush=True)
+                # A reader needs longer for the next step than the kernel needs to write the files.
+                print(text := run(name, f"{shell}TOKEN={token}\n{script}sync --file-system /etc /var/lib"), flush=True)
+                output += text
+            shell += "".join(re.findall(r"^\w+\(\) \{.*\n", script, re.MULTILINE))
+    return output

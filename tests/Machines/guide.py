@@ -1,0 +1,1 @@
+../Install/guide.py

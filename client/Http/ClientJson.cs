@@ -7,6 +7,7 @@ namespace Quorate.Client.Http;
 
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(ClusterView))]
+[JsonSerializable(typeof(CommandPreview))]
 [JsonSerializable(typeof(IReadOnlyList<TransitionView>))]
 [JsonSerializable(typeof(IReadOnlyList<OperationView>))]
 [JsonSerializable(typeof(IReadOnlyList<EventView>))]

@@ -197,6 +197,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "restore": partial(upkeep.restore, keeps_services=False),
     "restore-running": partial(upkeep.restore, keeps_services=True),
     "report": upkeep.report,
+    "forgotten-ban": upkeep.forgotten_ban,
     "failed-stops": fence_rules.failed_stops,
     **switch.INCIDENTS,
     **OVERLAPS,

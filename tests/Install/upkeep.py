@@ -13,6 +13,7 @@ from shell import Failure
 BACKUP = f"{SHARED_MOUNT}/cluster.backup"
 CURL = "curl --silent --fail --cacert /etc/quorate/trust/ca.pem"
 PSQL = "psql --no-password --host $HOSTNAME --port 5442 postgres --command '' --username"
+CRASHED = "its recovery policy has disabled it"
 PLANTED = "planted-Tr0ub4dor"
 # Each runs in a copy of /etc/quorate.
 LOGINS = {
@@ -65,6 +66,9 @@ def restore(scene: Scene, keeps_services: bool) -> None:
     judge.touch(*(() if keeps_services else scene.layout.nodes))
     judge.doctor.is_enabled = False
     with judge.client.paused():
+        first.run("""quorate service add crashed recovery=disable autostart=0; quorate resource add crashed heartbeat:Dummy state=/run/up
+            quorate enable crashed --node $HOSTNAME; rm /run/up""")
+        judge.expect_text(first, "quorate doctor", CRASHED)
         configuration = first.run("quorate config show")
         operate(testbed.servers[-1], f"quorate backup {BACKUP}")
         _expect_refusal(first, BACKUP, "belongs to a cluster")
@@ -79,10 +83,12 @@ def restore(scene: Scene, keeps_services: bool) -> None:
         for name in scene.layout.members[1:]:
             testbed.machines[name].run("install -D /dev/stdin /etc/quorate/environment", stdin=first.run("cat /etc/quorate/environment"))
             operate(testbed.machines[name], f"quorate join {'--witness' if name in scene.layout.witnesses else '--adopt'} {join}")
-    judge.doctor.is_enabled = True
-    judge.expect_service()
     if first.run("quorate config show") != configuration:
         judge.report("the restored configuration differs")
+    judge.expect_text(first, "quorate doctor", CRASHED)
+    first.run("quorate service remove crashed")
+    judge.doctor.is_enabled = True
+    judge.expect_service()
     testbed.servers[-1].run(f"QUORATE_TOKEN={token} quorate history web; {LOCAL_PSQL} -c 'SET ROLE reports' quorate")
 
 
@@ -96,6 +102,18 @@ def report(scene: Scene) -> None:
     first.run("quorate device remove planted")
     if "leaked ***" not in text or any(secret in text for secret in secrets):
         scene.judge.report("the report lacks the journal, or has a secret")
+
+
+def forgotten_ban(scene: Scene) -> None:
+    """The last node that may run a service cannot be removed."""
+    first, *others = scene.testbed.servers
+    first.run(f"quorate service add pinned autostart=0; quorate resource add pinned heartbeat:Dummy; quorate enable pinned -n {first.name}")
+    for other in others:
+        first.run(f"quorate ban pinned --node {other.name}")
+    result = first.attempt(f"quorate node remove {first.name}")
+    if result.returncode != 1 or "service:pinned would stop" not in result.stderr:
+        raise Failure(f"node remove exits with {result.returncode}: {result.stdout}{result.stderr}")
+    first.run("quorate wait pinned --timeout 0; quorate disable pinned; quorate service remove pinned")
 
 
 def _expect_refusal(machine: Machine, file: str, reason: str) -> None:

@@ -83,7 +83,16 @@ internal static class DeviceCommands
 
     private static async Task<int> TestAsync(ClusterApi api, bool isJson, CancellationToken cancellation)
     {
-        FindingView[] findings = [.. (await api.GetDoctorAsync(cancellation)).Findings.Where(finding => finding.Check == "fencing")];
+        ILookup<string?, FindingView> found = (await api.GetDoctorAsync(cancellation)).Findings
+            .Where(finding => finding.Check == "fencing").ToLookup(finding => finding.Node?.Value);
+        FindingView[] findings =
+        [
+            .. (await ReadAsync(api, cancellation)).Select(row => row[0]).Distinct()
+                .SelectMany(node => found[node].DefaultIfEmpty(new()
+                {
+                    Severity = "warning", Check = "fencing", Node = new(node), Text = $"The devices of {node} were not checked.",
+                })),
+        ];
         bool isSound = findings.Length > 0 && findings.All(finding => finding.Severity == "ok");
         DoctorView view = new() { Status = isSound ? "ok" : "critical", Findings = findings };
         Terminal.Write(isJson ? [JsonSerializer.Serialize(view, DiagnosticsJson.Default.DoctorView)]

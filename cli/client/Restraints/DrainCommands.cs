@@ -40,6 +40,13 @@ internal static class DrainCommands
             && before?.Services.Any(earlier => earlier.Name == guest.Name && earlier.Epoch == guest.Epoch) != true),
     ];
 
+    /// <summary>The services that ran on a node, and now run nowhere.</summary>
+    public static IReadOnlyList<ServiceView> Stranded(ClusterView cluster, NodeName node, ClusterView? before) =>
+    [
+        .. cluster.Services.Where(service => service is { State: ServiceState.Stopped, Name.Type: not CloneMember.CloneType })
+            .IntersectBy(On(before ?? cluster, node).Select(old => old.Name), service => service.Name),
+    ];
+
     private static Command Create(string word, bool isOn, string description)
     {
         Argument<string> node = new("NODE") { Description = "The node." };
@@ -81,6 +88,7 @@ internal static class DrainCommands
 
             ClusterView cluster = await UntilEmptyAsync(api, name, before, began, waitMax, cancellation);
             (int code, string text) = ResultOfPrimaries(cluster, name, before) ?? ResultOf(cluster, name);
+            text += code == ExitCode.Done && Stranded(cluster, name, before) is [_, ..] down ? $"; running nowhere: {Named(down)}" : "";
             await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
                 .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, cluster, name) : text);
             return code;
@@ -126,13 +134,16 @@ internal static class DrainCommands
         ClusterApi api, NodeName node, ClusterView? before, long began, TimeSpan waitMax, CancellationToken cancellation)
     {
         IReadOnlyList<ServiceView> left = [];
+        int patience = 2;
         return await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
 
         bool IsInProgress(ClusterView view)
         {
             bool isEarly = Stopwatch.GetElapsedTime(began) < SuccessorWait;
             left = [.. On(view, node), .. VacantRoles(view, node, before).Where(role => isEarly || role.State != ServiceState.Stopped)];
-            return left.Count > 0 && (isEarly || !WithoutSuccessor(view, node).Any());
+            // A service that moves can be stopped for a moment between two nodes.
+            return (left.Count > 0 || (Stranded(view, node, before).Count > 0 && patience-- > 0))
+                && (isEarly || !WithoutSuccessor(view, node).Any());
         }
 
         async Task<ClusterView> PollAsync()

@@ -79,6 +79,8 @@ public sealed class FenceAgentRunner(IReadOnlyList<string> directories)
 
         string mark = Guid.NewGuid().ToString("N");
         start.Environment[FenceRunProcesses.Variable] = mark;
+        // Python's warnings about the agents' own code would hide the cause of a failure.
+        start.Environment["PYTHONWARNINGS"] = "ignore::DeprecationWarning";
         FenceRunProcesses all = new(mark);
         using Process process = Process.Start(start) ?? throw new Win32Exception($"{start.FileName} was not started");
         Task<string> output = TailAsync(process.StandardOutput);

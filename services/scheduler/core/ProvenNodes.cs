@@ -29,7 +29,8 @@ internal sealed record ProvenNodes(string Digest, ImmutableArray<NodeName> Nodes
         record.State != ServiceState.Started || configuration.FindService(record.Name) is not { InClone: null or { IsRole: true } } service
             ? []
             : [.. configuration.Nodes.Select(node => node.Name).Except(Of(record, DigestOf(service))).Where(node =>
-                node != record.Owner && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(service, configuration), node))];
+                node != record.Owner && record.Bans?.Exists(ban => ban.Node == node) != true
+                && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(service, configuration), node))];
 
     private static ImmutableArray<NodeName> Of(ServiceRecord record, string digest) =>
         record.RanOn?.Digest == digest ? record.RanOn.Nodes : [];

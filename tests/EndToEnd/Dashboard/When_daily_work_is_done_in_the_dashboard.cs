@@ -143,11 +143,23 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
         }
     }
 
-    private async Task<HttpStatusCode> AskAsync(string token, string route)
+    [Fact]
+    public async Task The_API_refuses_a_limit_that_it_would_ignore()
+    {
+        string token = (await Lab.QuorateAsync("token", "add", "script", "--role", "operator")).MustSucceed().Output.Trim();
+
+        foreach (string route in (string[])["tokens/h/add?role=observer&for=1h", "services/web/restart?resource=a"])
+        {
+            Assert.Equal(HttpStatusCode.BadRequest, await AskAsync(token, route, HttpMethod.Post));
+        }
+    }
+
+    private async Task<HttpStatusCode> AskAsync(string token, string route, HttpMethod? method = null)
     {
         using HttpClient client = new(new SocketsHttpHandler { UseProxy = false });
         client.DefaultRequestHeaders.Authorization = new("Bearer", token);
-        using HttpResponseMessage response = await client.GetAsync(new Uri($"{Lab.AddressOf("scheduler2")}/api/{route}"));
+        using HttpRequestMessage request = new(method ?? HttpMethod.Get, $"{Lab.AddressOf("scheduler2")}/api/{route}");
+        using HttpResponseMessage response = await client.SendAsync(request);
         return response.StatusCode;
     }
 }

@@ -32,7 +32,9 @@ public sealed class When_an_operator_runs_a_drill
         await RunAsync(0, $"device add third fence_lab lab={lab.FileCalled("")} broken={lab.FileCalled("unplugged")} --nodes n1");
         Assert.Matches("n1 +third +third +fence_lab", await RunAsync(0, "device list"));
         Assert.Matches("FAILED: check that n1 can be fenced: .*third", await RunAsync(1, "drill --yes --fence n1"));
+        await RunAsync(1, "device test");
         await RunAsync(0, "device remove third");
+        await RunAsync(0, "device test");
 
         Assert.Matches("(?s)OK: fence n1.*OK: undrain n1", await RunAsync(0, "drill --yes --fence n1"));
         await RunAsync(0, "wait app --node n1 --timeout 0");

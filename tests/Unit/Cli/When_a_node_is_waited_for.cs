@@ -26,6 +26,15 @@ public sealed class When_a_node_is_waited_for
         Assert.Single(DrainCommands.StuckOn(Cluster(guest with { Epoch = 3 }), new("n2"), before: Cluster(guest)));
     }
 
+    [Fact]
+    public void A_service_that_found_no_other_node_is_named()
+    {
+        ServiceView[] ran = [Service("banned", "n2", "n1"), Service("clone:c@n2", "n2", "n2"), Service("unrelated", "n1", "n2")];
+        ClusterView after = Cluster([.. ran.Select(service => service with { Owner = null, State = ServiceState.Stopped })]);
+
+        Assert.Equal("service:banned", Assert.Single(DrainCommands.Stranded(after, new("n2"), Cluster(ran))).Name.Value);
+    }
+
     private static ServiceView Service(string name, string? owner, string last, params string[] flags) => new()
     {
         Name = ServiceName.Parse(name),

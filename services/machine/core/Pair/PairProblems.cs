@@ -14,7 +14,7 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
     /// <summary>Only this server has the newest commits.</summary>
     public const string OneCopy = "one-copy";
 
-    public const string AddTieBreaker = "Add a power fence device for each node with quorate config edit, or a witness: "
+    public const string AddTieBreaker = "Add a power fence device for each node with quorate device add, or a witness: "
         + "run quorate node token here, and quorate join --witness TOKEN on a third machine";
 
     /// <param name="now">The server's situation.</param>

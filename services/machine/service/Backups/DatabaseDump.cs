@@ -27,7 +27,8 @@ internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
         UPDATE scheduler_service SET document = jsonb_strip_nulls(jsonb_build_object(
             'name', name, 'state', state, 'epoch', epoch, 'since', now(), 'reason', reason, 'wasEvaluated', state <> 'uninitialized',
             'awaitsOperator', document::jsonb -> 'awaitsOperator', 'isRemoved', document::jsonb -> 'isRemoved',
-            'bans', document::jsonb -> 'bans'));
+            'bans', document::jsonb -> 'bans', 'disabledFor', coalesce(document::jsonb ->> 'disabledFor',
+                CASE WHEN lower(document::jsonb ->> 'state') = 'failed' THEN 'it had failed at the time of the backup' END)));
         """;
 
     private bool IsOwn => !machine.Cluster.UsesExistingDatabase;

@@ -1,4 +1,5 @@
 using Quorate.Client;
+using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
@@ -54,6 +55,12 @@ internal sealed class RunningCluster(LocalMachine machine) : IDisposable
             };
         }
     }, machine);
+
+    public Task<CommandPreview> PreviewDrainAsync(string node) => Retry.GetAsync<CommandPreview>(
+        "a scheduler",
+        async () => await _api.Transport.GetAsync(
+            ApiPath.Of("api/preview", ("command", "drain"), ("node", node)), ClientJson.Default.CommandPreview, machine.Cancellation),
+        machine);
 
     public Task SetDrainAsync(string node, bool isOn) =>
         isOn ? _api.DrainAsync(node, cancellationToken: machine.Cancellation) : _api.UndrainAsync(node, null, machine.Cancellation);

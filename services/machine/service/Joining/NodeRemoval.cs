@@ -5,6 +5,7 @@ using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Repair;
+using Quorate.Model.Clones;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -172,6 +173,9 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
         ]);
         if (isOnline)
         {
+            SetupException.ThrowIfAny((view.IsQuorate ? (await running.PreviewDrainAsync(node)).Simulation.Services : [])
+                .Where(service => service is { Action: "stop", Name.Type: not CloneMember.CloneType })
+                .Select(service => $"{service.Name} would stop ({service.Reason}); let it run elsewhere, or disable it first"));
             await steps.RunAsync($"move the services off {node} and stop it", () => StopNodeAsync(running, view.IsQuorate));
         }
 

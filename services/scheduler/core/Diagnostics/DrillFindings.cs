@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
@@ -19,7 +20,9 @@ internal static class DrillFindings
             {
                 Severity = "note", Check = "drill", Node = untried.Key, Service = only,
                 Text = $"{untried.Key} has never run {Doctor.Names([.. untried])} with the present configuration.",
-                Remedy = only is { } name ? $"Run: quorate drill {ShellWord.Of(name)}" : "Run: quorate drill",
+                // Without a name, a drill leaves primaries alone.
+                Remedy = only is not null || untried.All(name => name.Type == CloneMember.RoleType)
+                    ? $"Run: quorate drill {ShellWord.Of(untried.First())}" : "Run: quorate drill",
             };
         return view with { Findings = [.. view.Findings.Concat(notes).OrderBy(finding => finding.Severity == "ok")] };
     }

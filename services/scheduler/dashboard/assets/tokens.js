@@ -16,8 +16,10 @@ async function change(name, command) {
         const response = await request(`api/tokens/${encodeURIComponent(name)}/${command}`, { signal, body: {} });
         /** @type {unknown} */
         const tokens = await response.json();
+        /** @type {unknown} */
+        const first = Array.isArray(tokens) ? tokens[0] : undefined;
         await refresh();
-        return Array.isArray(tokens) ? tokens[0] : undefined;
+        return first;
     } catch (error) {
         toast(describe(error), "bad", []);
         return undefined;

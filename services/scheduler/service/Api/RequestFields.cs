@@ -18,6 +18,9 @@ internal sealed record RequestFields(string Query, string Body)
     /// <summary>Options that restrict what a request does. Ignoring another spelling of one, such as <c>dry-run</c>, would do harm.</summary>
     public string Safeguards { get; init; } = "";
 
+    /// <summary>For another name that is harmful to ignore, what to write instead; otherwise null.</summary>
+    public Func<string, string?> Correction { get; init; } = static _ => null;
+
     /// <summary>Says whether this request has no use for a listed name, such as <c>node</c> in <c>freeze</c>.</summary>
     public Func<HttpRequest, string, bool> IsInapplicable { get; init; } = static (_, _) => false;
 
@@ -33,7 +36,7 @@ internal sealed record RequestFields(string Query, string Body)
     ];
 
     /// <summary>The safeguard that an ignored name was meant to be; null if there is none.</summary>
-    public string? SafeguardLike(string ignored) => Array.Find(
+    public string? SafeguardLike(string ignored) => Correction(ignored) ?? Array.Find(
         Safeguards.Split(' ', StringSplitOptions.RemoveEmptyEntries),
         name => name.Equals(string.Concat(ignored.Where(char.IsLetter)), StringComparison.OrdinalIgnoreCase));
 

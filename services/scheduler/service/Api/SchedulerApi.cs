@@ -192,7 +192,8 @@ internal static class SchedulerApi
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
         string? argument = command == ServiceCommands.RestartResource ? body.Resource ?? ""
             : command == ServiceCommands.Ban ? body.Seconds?.ToString(CultureInfo.InvariantCulture) : null;
-        if ((command is ServiceCommands.Ban or ServiceCommands.Unban && node is null) || !CommandIntake.IsText(argument ?? ""))
+        if ((command is ServiceCommands.Ban or ServiceCommands.Unban && node is null) || argument == ""
+            || !CommandIntake.IsText(argument ?? ""))
         {
             return ApiInput.BadRequest($"{command} needs a valid {(command == ServiceCommands.RestartResource ? "resource" : "node")}");
         }

@@ -37,6 +37,7 @@ internal static class ServiceCommands
         IsInapplicable = (http, name) => (name, http.RouteValues["command"]) is
             ("node", not (Enable or Relocate or Migrate or ConfirmStopped or Ban or Unban)) or ("seconds", not Ban)
             or ("resource", not RestartResource),
+        Correction = name => name switch { "resource" => $"the command {RestartResource}", "for" => "seconds", _ => null },
     };
 
     public static bool IsKnown(string command) => Names.Contains(command, StringComparer.Ordinal);

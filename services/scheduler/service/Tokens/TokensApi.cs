@@ -21,7 +21,7 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
         api.MapPost("/tokens/{name}/add", (string name, TokensApi tokens, CancellationToken ct, string? role = null, int? seconds = null) =>
                 tokens.AddAsync(name, role, seconds, ct))
             .WithSummary("Creates a token with ?role=operator or observer, which expires after ?seconds=N if that is given.")
-            .Uses(new RequestFields("role seconds", "") { Safeguards = "seconds" });
+            .Uses(new RequestFields("role seconds", "") { Correction = _ => "?role=ROLE&seconds=N" });
         api.MapPost("/tokens/{name}/expire", (string name, TokensApi tokens, CancellationToken ct, int? seconds = null) =>
                 tokens.ExpireAsync(name, seconds, ct))
             .WithSummary("Lets the valid tokens of this name expire after ?seconds=N.").Uses(new RequestFields("seconds", ""));

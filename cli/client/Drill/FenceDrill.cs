@@ -11,6 +11,9 @@ namespace Quorate.Cli.Drill;
 internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName node)
 {
     private const int FencingFailed = 1122;
+    private const int ChecksMax = 10;
+
+    private static readonly TimeSpan CheckPause = TimeSpan.FromSeconds(3);
 
     private readonly NodeView? _target = before.Nodes.FirstOrDefault(known => known.Name == node);
     private bool _hasDrained;
@@ -44,16 +47,22 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
 
     private async Task<string> CheckAsync(CancellationToken token)
     {
-        FindingView[] findings = [.. (await api.GetDoctorAsync(token)).Findings.Where(finding => finding.Node == node)];
-        string[] faults =
-        [
-            .. from finding in findings
-               where finding is { Check: "fencing" or "node-loss", Severity: "critical" or "warning" }
-               select finding.Text,
-        ];
-        DrillException.ThrowIf(faults.Length > 0, string.Join(' ', faults));
         DrillException.ThrowIf(!(await DeviceCommands.ReadAsync(api, token)).Any(row => row[0] == node.Value), "it has no fence device");
-        return string.Join(' ', findings.Where(finding => finding.Check == "fencing").Select(finding => finding.Text));
+        for (int attempt = 1; ; attempt++)
+        {
+            FindingView[] findings = [.. (await api.GetDoctorAsync(token)).Findings.Where(finding => finding.Node == node)];
+            FindingView[] faults =
+                [.. findings.Where(one => one is { Check: "fencing" or "node-loss", Severity: "critical" or "warning" })];
+            if (faults.Length == 0)
+            {
+                return string.Join(' ', findings.Where(finding => finding.Check == "fencing").Select(finding => finding.Text));
+            }
+
+            // After an edit or a reboot, a pair needs some seconds before it can take over.
+            DrillException.ThrowIf(
+                attempt == ChecksMax || faults.Any(one => one.Check == "fencing"), string.Join(' ', faults.Select(one => one.Text)));
+            await Task.Delay(CheckPause, token);
+        }
     }
 
     private async Task<string> DrainAsync(CancellationToken token)

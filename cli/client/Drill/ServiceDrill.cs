@@ -2,6 +2,7 @@ using Quorate.Cli.Api;
 using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Clones;
 
 namespace Quorate.Cli.Drill;
 
@@ -9,6 +10,9 @@ namespace Quorate.Cli.Drill;
 internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
 {
     private const int TransitionsMax = 100;
+    private const int AttemptsMax = 24;
+
+    private static readonly TimeSpan AttemptPause = TimeSpan.FromSeconds(5);
 
     public async Task<DrillStep[]> PlanAsync(ServiceName? only, DrillReport report, CancellationToken cancellation)
     {
@@ -51,6 +55,27 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     private NodeName? HomeOf(ServiceView service) =>
         before.Services.FirstOrDefault(old => old.Name == service.Name && old.State == ServiceState.Started)?.Owner;
 
+    /// <summary>After a switchover, the next one is refused until the replicas have caught up, so such a refusal is repeated.</summary>
+    private async Task<CommandReply> OrderAsync(ServiceName name, string verb, NodeName node, CancellationToken cancellation)
+    {
+        long epochs = Epochs(await api.GetStatusAsync(cancellation), name);
+        for (int attempt = 1; ; attempt++)
+        {
+            CommandReply reply = await api.OrderAsync(name, verb, DrillStep.Request(node), DrillStep.TimeMax, cancellation);
+            ClusterView after = await api.GetStatusAsync(cancellation);
+            if (reply.Owner == node || attempt == AttemptsMax || Epochs(after, name) != epochs || Epochs(after) == Epochs(before))
+            {
+                return reply;
+            }
+
+            await Task.Delay(AttemptPause, cancellation);
+        }
+
+        // Grows with each operation on a primary or on the given service.
+        static long Epochs(ClusterView view, ServiceName? service = null) =>
+            view.Services.Where(one => one.Name.Type == CloneMember.RoleType || one.Name == service).Sum(one => one.Epoch);
+    }
+
     private DrillStep Move(ServiceName name, NodeName node) => new($"move {name} to {node}", async cancellation =>
     {
         ServiceView? service = (await api.GetWhyAsync(name, cancellation))?.Service;
@@ -62,7 +87,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         DrillException.ThrowIf(service is null or { Health: ServiceHealth.Off }, "an operator has stopped or removed it");
         long last = (await api.GetHistoryAsync(name, 1, null, cancellation))?.Max(step => (long?)step.Id) ?? 0;
         string verb = service?.Owner is null ? "enable" : name.Type == "vm" ? "migrate" : "relocate";
-        CommandReply reply = await api.OrderAsync(name, verb, DrillStep.Request(node), DrillStep.TimeMax, cancellation);
+        CommandReply reply = await OrderAsync(name, verb, node, cancellation);
         DrillStep.Require(reply.Owner == node ? reply : reply with { Code = (int)ResultCode.Fail });
         IReadOnlyList<TransitionView> history = await api.GetHistoryAsync(name, TransitionsMax, null, cancellation) ?? [];
         DateTimeOffset[] times = [.. history.Where(one => one.Id > last).Select(one => one.At)];

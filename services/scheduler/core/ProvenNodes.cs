@@ -30,7 +30,7 @@ internal sealed record ProvenNodes(string Digest, ImmutableArray<NodeName> Nodes
             ? []
             : [.. configuration.Nodes.Select(node => node.Name).Except(Of(record, DigestOf(service))).Where(node =>
                 node != record.Owner && record.Bans?.Exists(ban => ban.Node == node) != true
-                && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(service, configuration), node))];
+                && PermittedNodes.Contains(configuration, service, node))];
 
     private static ImmutableArray<NodeName> Of(ServiceRecord record, string digest) =>
         record.RanOn?.Digest == digest ? record.RanOn.Nodes : [];

@@ -4,6 +4,7 @@ using Quorate.Executor.Core.Trees;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Tests.Unit.Clones;
 
@@ -24,6 +25,8 @@ public sealed class When_a_clone_is_configured
             """);
 
         Assert.Equal(["clone:x@b", "primary:x"], read.Configuration!.Services.Select(service => service.Name.Value));
+        EditCheck check = new(Read("").Configuration!, read.Configuration, []);
+        Assert.Equal((0, 2), (check.For(new("a")).Length, check.For(new("b")).Length));
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class EditCheck
     public ImmutableArray<ResourceCheck> For(NodeName node) =>
     [
         .. from service in _offered.Services
-           where _changed.Contains(service.Name) && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(service, _offered), node)
+           where _changed.Contains(service.Name) && PermittedNodes.Contains(_offered, service, node)
            let isMounted = IsStorageMounted(service.Name, node)
            from label in _changed[service.Name].Select(resource => resource.Label).Distinct()
            select new ResourceCheck { Service = service.Name, Resource = label, IsStorageMounted = isMounted },

@@ -28,12 +28,15 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["isForced"] = "For a configuration, true skips the check of added and changed resources on the nodes. "
             + "For a fence, true proceeds even if the database or the quorum depends on the node.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",
-        ["name"] = "The service or node. A service name without ':' means service:NAME; slashes are percent-encoded.",
+        ["name"] = "The service, node or token. A service name without ':' means service:NAME; slashes are percent-encoded.",
         ["node"] = "Only the services, commands or fencing attempts of this node.",
         ["number"] = "Only messages with this number.",
         ["queue"] = "Only the parked (dead-lettered) messages of this queue.",
         ["requestId"] = "Idempotency key, 1 to 200 characters. A repeated request is executed only once. Generated if omitted.",
         ["result"] = "Only commands with this result, such as success or noNode. May be repeated or comma-separated.",
+        ["resource"] = "The resource that restart-resource restarts, such as apache:www.",
+        ["role"] = "operator or observer.",
+        ["seconds"] = "The time from now until the ban or the token ends.",
         ["service"] = "Only entries for this service. A name without ':' means service:NAME.",
         ["state"] = "Only entries in this state. May be repeated or comma-separated.",
         ["until"] = "reboot forgets the value when the node restarts or is fenced. If omitted, the value is permanent.",
@@ -41,6 +44,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["version"] = "The config_version of an earlier configuration; the active one by default.",
         ["wait"] = "Seconds to wait for the result, at most 600. If omitted, the response is 202 and the command runs asynchronously.",
         ["GET api/config/rollout since"] = "The version before the change. By default, the one before the active version.",
+        ["GET api/fence-agents agent"] = "Only this agent, with its options.",
         ["GET api/operations command"] = "Only these commands. May be repeated or comma-separated.",
         ["GET api/operations state"] = "accepted, taken or answered. May be repeated or comma-separated.",
         ["GET api/operations before"] = "Only commands older than this operation id. The Link header gives the next page.",
@@ -64,7 +68,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
 
     /// <summary>The description of a command's option.</summary>
     public static string? OfOption(string name) =>
-        name == "node" ? "The target node of enable, relocate, migrate or confirm-stopped." : Parameters.GetValueOrDefault(name);
+        name == "node" ? "The target node of enable, relocate, migrate, ban, unban or confirm-stopped." : Parameters.GetValueOrDefault(name);
 
     /// <inheritdoc/>
     public Task TransformAsync(OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)

@@ -63,7 +63,8 @@ internal static class RequestFilter
         {
             return TypedResults.Problem(
                 $"'{misspelled}' is not an option, and nothing was applied; write {fields.SafeguardLike(misspelled)}",
-                statusCode: StatusCodes.Status400BadRequest, title: "misspelled option");
+                statusCode: StatusCodes.Status400BadRequest, title: "misspelled option",
+                extensions: new Dictionary<string, object?> { ["ignored"] = ignored });
         }
         body.Position = 0;
         if (ignored.Length > 0 && fields.LacksDryRun(http, body))

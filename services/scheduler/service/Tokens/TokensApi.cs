@@ -24,9 +24,10 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
             .Uses(new RequestFields("role seconds", "") { Correction = _ => "?role=ROLE&seconds=N" });
         api.MapPost("/tokens/{name}/expire", (string name, TokensApi tokens, CancellationToken ct, int? seconds = null) =>
                 tokens.ExpireAsync(name, seconds, ct))
-            .WithSummary("Lets the valid tokens of this name expire after ?seconds=N.").Uses(new RequestFields("seconds", ""));
+            .WithSummary("Lets the valid tokens of this name expire after ?seconds=N.")
+            .Uses(new RequestFields("seconds", "") { Correction = _ => "?seconds=N" });
         api.MapPost("/tokens/{name}/revoke", (string name, TokensApi tokens, CancellationToken ct) => tokens.ExpireAsync(name, 0, ct))
-            .WithSummary("Revokes all tokens of this name.").Uses(new RequestFields("", ""));
+            .WithSummary("Revokes all tokens of this name.").Uses(new RequestFields("", "") { Correction = _ => "no options" });
     }
 
     private static long? After(int? seconds) => Now.ToUnixTimeMilliseconds() + (seconds * 1000L);

@@ -146,7 +146,7 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
     [Fact]
     public async Task The_API_refuses_a_limit_that_it_would_ignore()
     {
-        string token = (await Lab.QuorateAsync("token", "add", "script", "--role", "operator")).MustSucceed().Output.Trim();
+        string token = fixture.TokenOf("operator");
 
         foreach (string route in (string[])["tokens/h/add?role=observer&for=1h", "services/web/restart?resource=a"])
         {

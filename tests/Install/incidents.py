@@ -17,6 +17,7 @@ import survivors
 import switch
 import two_servers
 import upkeep
+from api import ETCD_PORT
 from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
@@ -24,6 +25,8 @@ from overlaps import OVERLAPS
 from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
+QUIET_SECONDS = 20
+QUIET_WRITES_MAX = 6  # each member and the status key, when the log enters a new segment
 RETURN_SECONDS = 10
 RETURN_ROUNDS = 3  # the outcome depends on timing, and on which etcd member the primary uses
 
@@ -132,6 +135,17 @@ def first_export(scene: Scene) -> None:
     nodes[0].run("quorate service remove export")
 
 
+def quiet_etcd(scene: Scene) -> None:
+    """An etcd that keeps writing would lose its leader during a backup."""
+    def revision() -> int:
+        return int(scene.judge.api.request(scene.roles["primary"], ETCD_PORT, "/v3/maintenance/status", {})[1]["header"]["revision"])
+
+    before = revision()
+    scene.judge.hold(QUIET_SECONDS)
+    if (writes := revision() - before) > QUIET_WRITES_MAX:
+        scene.judge.report(f"etcd had {writes} writes in {QUIET_SECONDS} s without a fault")
+
+
 def _crash_service(scene: Scene, service: str) -> None:
     judge = scene.judge
     with judge.excusing(service):
@@ -187,6 +201,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "stale-standby": stale_standby,
     "two-return": two_return,
     "low-disk": low_disk,
+    "quiet-etcd": quiet_etcd,
     "damaged-certificates": damaged_certificates,
     "first-export": first_export,
     "leader-loss": partial(faults.power_loss, has_leaders=True),

@@ -1,7 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Engines;
-using Quorate.Quorum.Core;
 
 namespace Quorate.Machine.Service.Repair;
 
@@ -21,15 +20,13 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
 
     private volatile ServerProblem? _certificate;
     private volatile ServerProblem? _restart;
-    private volatile FlushHistory _flushes = new();
     private int _round;
 
     public IEnumerable<ServerProblem> Problems()
     {
         (string path, long free) =
             MachinePaths.StateDirectories.Select(path => (path, Free: machine.Host.FreeBytes(path))).MinBy(disk => disk.Free);
-        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart, OfGrant(), _flushes.ProblemOf(machine.Node) }
-            .OfType<ServerProblem>();
+        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart, OfGrant() }.OfType<ServerProblem>();
     }
 
     /// <param name="isEngineDown">A server's address may have changed.</param>
@@ -50,13 +47,6 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
             _restart = names.Length == 0 ? null : new(
                 "restart", ServerProblem.Note, $"An update takes effect on {machine.Node} only after a restart of {names}",
                 $"Run on {machine.Node}: quorate node refresh --restart");
-        }
-
-        if (engines.Contains(EngineUnit.Etcd) && await EngineApi.RequestAsync(
-            HttpMethod.Get, $"https://127.0.0.1:{Ports.Etcd}/metrics", null, machine, EngineApi.ProbeTimeout).OrNullAsync() is { } metrics)
-        {
-            TimeSpan limit = QuorumTiming.For(MachineFiles.Lease(machine.Host.Read)).HeartbeatInterval;
-            _flushes = _flushes.After(metrics, limit, machine.Host.Time.GetUtcNow());
         }
 
         if (isEngineDown)

@@ -21,6 +21,7 @@ internal static class RepairService
         IEngine[] engines = IEngine.Of(machine);
         EngineWatch[] watches = [.. engines.Select(engine => new EngineWatch(engine.CreateRepair(), machine))];
         MachineChecks checks = new([.. engines.Select(engine => engine.Unit)], machine);
+        FlushWatch flushes = new(machine);
         LayoutWatch layout = new(machine);
         DefinitionWatch definitions = new(machine);
         onReady();
@@ -32,7 +33,7 @@ internal static class RepairService
             [
                 .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(),
                 .. watches.Select(watch => watch.Problem).Append(definitions.Problem).Append(PasswordWatch.Problem(cluster))
-                    .OfType<ServerProblem>(),
+                    .Append(flushes.Problem).OfType<ServerProblem>(),
             ];
             string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
             ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems)
@@ -53,6 +54,7 @@ internal static class RepairService
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
             Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine),
+            Retry.RepeatAsync(() => Task.Run(flushes.Check), FlushHistory.Interval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
             Retry.RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, machine),

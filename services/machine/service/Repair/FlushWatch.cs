@@ -1,0 +1,35 @@
+using Quorate.Machine.Core.Repair;
+using Quorate.Quorum.Core;
+
+namespace Quorate.Machine.Service.Repair;
+
+/// <summary>Times a durable write beside the database. Like a replicated commit, it takes two flushes in a row.</summary>
+internal sealed class FlushWatch(LocalMachine machine)
+{
+    private static readonly string TestFile = $"{EngineUnit.Database.Home}/flush-test";
+
+    private volatile FlushHistory _history = new([]);
+
+    public ServerProblem? Problem => _history.ProblemOf(machine.Node);
+
+    public void Check()
+    {
+        if (!machine.Host.Exists(EngineUnit.Database.Directory))
+        {
+            return;
+        }
+
+        TimeSpan limit = QuorumTiming.For(MachineFiles.Lease(machine.Host.Read)).HeartbeatInterval;
+        Moment began = machine.Mark();
+        try
+        {
+            machine.Host.Write(new(TestFile, "\n"));
+            _history = _history.After(began.Elapsed > limit, machine.Host.Time.GetUtcNow());
+            machine.Host.Delete(TestFile);
+        }
+        catch (IOException)
+        {
+            // The checks of the free space and of the database report a disk that refuses writes.
+        }
+    }
+}

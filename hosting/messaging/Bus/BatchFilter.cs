@@ -13,6 +13,9 @@ namespace Quorate.Hosting.Bus;
 /// </remarks>
 internal sealed class BatchFilter<T> : IFilter<ConsumeContext> where T : class
 {
+    /// <summary>One more would need a new database session, whose login and verification cost more than a batch.</summary>
+    private const int BusySingles = 2;
+
     private readonly IServiceProvider _services;
     private readonly string _consumer;
     private readonly TimeProvider _time;
@@ -35,8 +38,9 @@ internal sealed class BatchFilter<T> : IFilter<ConsumeContext> where T : class
 
     public async Task Send(ConsumeContext context, IPipe<ConsumeContext> next)
     {
-        if (context is ConsumeContext<T> typed
-            && await _batches.TryCommitAsync((Deliveries.Of(typed, typed.Message, _time).MessageId, typed.Message), context.CancellationToken))
+        if (context is ConsumeContext<T> typed && await _batches.TryCommitAsync(
+            (Deliveries.Of(typed, typed.Message, _time).MessageId, typed.Message), context.CancellationToken,
+            isBusy: _singles.Reader.Count >= BusySingles))
         {
             context.ReceiveContext.GetOrAddPayload(static () => new ReceivedType(typeof(T).Name, false));
             await typed.NotifyConsumed(context.ReceiveContext.ElapsedTime, _consumer);

@@ -21,15 +21,18 @@ internal sealed class MessageBatches<T>(Func<IReadOnlyList<T>, CancellationToken
     private ActivityTraceId _trace;
     private Task<bool> _last = Task.FromResult(false);
 
+    /// <param name="message">What to commit.</param>
+    /// <param name="cancellationToken">Cancels the batch that this message opens.</param>
+    /// <param name="isBusy">Other messages are still being consumed, which counts as a burst however slowly they arrived.</param>
     /// <returns>True once the message is committed; false if the caller must consume it by itself.</returns>
-    public Task<bool> TryCommitAsync(T message, CancellationToken cancellationToken)
+    public Task<bool> TryCommitAsync(T message, CancellationToken cancellationToken, bool isBusy = false)
     {
         ActivityTraceId trace = Activity.Current is { Recorded: true } span ? span.TraceId : default;
         lock (_lock)
         {
             _arrivals.Enqueue(time.GetTimestamp());
             bool isBurst = _arrivals.Count > BurstMin && time.GetElapsedTime(_arrivals.Dequeue()) < BurstTime;
-            if (_open is null && isBurst)
+            if (_open is null && (isBurst || isBusy || !_last.IsCompleted))
             {
                 (_open, _trace) = ([message], trace);
                 return _last = CommitAsync(_open, _last, cancellationToken);

@@ -46,13 +46,9 @@ public sealed class Outbox
             "message_id, message_type, exchange, ordering_key, body, written_at#, trace_parent, trace_state",
             messages.Select(outgoing => new object?[]
             {
-                Guid.NewGuid().ToString("D"), MessageTypes.NameOf(outgoing.Message.GetType()), outgoing.Exchange, outgoing.OrderingKey,
-                JsonSerializer.Serialize(outgoing.Message), now, outgoing.Trace ?? Traces.Here, Traces.State,
+                _work.NewMessageId().ToString("D"), MessageTypes.NameOf(outgoing.Message.GetType()), outgoing.Exchange,
+                outgoing.OrderingKey, JsonSerializer.Serialize(outgoing.Message), now, outgoing.Trace ?? Traces.Here, Traces.State,
             }));
-        if (messages.Count > 0)
-        {
-            _work.HasWrittenMessages();
-        }
     }
 
     private async Task WriteAsync(object message, string? exchange, string orderingKey)

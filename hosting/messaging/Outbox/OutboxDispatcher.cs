@@ -25,7 +25,9 @@ internal sealed class OutboxDispatcher(
     Instruments instruments, TimeProvider time, ILogger<OutboxDispatcher> logger) : BackgroundService
 {
     public const int AttemptsMax = 5;
-    private const int BatchMax = 100;
+
+    /// <summary>Holds the takeover of 100 services, so that the last operations do not compete with the results of the first.</summary>
+    public const int BatchMax = 400;
 
     private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(3);
 
@@ -86,7 +88,7 @@ internal sealed class OutboxDispatcher(
                 WHERE is_parked = 0 AND id > @After ORDER BY id LIMIT {BatchMax}
                 """, new { After = batch is [.., { } last] ? last.Id : 0 }, work.Transaction)];
             List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
-            if (next is [{ AwaitsStandby: true }, ..])
+            if (next.Exists(row => row.AwaitsStandby && !signal.Confirmed.Contains(row.MessageId)))
             {
                 await database.AwaitReplicationAsync(work, cancellationToken);
             }

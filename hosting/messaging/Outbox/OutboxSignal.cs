@@ -9,6 +9,8 @@ public sealed class OutboxSignal : IDisposable
     /// <summary>There are answers to those who asked.</summary>
     public WakeSignal Replies { get; } = new();
 
+    internal ConfirmedMessages Confirmed { get; } = new();
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -25,7 +25,7 @@ public sealed class UnitOfWork
     private readonly TimeProvider _time;
     private DatabaseTransaction? _work;
     private readonly List<Action> _onCommitted = [];
-    private bool _hasMessages;
+    private readonly List<Guid> _messages = [];
     private bool _hasReplies;
     private long _sessions;
     private Func<CancellationToken, Task<bool>>? _beforeRetry;
@@ -107,7 +107,8 @@ public sealed class UnitOfWork
         {
             _work = work;
             _sessions = _database.Sessions;
-            _hasMessages = _hasReplies = false;
+            _hasReplies = false;
+            _messages.Clear();
             _onCommitted.Clear();
             try
             {
@@ -122,8 +123,9 @@ public sealed class UnitOfWork
             }
         }
         _crash.Reached(CrashPoints.Committed, MessageType);
-        if (_hasMessages)
+        if (_messages.Count > 0)
         {
+            _signal.Confirmed.Add(_messages);
             _signal.Messages.Raise();
         }
         if (_hasReplies)
@@ -202,7 +204,12 @@ public sealed class UnitOfWork
         }
     }
 
-    internal void HasWrittenMessages() => _hasMessages = true;
+    /// <summary>The id of a message that this transaction writes to the outbox. Its commit must wait for the standby.</summary>
+    internal Guid NewMessageId()
+    {
+        _messages.Add(Guid.NewGuid());
+        return _messages[^1];
+    }
 
     internal void HasWrittenReplies() => _hasReplies = true;
 }

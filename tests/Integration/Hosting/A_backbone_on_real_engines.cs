@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Tests.Integration.Engines;
 using RabbitMQ.Client;
@@ -69,7 +70,7 @@ public sealed class A_backbone_on_real_engines(RealEngines engines) : A_backbone
     [Fact, Trait("Rule", "S13")]
     public async Task What_waits_for_a_queue_that_is_full_holds_up_nothing_else()
     {
-        const int moreThanABatch = 101;
+        const int moreThanABatch = OutboxDispatcher.BatchMax + 1;
         await using IConnection connection = await ConnectAsync();
         await using IChannel channel = await connection.CreateChannelAsync();
         await channel.QueueDeclareAsync(

@@ -67,6 +67,21 @@ public sealed class When_messages_arrive_in_a_burst
         Assert.Empty(_commits);
     }
 
+    [Fact]
+    public async Task Slower_messages_share_a_commit_while_the_database_is_slower_still()
+    {
+        Task<bool> first = _batches.TryCommitAsync(0, default, isBusy: true);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await _committing.Task;
+
+        Task<bool>[] later = Offer(1, 2);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        _outcome.SetResult(true);
+
+        Assert.All(await Task.WhenAll([first, .. later]), Assert.True);
+        Assert.Equal([[0], [1, 2]], _commits);
+    }
+
     private Task<bool>[] Offer(int first, int count) =>
         [.. Enumerable.Range(first, count).Select(message => _batches.TryCommitAsync(message, default))];
 }

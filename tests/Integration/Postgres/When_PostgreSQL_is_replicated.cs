@@ -7,6 +7,7 @@ using Quorate.Hosting;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
 using Quorate.Tests.Integration.Engines;
@@ -145,6 +146,24 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         Assert.Equal(1, await lamps.OutboxRowsAsync());
         Assert.Empty(lamps.Reports);
         await Second.StartAsync();
+        await Eventually.HoldsAsync("the message is sent", () => !lamps.Reports.IsEmpty);
+    }
+
+    [Fact]
+    public async Task The_messages_of_a_confirmed_commit_do_not_wait_for_the_standby_again()
+    {
+        await using LampHost lamps = await LampHost.StartAsync(Options);
+        await First.SetAsync("synchronous_standby_names", "*");
+        string dispatch = $"dispatch {lamps.Services.GetRequiredService<TablePrefix>().Outbox}";
+
+        await using (DatabaseTransaction? turn = await lamps.Database.TryBeginExclusiveAsync(dispatch))
+        {
+            await lamps.Work().RunAsync(
+                (work, _) => work.Outbox.PublishAsync(new LampReported { Name = "hall", Count = 1 }, "hall"), CancellationToken.None);
+            await Second.StopAsync();
+            Assert.Empty(lamps.Reports);
+        }
+
         await Eventually.HoldsAsync("the message is sent", () => !lamps.Reports.IsEmpty);
     }
 

@@ -49,6 +49,12 @@ public sealed class ReportHistory
     public ReportHistory With(SchedulerReport own) =>
         new(_entries.Where(entry => entry.Report.Scheduler != own.Scheduler).Append(new Entry(own, 0, -1)), _missing);
 
+    /// <summary>The history with newer contents of the known reports. Their ages change only in a round.</summary>
+    internal ReportHistory Updated(SchedulerReport[] stored) => new(
+        _entries.Select(entry =>
+            entry with { Report = stored.FirstOrDefault(report => report.Scheduler == entry.Report.Scheduler, entry.Report) }),
+        _missing);
+
     /// <summary>The joined servers, by name; empty in a layout without reports.</summary>
     public IReadOnlyList<ServerView> Servers()
     {
@@ -66,6 +72,14 @@ public sealed class ReportHistory
     [
         .. Servers().Select(server => lost.Contains(server.Name) && EntryOf(server.Name) is not { Rounds: <= 0 }
             ? server with { State = ComponentState.Unknown } : server),
+    ];
+
+    /// <summary>For ports that all lead to the active broker: one that responds says nothing about its server's own broker.</summary>
+    internal IReadOnlyList<ComponentView> BehindProxies(IEnumerable<ComponentView> ports) =>
+    [
+        .. ports.Select(port => port.State == ComponentState.Up && EntryOf(port.Name.Split(':')[0]) is { IsSilent: false } entry
+            && (entry.Report.Server?.Problems ?? []).Any(problem => Problems.Disables(problem, Problems.Broker))
+                ? port with { State = ComponentState.Degraded, Detail = "its own broker is down" } : port),
     ];
 
     /// <summary>True if the servers are a pair.</summary>

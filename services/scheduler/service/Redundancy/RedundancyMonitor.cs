@@ -30,8 +30,8 @@ internal sealed class RedundancyMonitor(
     /// <summary>All reports, as of the last round.</summary>
     public ReportHistory Current => _history.With(new(options.Replica, _server, _observed));
 
-    /// <summary>The same, with the results of checks that the caller has just made.</summary>
-    public ReportHistory With(IEnumerable<ProblemView> engines) => _history.With(new(
+    /// <summary>The same, with the results of checks that the caller has just made and the reports that it has just read.</summary>
+    public ReportHistory With(IEnumerable<ProblemView> engines, SchedulerReport[] stored) => _history.Updated(stored).With(new(
         options.Replica, _server, [.. engines, .. checks.OfBus(), .. _observed.Where(problem => problem.Kind == Problems.Node)]));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)

@@ -44,11 +44,30 @@ internal sealed class ReportStore
             [.. rows.Where(row => row.Renewal == 0).Select(row => Parse<ProblemView>(row.Document))]);
     }
 
+    public static async Task<SchedulerReport[]> ReadAsync(DbConnection connection, CancellationToken ct) =>
+    [
+        .. (await connection.QueryAsync<string>(new CommandDefinition("SELECT document FROM scheduler_report", cancellationToken: ct)))
+            .Select(TryParse).OfType<SchedulerReport>(),
+    ];
+
     /// <summary>Deletes a report unless it was renewed meanwhile.</summary>
     public static Task RemoveAsync(DbConnection connection, string scheduler, long renewal, CancellationToken ct) =>
         connection.ExecuteAsync(new CommandDefinition(
             "DELETE FROM scheduler_report WHERE scheduler = @scheduler AND renewal = @renewal",
             new { scheduler, renewal }, cancellationToken: ct));
+
+    /// <summary>A damaged report must not fail the status. The next exchange logs it.</summary>
+    private static SchedulerReport? TryParse(string document)
+    {
+        try
+        {
+            return Parse<SchedulerReport>(document);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
 
     private static T Parse<T>(string document) =>
         JsonSerializer.Deserialize<T>(document, SchedulerJson.Options) ?? throw new JsonException("a stored report is null");

@@ -29,7 +29,7 @@ internal sealed class StatusQuery(
             || (replicas.Count > 0 && replicas.All(replica => replica.State != ComponentState.Unknown));
         IReadOnlyList<string> hosts = checks.DatabaseHosts;
         ReportHistory redundancy = monitor.With(Observations.OfBrokers(await brokerCheck)
-            .Concat(stored.Standbys is { } standbys ? Observations.OfStandbys(hosts, standbys) : []));
+            .Concat(stored.Standbys is { } standbys ? Observations.OfStandbys(hosts, standbys) : []), stored.Reports);
         bool areReplicasKnown = reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh;
         ControlPlaneView plane = new()
         {
@@ -37,7 +37,7 @@ internal sealed class StatusQuery(
             Schedulers = [.. stored.Schedulers.Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
                 .DistinctBy(scheduler => scheduler.Name).OrderBy(scheduler => scheduler.Name, StringComparer.Ordinal)],
             Database = DatabaseView(stored),
-            Brokers = await brokerCheck,
+            Brokers = options.BusNodesAreProxies ? redundancy.BehindProxies(await brokerCheck) : await brokerCheck,
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
             Servers = redundancy.Servers(
@@ -92,10 +92,16 @@ internal sealed class StatusQuery(
         ClusterView cluster = await lastKnown.ReadAsync(ct);
         await using DbConnection connection = await database.OpenAsync(ct);
         IReadOnlyList<(string, bool)> standbys = database.Dialect.IsPostgreSql ? await DatabaseFacts.StandbysAsync(connection, ct) : [];
-        return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null);
+        return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null)
+        {
+            Reports = await ReportStore.ReadAsync(connection, ct),
+        };
     }
 
     private sealed record Stored(
         ClusterView Cluster, IReadOnlyList<ComponentView> Schedulers, IReadOnlyList<(string Name, bool IsStreaming)>? Standbys,
-        string? Failure);
+        string? Failure)
+    {
+        public SchedulerReport[] Reports { get; init; } = [];
+    }
 }

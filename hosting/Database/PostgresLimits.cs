@@ -56,6 +56,7 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
         Options = null,
         Pooling = ConnectionsMax > 0,
         MaxPoolSize = Math.Max(ConnectionsMax, 1),
+        // Npgsql would close the only session of a probe as surplus, however often it is used.
         MinPoolSize = ConnectionsMax == 1 ? 1 : Math.Min(ConnectionsMax / 2, SessionsKept),
         ConnectionIdleLifetime = SurplusIdleSeconds,
         MaxAutoPrepare = PreparedStatementsMax,

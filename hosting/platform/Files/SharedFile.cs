@@ -41,7 +41,7 @@ internal static class SharedFile
             }
             catch (IOException failure) when (failure.HResult == WouldBlock && Stopwatch.GetElapsedTime(began) < LockTimeMax)
             {
-                // Another process has it.
+                // Another process has it. FileStream cannot wait for a lock, so the loop polls.
             }
         }
     }

@@ -140,7 +140,7 @@ internal static class EngineFiles
         # Only servers have certificates of this authority, and a server may connect from any of its addresses.
         ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
         ETCD_AUTO_COMPACTION_RETENTION=1
-        # Patroni updates its keys every second. They are durable in the log, so the database file need not follow at once.
+        # Changes are durable in the log, so the database file need not follow at once.
         ETCD_BACKEND_BATCH_INTERVAL=10s
         {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.

@@ -146,13 +146,11 @@ internal sealed class BusSupervisor : IAsyncDisposable
 
     private async Task RunSessionAsync(CancellationToken cancellationToken)
     {
-        AmqpTcpEndpoint broker;
-        await using (IConnection trial = await Brokers.ConnectAsync(RabbitMqHost.Factory(_options), cancellationToken))
-        {
-            broker = trial.Endpoint;
-        }
+        await using IConnection trial = await Brokers.ConnectAsync(RabbitMqHost.Factory(_options), cancellationToken);
+        AmqpTcpEndpoint broker = trial.Endpoint;
         await using BusSession session = NewSession(broker);
-        await VerifyAsync(session, cancellationToken);
+        await VerifyAsync(session, trial, cancellationToken);
+        await trial.AbortAsync(RetryInterval);
         _outage = NewOutage(); // The next line reports the end of the previous one.
         _logger.BrokerConnected(broker.HostName, broker.Port);
         await Attach(session).WaitAsync(IsCluster ? ClusterBindWait : BindWait, cancellationToken)
@@ -168,22 +166,39 @@ internal sealed class BusSupervisor : IAsyncDisposable
         await session.AbortAsync();
     }
 
-    private static async Task VerifyAsync(BusSession session, CancellationToken cancellationToken)
+    /// <summary>Also ends with the trial connection, because MassTransit needs seconds to report the loss of its own.</summary>
+    private static async Task VerifyAsync(BusSession session, IConnection trial, CancellationToken cancellationToken)
     {
+        trial.ConnectionShutdownAsync += (_, shutdown) =>
+        {
+            if (shutdown.Initiator != ShutdownInitiator.Application)
+            {
+                session.Fail("the connection ended before the broker confirmed a test message");
+            }
+            return Task.CompletedTask;
+        };
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(StartTimeout);
         try
         {
-            await session.StartAsync().WaitAsync(timeout.Token);
-            BusPing ping = new() { Sequence = 0 };
-            await session.SendAsync(ping, typeof(BusPing), Guid.NewGuid(), PublishProbe, isMandatory: false, timeout.Token)
-                .WaitAsync(timeout.Token);
+            Task test = TestAsync(session, timeout.Token);
+            await Task.WhenAny(test, session.Failure);
+            await (test.IsCompleted ? Task.CompletedTask : timeout.CancelAsync());
+            await test;
         }
         catch (OperationCanceledException)
         {
             session.Fail("the broker did not confirm a test message; check its memory and disk alarms");
             throw new BusUnavailableException(await session.Failure);
         }
+    }
+
+    private static async Task TestAsync(BusSession session, CancellationToken cancellationToken)
+    {
+        await session.StartAsync().WaitAsync(cancellationToken);
+        BusPing ping = new() { Sequence = 0 };
+        await session.SendAsync(ping, typeof(BusPing), Guid.NewGuid(), PublishProbe, isMandatory: false, cancellationToken)
+            .WaitAsync(cancellationToken);
     }
 
     private OutageLog NewOutage() => new(_logger, "The broker connection", TimeProvider.System);

@@ -30,6 +30,9 @@ internal sealed class Wire : IAsyncDisposable
     /// <summary>While set, publisher confirms are lost; deliveries and AMQP heartbeats still pass.</summary>
     public bool DropsConfirms { get; set; }
 
+    /// <summary>True once <see cref="StallChannels"/> or <see cref="Stall"/> has held something back.</summary>
+    public bool HasStalled { get; private set; }
+
     /// <summary>A wire to the broker of an amqp address.</summary>
     public static Wire To(Uri address) => new(address.Host, address.Port);
 
@@ -140,6 +143,7 @@ internal sealed class Wire : IAsyncDisposable
             {
                 if (_stalled is { } stalled && (!_takesConnections || IsOfChannel(buffer)))
                 {
+                    HasStalled = true;
                     await stalled.Task;
                 }
                 count = DropsConfirms && isFromServer ? RemoveConfirms(buffer.AsSpan(0, count)) : count;

@@ -62,6 +62,26 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
     }
 
     [Fact]
+    public async Task A_connection_that_ends_during_its_test_is_replaced_without_the_timeout()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        using LogBook logs = new();
+        using LoggerFactory loggers = new([logs]);
+        await using BusSupervisor bus = new(new QuorateOptions { Bus = wire.Through(broker), BusPrefix = _prefix }, loggers);
+        wire.StallChannels();
+        _ = bus.StartAsync();
+        await Eventually.HoldsAsync("the test has begun", () => wire.HasStalled);
+
+        wire.Cut();
+        wire.Heal();
+        await Eventually.HoldsAsync("it has connected", () => bus.IsReady);
+
+        Assert.Contains(logs.Logged(1562), static line => line.Contains("ended before", StringComparison.Ordinal));
+        Assert.Empty(logs.Logged(1515));
+    }
+
+    [Fact]
     public async Task Its_replay_of_a_parked_message_times_out_and_releases_the_lock()
     {
         Uri broker = new(await servers.RabbitMqAsync());

@@ -23,7 +23,10 @@ internal interface IPatroniStore
 /// <param name="logger">Receives each release, and each obstacle once.</param>
 internal sealed class LeaderReleaser(IPatroniStore? store, QuorumTiming timing, ILogger<LeaderReleaser> logger)
 {
+    private const int TimeoutHeartbeatsMax = 5;
+
     private string? _logged;
+    private int _failures;
 
     /// <param name="lostPrimary">The address of the primary that two replicas do not reach; null if there is none.</param>
     /// <param name="cancellation">Ends the attempt.</param>
@@ -31,12 +34,13 @@ internal sealed class LeaderReleaser(IPatroniStore? store, QuorumTiming timing, 
     {
         if (store is null || lostPrimary is null)
         {
-            _logged = null;
+            (_logged, _failures) = (null, 0);
             return;
         }
 
-        // A request that etcd has forwarded to its lost leader gets no response, so it is repeated soon.
-        TimeSpan timeout = timing.HeartbeatInterval;
+        // A request that etcd has forwarded to its lost leader gets no response, so it is repeated soon. Later ones wait longer,
+        // because on a slow disk no write would end in time.
+        TimeSpan timeout = timing.HeartbeatInterval * Math.Max(_failures, 1);
         string? obstacle;
         try
         {
@@ -49,7 +53,7 @@ internal sealed class LeaderReleaser(IPatroniStore? store, QuorumTiming timing, 
         }
         catch (IOException failure)
         {
-            obstacle = failure.Message;
+            (obstacle, _failures) = (failure.Message, Math.Min(_failures + 1, TimeoutHeartbeatsMax));
         }
 
         if (obstacle is not null && obstacle != _logged)

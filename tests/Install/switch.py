@@ -19,6 +19,7 @@ def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
     judge.expect("ride-through", lambda: _stopping_node(scene), judge.bounds.takeover_seconds)
     scene.expect_switched_off()
     late = scene.roles[scene.forced_role or scene.random.choice(scene.layout.server_roles)]
+    broker = late.active_broker()
     scene.testbed.on_each(lambda machine: machine.set_carrier(False), scene.layout.members)
     judge.hold(min(seconds, RIDE_THROUGH_SECONDS))
     if seconds > RIDE_THROUGH_SECONDS:
@@ -35,6 +36,8 @@ def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
 
     scene.testbed.on_each(restore, scene.layout.members)
     judge.expect_service()
+    if not is_one_late and late.active_broker() != broker:
+        judge.report(f"the working broker on {broker} was replaced, which strands its messages")
 
 
 def _stopping_node(scene: Scene) -> str | None:

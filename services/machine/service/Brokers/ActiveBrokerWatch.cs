@@ -11,9 +11,11 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     private const int SettlingFactor = 3;
 
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetestPause = TimeSpan.FromMilliseconds(200);
 
     private (string Term, BrokerProbe Probe, Moment Since)? _watched;
     private volatile string? _failedTerm;
+    private volatile bool _isTestOutdated;
 
     public bool HasFailed(BrokerChoice choice) => _failedTerm == choice.Term;
 
@@ -28,11 +30,37 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
 
         if (_watched is var (term, probe, since))
         {
+            _isTestOutdated = false;
             Task<BrokerState> test = probe.TestAsync(machine.Cancellation, countsConsumers: false);
             await ((Task)test).WaitAsync(silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1), machine.Host.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _failedTerm = test.IsCompleted ? _failedTerm : term;
-            _failedTerm = await test == BrokerState.Works ? null : term;
+            _failedTerm = test.IsCompleted || _isTestOutdated ? _failedTerm : term;
+            _failedTerm = await test == BrokerState.Works || _isTestOutdated ? null : term;
+        }
+    }
+
+    /// <summary>Withdraws a failure if a new connection works. After a network outage, the old one is still waiting to resend.</summary>
+    public async Task RetestAsync(BrokerChoice choice)
+    {
+        if (!HasFailed(choice) || choice.Active is not { } server)
+        {
+            return;
+        }
+
+        await using BrokerProbe probe = new(server, machine) { Stores = false };
+        using CancellationTokenSource limit = new(silenceMax, machine.Host.Time);
+        try
+        {
+            while (await probe.TestAsync(limit.Token, countsConsumers: false) != BrokerState.Works)
+            {
+                await Task.Delay(RetestPause, machine.Host.Time, limit.Token);
+            }
+
+            (_isTestOutdated, _failedTerm) = (true, null);
+        }
+        catch (OperationCanceledException)
+        {
+            // The failure stands.
         }
     }
 

@@ -85,9 +85,12 @@ internal sealed class BrokerProxy : IAsyncDisposable
             return;
         }
 
-        (_failedReads, _sinceRead) = (0, _machine.Mark());
         BrokerChoice choice = new(keys, servers);
         Follow(choice);
+
+        // If etcd was unreachable too, the network may have failed rather than the broker.
+        await (_failedReads < LocalAttempts ? Task.CompletedTask : _watch.RetestAsync(choice));
+        (_failedReads, _sinceRead) = (0, _machine.Mark());
         if (choice.Decide(_machine.Node, Complains(choice), _own.IsReady) is { } change
             && (choice.Active is not null || !(await Task.WhenAll(servers.Select(HasPreviousLayoutAsync))).Contains(true)))
         {

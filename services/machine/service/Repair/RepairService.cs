@@ -24,10 +24,24 @@ internal static class RepairService
         FlushWatch flushes = new(machine);
         LayoutWatch layout = new(machine);
         DefinitionWatch definitions = new(machine);
+        Lock reporting = new();
         onReady();
+
+        async Task CheckAsync(EngineWatch watch)
+        {
+            bool wasDown = watch.Problem is not null;
+            await watch.CheckAsync();
+            await (wasDown && watch.Problem is null ? ReportAsync() : Task.CompletedTask);
+        }
 
         Task ReportAsync()
         {
+            if (!watches.All(watch => watch.HasResult))
+            {
+                return Task.CompletedTask;
+            }
+
+            using Lock.Scope held = reporting.EnterScope();
             ClusterRecord cluster = machine.Cluster;
             ServerProblem[] problems =
             [
@@ -48,7 +62,7 @@ internal static class RepairService
         // Each engine has its own loop, so that a long repair delays no other check.
         Task[] loops =
         [
-            .. watches.Select(watch => Retry.RepeatAsync(watch.CheckAsync, CheckInterval, machine)),
+            .. watches.Select(watch => Retry.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine)),
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
@@ -57,7 +71,7 @@ internal static class RepairService
             Retry.RepeatAsync(() => Task.Run(flushes.Check), FlushHistory.Interval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
-            Retry.RepeatAsync(() => watches.All(watch => watch.HasResult) ? ReportAsync() : Task.CompletedTask, ReportInterval, machine),
+            Retry.RepeatAsync(ReportAsync, ReportInterval, machine),
         ];
         await await Task.WhenAny(loops);
     }

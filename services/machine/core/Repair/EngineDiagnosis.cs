@@ -20,7 +20,7 @@ internal static class EngineDiagnosis
         (true, null) => new("has no majority"),
         (false, null) => new("does not respond", EtcdWait, Remedy.Restart),
         (_, false) => new("is not a voting member", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None),
-        (true, true) => new("is cut off from the other members", EtcdWait, Remedy.Restart),
+        (true, true) => new("is cut off from the other members, or its disk is too slow", EtcdWait, Remedy.Restart),
         (false, true) => new("does not respond", EtcdWait, Remedy.Restart, hasSpace ? Remedy.Rebuild : null),
     };
 

@@ -11,7 +11,7 @@ import time
 
 from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, run_main
 from harness.disruptions import HARMFUL, Disruptions
-from harness.installed import INSTALLED_LAYOUTS, Installed, installed
+from harness.installed import Installed, installed
 from harness.processes import memory_mb
 from harness.saturation import Utilization, start_load, stop_load
 from harness.usage import Meter, memory_totals, print_programs
@@ -115,9 +115,6 @@ def main() -> None:
     if not 0 <= options.saturate_minutes <= options.minutes - 2:
         parser.error("a run begins with at least two idle minutes; raise --minutes or lower --saturate-minutes")
     with installed(options) as cluster:
-        # A takeover enlarges the survivors' heaps once, so each node has that load before the baseline too.
-        for role in reversed(INSTALLED_LAYOUTS["installed"].server_roles):
-            cluster.choose_victim(role)
         cluster.start_services(None)
         if failures := soak(cluster, options):
             raise SystemExit("bench: " + "; ".join(failures))

@@ -58,7 +58,7 @@ public sealed class When_the_engines_are_configured
     }
 
     [Fact]
-    public void A_new_cluster_needs_no_change() => Assert.Null(PatroniSettings.Changes(PatroniSettings.Initial(Short), Short));
+    public void A_new_cluster_needs_no_change() => Assert.Null(PatroniSettings.Changes(PatroniSettings.Initial(Short), Short, At(0)));
 
     [Fact]
     public void An_upgraded_cluster_gets_the_settings_of_a_new_one()
@@ -95,12 +95,33 @@ public sealed class When_the_engines_are_configured
     public void The_retry_timeout_does_not_outgrow_an_operators_loop() =>
         Assert.Equal(5, (int?)Follow(Merge(PatroniSettings.Initial(Short), Parse("""{"loop_wait": 10}""")), Long)["retry_timeout"]);
 
+    [Theory]
+    [InlineData("2000ms", 119, "8000ms", "8000ms")]
+    [InlineData("2000ms", 120, "8000ms", "2000ms")]
+    [InlineData("2000ms", -3600, "8000ms", "2000ms")]
+    [InlineData("3s", 0, "3s", "3s")]
+    public void A_slow_disk_gives_standbys_more_time_for_two_minutes(string before, int second, string atOnce, string later)
+    {
+        JsonObject initial =
+            Merge(PatroniSettings.Initial(Short), PatroniSettings.Nest(new() { [EngineSettings.StandbyTimeoutPath] = before }));
+
+        JsonObject slow = Merge(initial, PatroniSettings.ReportSlowDisk(initial, Short, At(0))!);
+
+        Assert.Equal((atOnce, later), (Timeout(slow), Timeout(Follow(slow, Short, second))));
+        Assert.Null(PatroniSettings.ReportSlowDisk(slow, Short, At(59)));
+        Assert.NotNull(PatroniSettings.ReportSlowDisk(slow, Short, At(60)));
+
+        static string? Timeout(JsonObject configuration) => (string?)configuration["postgresql"]?["parameters"]?["wal_sender_timeout"];
+    }
+
+    private static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddYears(80).AddSeconds(second);
+
     private static JsonObject Parse(string text) => Assert.IsType<JsonObject>(JsonNode.Parse(text));
 
-    private static JsonObject Follow(JsonObject configuration, EngineSettings settings)
+    private static JsonObject Follow(JsonObject configuration, EngineSettings settings, int second = 0)
     {
-        JsonObject result = Merge(configuration, PatroniSettings.Changes(configuration, settings) ?? []);
-        Assert.Null(PatroniSettings.Changes(result, settings));
+        JsonObject result = Merge(configuration, PatroniSettings.Changes(configuration, settings, At(second)) ?? []);
+        Assert.Null(PatroniSettings.Changes(result, settings, At(second)));
         return result;
     }
 

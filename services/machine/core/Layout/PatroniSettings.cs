@@ -12,6 +12,10 @@ internal static class PatroniSettings
 {
     private const string RecordKey = "quorate_settings";
 
+    /// <summary>Holds the Unix time at which a server last reported a slow disk.</summary>
+    private const string SlowDiskKey = "quorate_slow_disk_at";
+    private const int SlowDiskSeconds = 120;
+
     /// <summary>The configuration of a new cluster. Strict mode would block commits, so it is set when a standby joins.</summary>
     public static JsonObject Initial(EngineSettings settings)
     {
@@ -21,12 +25,41 @@ internal static class PatroniSettings
     }
 
     /// <summary>The body of a PATCH request; null if nothing is to change.</summary>
-    public static JsonObject? Changes(JsonNode current, EngineSettings settings)
+    public static JsonObject? Changes(JsonNode current, EngineSettings settings, DateTimeOffset now)
+    {
+        JsonObject wanted = Wanted(current, settings);
+        if (SlowDiskAge(current, now) < SlowDiskSeconds)
+        {
+            wanted[EngineSettings.StandbyTimeoutPath] = settings.SlowStandbyTimeout;
+        }
+
+        return Changes(current, wanted);
+    }
+
+    /// <summary>The PATCH request by which a server with a slow disk gives the standbys more time; null after a recent one.</summary>
+    public static JsonObject? ReportSlowDisk(JsonNode current, EngineSettings settings, DateTimeOffset now)
+    {
+        if (SlowDiskAge(current, now) < SlowDiskSeconds / 2)
+        {
+            return null;
+        }
+
+        JsonObject patch = Changes(current, new() { [EngineSettings.StandbyTimeoutPath] = settings.SlowStandbyTimeout }) ?? [];
+        patch[SlowDiskKey] = now.ToUnixTimeSeconds();
+        return patch;
+    }
+
+    /// <summary>A time far in the future, from a wrong clock, counts as old.</summary>
+    private static double? SlowDiskAge(JsonNode current, DateTimeOffset now) =>
+        double.TryParse(current[SlowDiskKey]?.ToString(), CultureInfo.InvariantCulture, out double at)
+            ? Math.Abs(now.ToUnixTimeSeconds() - at) : null;
+
+    private static JsonObject? Changes(JsonNode current, JsonObject values)
     {
         JsonObject written = current[RecordKey] as JsonObject ?? BeforeRecord();
         JsonObject record = written.DeepClone().AsObject();
         JsonObject changes = [];
-        foreach ((string path, JsonNode? wanted) in Wanted(current, settings))
+        foreach ((string path, JsonNode? wanted) in values)
         {
             bool isSet = JsonNode.DeepEquals(At(current, path), wanted);
             if (isSet || JsonNode.DeepEquals(At(current, path), written[path]))

@@ -15,6 +15,9 @@ internal sealed record FlushHistory(ImmutableArray<bool> WereSlow, DateTimeOffse
     /// <summary>Until the next day, so that an operator learns of a nightly backup.</summary>
     private static readonly TimeSpan NoteTime = TimeSpan.FromHours(24);
 
+    /// <summary>True earlier than the warning, but not after a single stall.</summary>
+    public bool IsSlowNow => WereSlow is [.., true, true];
+
     private bool IsSlow => WereSlow.Count(static wasSlow => wasSlow) >= SlowMin;
 
     public FlushHistory After(bool wasSlow, DateTimeOffset now)

@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines.Database;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Machine.Service.Repair;
@@ -12,14 +13,23 @@ internal sealed class FlushWatch(LocalMachine machine)
 
     public ServerProblem? Problem => _history.ProblemOf(machine.Node);
 
-    public void Check()
+    public async Task CheckAsync()
     {
         if (!machine.Host.Exists(EngineUnit.Database.Directory))
         {
             return;
         }
 
-        TimeSpan limit = QuorumTiming.For(MachineFiles.Lease(machine.Host.Read)).HeartbeatInterval;
+        TimeSpan lease = MachineFiles.Lease(machine.Host.Read);
+        Measure(QuorumTiming.For(lease).HeartbeatInterval);
+        if (_history.IsSlowNow)
+        {
+            await new PatroniCluster(machine).ReportSlowDiskAsync(new EngineSettings(lease));
+        }
+    }
+
+    private void Measure(TimeSpan limit)
+    {
         Moment began = machine.Mark();
         try
         {

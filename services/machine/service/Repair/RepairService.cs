@@ -68,7 +68,7 @@ internal static class RepairService
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
             Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine),
             Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(() => Task.Run(flushes.Check), FlushHistory.Interval, machine),
+            Retry.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
             Retry.RepeatAsync(ReportAsync, ReportInterval, machine),

@@ -8,9 +8,15 @@ internal sealed class PatroniCluster(LocalMachine machine)
     public static string Url(string server, string path) => $"https://{server}:{Ports.Patroni}/{path}";
 
     /// <summary>Brings the dynamic configuration up to date, which restarts nothing. A value that an operator has set is kept.</summary>
-    public async Task UpdateSettingsAsync(EngineSettings settings)
+    public Task UpdateSettingsAsync(EngineSettings settings) =>
+        PatchAsync(current => PatroniSettings.Changes(current, settings, machine.Host.Time.GetUtcNow()));
+
+    public Task ReportSlowDiskAsync(EngineSettings settings) =>
+        PatchAsync(current => PatroniSettings.ReportSlowDisk(current, settings, machine.Host.Time.GetUtcNow()));
+
+    private async Task PatchAsync(Func<JsonNode, JsonObject?> decide)
     {
-        if (PatroniSettings.Changes(await CallAsync(HttpMethod.Get, "config"), settings) is { } changes)
+        if (decide(await CallAsync(HttpMethod.Get, "config")) is { } changes)
         {
             await CallAsync(HttpMethod.Patch, "config", changes);
         }

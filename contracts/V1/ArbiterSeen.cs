@@ -26,6 +26,12 @@ public sealed record ArbiterSeen
     /// <summary>Of the request that this answers by a look that began after it came; empty when nobody asked.</summary>
     public string Look { get; init; } = "";
 
+    /// <summary>The duration of the fastest of the replica's last commits; 0 from an older version.</summary>
+    public long CommitMilliseconds { get; init; }
+
+    /// <summary>True if even that commit took too long to renew a lease.</summary>
+    public bool IsTooSlowForLeases { get; init; }
+
     /// <summary>The replica's condition; null in the response to a request, and from an older version.</summary>
     public ReplicaStatus? Status { get; init; }
 

@@ -63,7 +63,11 @@ public sealed class PostgresDatabase : IDatabase
         try
         {
             NpgsqlTransaction transaction = await connection.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken);
-            return new DatabaseTransaction(connection, transaction, static () => { }) { ConfirmCommit = CommitConfirmation.Require };
+            return new DatabaseTransaction(connection, transaction, static () => { })
+            {
+                ConfirmCommit = CommitConfirmation.Require,
+                Session = _pool.NumberOf(connection),
+            };
         }
         catch
         {

@@ -12,7 +12,6 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     private const int IdleInTransactionSecondsMax = 8;
 
     /// <summary>Each session is a server process of several megabytes, so those that a burst opened are closed soon.</summary>
-    private const int SessionsKept = 3;
     private const int SurplusIdleSeconds = 10;
 
     /// <summary>Per session. Planning the periodic statements costs the server more than running them.</summary>
@@ -25,6 +24,8 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
 
     /// <summary>Sessions on a server that is silent for this long are closed, before their statements time out.</summary>
     public TimeSpan SilenceMax => TimeSpan.FromSeconds(CommandSeconds * 0.75);
+
+    private int SessionsKept { get; init; } = 3;
 
     /// <summary>After this time without a statement the server ends a transaction, so that a frozen process frees its locks.</summary>
     private int IdleInTransactionMilliseconds => Math.Min(CommandSeconds, IdleInTransactionSecondsMax) * 1000;
@@ -46,7 +47,10 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     public static PostgresLimits ForLease(int connectionsMax, TimeSpan ttl) => new(
         connectionsMax,
         (int)Math.Clamp(ttl.TotalSeconds * 0.2, 2, Default.ConnectSeconds),
-        (int)Math.Clamp(ttl.TotalSeconds * 0.3, 2, Default.CommandSeconds));
+        (int)Math.Clamp(ttl.TotalSeconds * 0.3, 2, Default.CommandSeconds))
+    {
+        SessionsKept = 1,
+    };
 
     /// <summary>The connection string for one of the hosts in <paramref name="setting"/>.</summary>
     public string ConnectionString(string setting, string host) => new NpgsqlConnectionStringBuilder(setting)

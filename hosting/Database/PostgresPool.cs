@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Dapper;
 using Npgsql;
 
@@ -9,6 +11,7 @@ internal sealed class PostgresPool : IAsyncDisposable
     private readonly PrimaryLocator _primary;
     private readonly PostgresLimits _limits;
     private readonly Dictionary<string, Lazy<PostgresSessions>> _servers;
+    private readonly ConditionalWeakTable<Socket, StrongBox<long>> _numbers = [];
     private long _sessions;
 
     public PostgresPool(PrimaryLocator primary, PostgresLimits limits)
@@ -27,6 +30,10 @@ internal sealed class PostgresPool : IAsyncDisposable
 
     public async Task<NpgsqlConnection> OpenAsync(CancellationToken cancellationToken) =>
         CommitConfirmation.Watch(await _servers[await _primary.FindAsync(cancellationToken)].Value.OpenAsync(cancellationToken));
+
+    /// <summary><see cref="Sessions"/> as it was when the connection's session was opened.</summary>
+    public long NumberOf(NpgsqlConnection connection) =>
+        _numbers.TryGetValue(SessionSockets.Of(connection), out StrongBox<long>? number) ? number.Value : Sessions;
 
     public async ValueTask DisposeAsync()
     {
@@ -53,7 +60,7 @@ internal sealed class PostgresPool : IAsyncDisposable
     {
         PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(
             $"{PostgresSettings.Query}; SET quorate.in_use = 'on'; {_limits.SetStatements}");
-        Interlocked.Increment(ref _sessions);
+        _numbers.Add(SessionSockets.Of(connection), new(Interlocked.Increment(ref _sessions)));
         IsBehindPooler |= server.Backend != connection.ProcessID;
         if (server.IsShared)
         {

@@ -19,10 +19,13 @@ internal sealed class SessionSockets
     private readonly Lock _lock = new();
     private readonly List<Socket> _sockets = [];
 
+    /// <summary>Also identifies the session, which outlives a pooled connection.</summary>
+    public static Socket Of(NpgsqlConnection connection) => ConnectorSocket?.GetValue(Connector?.GetValue(connection)) as Socket
+        ?? throw new NotSupportedException("this release of Npgsql does not give access to a session's socket");
+
     public void Add(NpgsqlConnection connection)
     {
-        Socket socket = ConnectorSocket?.GetValue(Connector?.GetValue(connection)) as Socket
-            ?? throw new NotSupportedException("this release of Npgsql does not give access to a session's socket");
+        Socket socket = Of(connection);
         lock (_lock)
         {
             _sockets.RemoveAll(static known => known.SafeHandle.IsClosed);

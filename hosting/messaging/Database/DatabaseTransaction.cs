@@ -21,6 +21,9 @@ public sealed class DatabaseTransaction : IAsyncDisposable
     /// <summary>The open transaction.</summary>
     public DbTransaction Transaction { get; }
 
+    /// <summary><see cref="IDatabase.Sessions"/> as it was when this session was opened; null if the database does not tell.</summary>
+    internal long? Session { get; init; }
+
     /// <summary>Runs after the commit, and throws if a failover could still lose it.</summary>
     internal Action<DbConnection>? ConfirmCommit { get; init; }
 

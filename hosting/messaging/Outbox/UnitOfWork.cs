@@ -106,7 +106,7 @@ public sealed class UnitOfWork
         await using (DatabaseTransaction work = await _database.BeginAsync(cancellationToken))
         {
             _work = work;
-            _sessions = _database.Sessions;
+            _sessions = work.Session ?? _database.Sessions;
             _hasReplies = false;
             _messages.Clear();
             _onCommitted.Clear();

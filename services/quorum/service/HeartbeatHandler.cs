@@ -11,7 +11,7 @@ internal sealed class HeartbeatHandler(HeartbeatIntake intake, IBusSender bus) :
     {
         try
         {
-            if (await intake.AskAsync(message, cancellationToken, isPatient: true) is { } answer)
+            if (await intake.AskAsync(message, cancellationToken) is { } answer)
             {
                 await bus.TrySendAsync(answer, QueueNames.ToExecutor(message.Node, message.Incarnation), cancellationToken);
             }

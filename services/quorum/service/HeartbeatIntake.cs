@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
@@ -12,18 +11,14 @@ using Quorate.Quorum.Service.Store;
 namespace Quorate.Quorum.Service;
 
 /// <summary>
-/// Takes the heartbeats of both paths. Those that arrive while a statement runs are the next statement: one row update for each, on
+/// Takes the heartbeats of both paths. Each batch is one statement, with one row update for each node, on
 /// connections that nothing else uses (rule S3). Only newcomers, goodbyes and refusals cost a transaction of their own.
 /// </summary>
 internal sealed class HeartbeatIntake : BackgroundService
 {
-    private const int WaitingMax = 4_096;
-    private const int BatchMax = 256;
     private const int AttemptsMax = 3;
 
-    private readonly Channel<PendingHeartbeat> _waiting = Channel.CreateBounded<PendingHeartbeat>(
-        new BoundedChannelOptions(WaitingMax) { FullMode = BoundedChannelFullMode.Wait, SingleReader = true });
-
+    private readonly HeartbeatQueue _waiting;
     private readonly IQuorumStore _store;
     private readonly ActiveConfiguration _configuration;
     private readonly QuorumTiming _timing;
@@ -35,13 +30,15 @@ internal sealed class HeartbeatIntake : BackgroundService
     private readonly RefusalsTold _refusals;
     private readonly OutageLog _outage;
     private Hearing _hearing = Hearing.Nothing;
+    private bool _hadGap;
     private long? _busWorksSince;
 
     public HeartbeatIntake(
         IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, Func<bool> isBusAlive,
         ISilenceWitness witness, TimeProvider time, ILogger<HeartbeatIntake> logger)
     {
-        _store = store.Reserve(connectionsMax: 3, timing.Ttl);
+        _waiting = new HeartbeatQueue(timing, view, time);
+        _store = store.Reserve(HeartbeatQueue.OverlapMax, timing.Ttl);
         _configuration = configuration;
         _timing = timing;
         _view = view;
@@ -57,7 +54,7 @@ internal sealed class HeartbeatIntake : BackgroundService
     public TimeSpan GatherTime { get; set; }
 
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
-    public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken, bool isPatient = false)
+    public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
     {
         if (IsUsual(heartbeat))
         {
@@ -67,9 +64,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
         await _view.WaitForFirstLookAsync(_timing.Ttl, _time, cancellationToken);
         PendingHeartbeat pending = new(heartbeat);
-        if (!_waiting.Writer.TryWrite(pending))
+        if (!_waiting.TryAdd(pending))
         {
-            _logger.TooManyHeartbeats(WaitingMax);
+            _logger.TooManyHeartbeats(HeartbeatQueue.WaitingMax);
             return null;
         }
 
@@ -78,13 +75,13 @@ internal sealed class HeartbeatIntake : BackgroundService
             // What waited for a whole lease over the bus would look deaf beside its successors.
             return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
         }
-        catch (TimeoutException) when (isPatient)
+        catch (TimeoutException)
         {
             // If its commit has begun, the grant is still worth the rest of the ttl. On a slow disk, all grants are this late.
             pending.Abandon();
             return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
         }
-        catch (Exception failure) when (failure is TimeoutException or OperationCanceledException)
+        catch (OperationCanceledException)
         {
             pending.Abandon();
             throw;
@@ -95,24 +92,9 @@ internal sealed class HeartbeatIntake : BackgroundService
 
     public async Task RunAsync(CancellationToken stoppingToken)
     {
-        List<PendingHeartbeat> batch = [];
         try
         {
-            while (await _waiting.Reader.WaitToReadAsync(stoppingToken))
-            {
-                await Task.Delay(GatherTime, TimeProvider.System, stoppingToken);
-                batch.Clear();
-                while (batch.Count < BatchMax && _waiting.Reader.TryRead(out PendingHeartbeat? pending))
-                {
-                    // What waited for a database that hung is over: it would only delay the heartbeats of now.
-                    if (!pending.IsAbandoned)
-                    {
-                        batch.Add(pending);
-                    }
-                }
-
-                await AnswerAsync(batch, stoppingToken);
-            }
+            await _waiting.RunAsync(batch => AnswerAsync(batch, stoppingToken), () => GatherTime, stoppingToken);
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
@@ -123,6 +105,8 @@ internal sealed class HeartbeatIntake : BackgroundService
     private async Task AnswerAsync(List<PendingHeartbeat> batch, CancellationToken cancellationToken)
     {
         long began = _time.GetTimestamp();
+        // With slow commits, a node can also be waiting for an earlier batch that has not ended.
+        _hearing = Interlocked.Exchange(ref _hadGap, false) || _waiting.IsOverlapping ? Hearing.AfterGap : _hearing;
         try
         {
             batch.ForEach(pending => Witness(pending.Heartbeat));
@@ -146,13 +130,13 @@ internal sealed class HeartbeatIntake : BackgroundService
             _view.RenewalsFailed();
             _outage.Failed(failure).HeartbeatsNotStored(batch.Count, failure.Message);
             batch.ForEach(pending => pending.Answer(null));
-            _hearing = Hearing.AfterGap;
+            Volatile.Write(ref _hadGap, true);
         }
 
         // Who was given no answer is not to blame for hearing none: every observation begins anew, as that of silence does (S2).
         if (_time.GetElapsedTime(began) > _timing.HeartbeatInterval)
         {
-            _hearing = Hearing.AfterGap;
+            Volatile.Write(ref _hadGap, true);
         }
     }
 
@@ -294,9 +278,12 @@ internal sealed class HeartbeatIntake : BackgroundService
 
     private void TellRefused(NodeHeartbeat heartbeat, string reason)
     {
-        if (_refusals.MayTell(heartbeat, reason))
+        lock (_refusals)
         {
-            _logger.HeartbeatRefused(heartbeat.Node.Value, heartbeat.Incarnation.Value, reason);
+            if (_refusals.MayTell(heartbeat, reason))
+            {
+                _logger.HeartbeatRefused(heartbeat.Node.Value, heartbeat.Incarnation.Value, reason);
+            }
         }
     }
 

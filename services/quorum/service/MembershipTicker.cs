@@ -141,7 +141,7 @@ internal sealed class MembershipTicker(
         }
 
         // At once, for the beat holds the one row that every replica needs: should this process be frozen before, all would wait for it.
-        await (hasGoneBack ? work.CommitAsync(cancellationToken) : work.CommitSharedAsync(cancellationToken));
+        await (hasGoneBack ? work.CommitAsync(cancellationToken) : CommitTimedAsync(work, cancellationToken));
         if (hasGoneBack)
         {
             await SayItWentBackAsync(beaten, highest, cancellationToken);
@@ -169,6 +169,21 @@ internal sealed class MembershipTicker(
         };
         reading = witness.Annotate(await failsafe.ObserveAsync(reading, Math.Max(view.Highest.Era, beaten.Era), work));
         return (reading with { RenewalsFailed = view.TakeRenewalsFailed() }, state.Membership, requests);
+    }
+
+    /// <summary>A commit that fails counts as a whole ttl: a renewal has the same timeout, and would have failed too.</summary>
+    private async Task CommitTimedAsync(IQuorumConnection work, CancellationToken cancellationToken)
+    {
+        (TimeSpan began, TimeSpan duration) = (Monotonic, timing.Ttl);
+        try
+        {
+            await work.CommitSharedAsync(cancellationToken);
+            duration = Monotonic - began;
+        }
+        finally
+        {
+            view.NoteCommit(duration, timing.Ttl);
+        }
     }
 
     private async Task ReadFenceDevicesAsync(IQuorumConnection connection, TickRows rows)

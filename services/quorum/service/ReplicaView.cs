@@ -18,6 +18,8 @@ internal sealed class ReplicaView
     private Task? _firstLookRelay;
     private ArbiterSight _highest;
     private bool _renewalsFailed;
+    private volatile CommitTimes _commits = CommitTimes.None;
+    private bool _isTooSlowForLeases;
 
     public ArbiterState Arbiter { get; private set; } = ArbiterState.New;
 
@@ -118,7 +120,22 @@ internal sealed class ReplicaView
                 Stored = ArbiterSight.Of(Arbiter).ToPoint(),
                 IsTrusted = Arbiter.IsTrusted,
                 Look = look,
+                CommitMilliseconds = (long)CommitTime.TotalMilliseconds,
+                IsTooSlowForLeases = _isTooSlowForLeases,
             };
+        }
+    }
+
+    /// <inheritdoc cref="CommitTimes.Shortest"/>
+    public TimeSpan CommitTime => _commits.Shortest;
+
+    /// <summary>Records the commit of a tick.</summary>
+    public void NoteCommit(TimeSpan duration, TimeSpan ttl)
+    {
+        lock (_lock)
+        {
+            _commits = _commits.With(duration);
+            _isTooSlowForLeases = CommitTime >= ttl - QuorumTiming.MarginFor(ttl);
         }
     }
 

@@ -36,6 +36,9 @@ public sealed record ServiceSituation
     /// <summary>True if no stop in the cluster waits for dependents, so that no dependency has to be woken.</summary>
     internal bool HasNoDeferredStops { get; init; }
 
+    /// <summary>Set for a command while commits outlast the lease, so that no service can start.</summary>
+    internal bool IsDatabaseTooSlow { get; init; }
+
     /// <summary>Null when the service is no longer configured.</summary>
     public ServiceDefinition? Definition => Configuration.FindService(Service.Name);
 

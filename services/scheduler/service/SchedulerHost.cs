@@ -117,7 +117,7 @@ public static class SchedulerHost
         services.AddSingleton<ServiceStateMachine>();
         services.AddSingleton<ServiceTransitions>();
         services.AddSingleton<IBatchConsumer<OperationEnded>, ResultBatchConsumer>();
-        services.AddSingleton<OperationProgress>();
+        services.AddSingleton<DatabaseSpeed>().AddSingleton<OperationProgress>();
         services.AddSingleton<InventoryComparison>();
         services.AddSingleton<EvaluationLoader>();
         services.AddSingleton<PlanApplier>();

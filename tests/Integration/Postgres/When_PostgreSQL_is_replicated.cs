@@ -112,6 +112,25 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_session_keeps_its_number_when_the_pool_grows_and_a_failover_ends_it()
+    {
+        await using IDatabase database = DatabaseFactory.Create(Options.Database);
+        DatabaseTransaction first = await database.BeginAsync();
+        await using (DatabaseTransaction second = await database.BeginAsync())
+        {
+            await first.DisposeAsync();
+            await using DatabaseTransaction reused = await database.BeginAsync();
+            Assert.Equal((1, 2, 1), (first.Session, second.Session, reused.Session));
+        }
+
+        await Second.PromoteAsync();
+        await FindsSecondAsync(database);
+
+        await using DatabaseTransaction after = await database.BeginAsync();
+        Assert.True(after.Session > 2);
+    }
+
+    [Fact]
     public async Task A_statement_without_a_timeout_ends_when_its_server_is_replaced()
     {
         await using IDatabase database = DatabaseFactory.Create(Options.Database);

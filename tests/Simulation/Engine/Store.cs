@@ -36,6 +36,9 @@ internal sealed class Store
     /// <summary>Until this instant lease renewals hang, while other statements work.</summary>
     public long RenewalsHangUntil { get; set; }
 
+    /// <summary>How long renewals and ticks wait for the disk after they have released their locks.</summary>
+    public int FlushTime { get; set; }
+
     /// <summary>True once the database has lost committed data.</summary>
     public bool WasRestored { get; private set; }
 
@@ -74,6 +77,14 @@ internal sealed class Store
 
         _outbox.Clear();
         AddToOutbox(kept.Outbox);
+    }
+
+    public async Task FlushAsync(Life life)
+    {
+        if (FlushTime > 0)
+        {
+            await _world.Delay(FlushTime, life);
+        }
     }
 
     public Transaction Begin(Life life)

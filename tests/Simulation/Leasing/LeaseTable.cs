@@ -56,7 +56,7 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
             await world.Delay(session.Store.RenewalsHangUntil - world.Now, session.Life);
         }
 
-        return await session.WriteAsync(async work =>
+        Renewals renewals = await session.WriteAsync(async work =>
         {
             // As in PostgreSQL, the statement reads the state before it waits for the locks.
             ArbiterState state = StateOf(work).State;
@@ -78,6 +78,8 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
             IEnumerable<LeaseRow> current = CurrentOf(work).IntersectBy(heartbeats.Select(heartbeat => heartbeat.Node), row => row.Node);
             return new Renewals(renewed, StateOf(work).State, [.. current]);
         });
+        await session.Store.FlushAsync(session.Life);
+        return renewals;
     }
 
     public Task<bool> ChangeStateAsync(LeaseRow seen, LeaseRow next) =>

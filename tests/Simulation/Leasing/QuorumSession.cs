@@ -30,6 +30,12 @@ internal sealed class QuorumSession(
 
     public Task CommitAsync(CancellationToken cancellationToken) => session.CommitAsync();
 
+    public async Task CommitSharedAsync(CancellationToken cancellationToken)
+    {
+        await session.CommitAsync();
+        await session.Store.FlushAsync(session.Life);
+    }
+
     public Task<TickRows> ReadTickAsync() => session.ReadAsync(work => new TickRows
     {
         Leases = [.. leases.CurrentOf(work).Select(mutations.ForTick)],

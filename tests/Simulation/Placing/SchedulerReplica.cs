@@ -30,6 +30,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     private readonly World _world;
     private readonly SchedulerStore _store;
     private readonly ArbiterLooks _looks;
+    private readonly DatabaseSpeed _speed;
     private readonly EvaluationSignals _signals;
     private readonly ServiceTransitions _transitions;
     private readonly InventoryComparison _inventories;
@@ -43,18 +44,19 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         SimulatedTime time = new(_world, Life, () => cluster.WallOf(host));
         ConfigurationHolder configuration = new();
         configuration.Replace(cluster.Configuration);
-        OperationProgress progress = new(Timing, time, Inline);
+        _speed = new DatabaseSpeed(Timing, time);
+        OperationProgress progress = new(Timing, _speed, time, Inline);
         _store = new SchedulerStore(cluster, Life, configuration);
         _looks = new ArbiterLooks(this, new QuorateOptions(), time, Inline);
         _signals = new EvaluationSignals(time, Inline);
-        _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, time, Log<ServiceTransitions>());
+        _transitions = new ServiceTransitions(Machine, configuration, _looks, _signals, progress, _speed, time, Log<ServiceTransitions>());
         _inventories = new InventoryComparison(_transitions, _looks, progress, time, Log<InventoryComparison>());
         _attributes = new AttributeHub(_store, configuration, this, _signals, time, Log<AttributeHub>());
         PlanApplier applier = new(_store, _transitions, this, _looks, _signals);
         EvaluationLoader loader = new(configuration);
         _loops =
         [
-            new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, Timing, time, Log<Evaluator>()).RunAsync,
+            new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, _speed, Timing, time, Log<Evaluator>()).RunAsync,
             new DeadlineTicker(_store, _transitions, _looks, progress, Timing, time, Log<DeadlineTicker>()).RunAsync,
             new CommandSweep(_store, _looks, time, Log<CommandSweep>()).RunAsync,
             _ => cluster.SendOutboxAsync(Life),
@@ -71,6 +73,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         {
             if (!_world.Breaks(Mutation.SchedulerForgets))
             {
+                _speed.Note((ArbiterSeen)envelope.Message);
                 _looks.Hear((ArbiterSeen)envelope.Message);
             }
             return Task.CompletedTask;

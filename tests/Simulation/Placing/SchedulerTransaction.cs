@@ -31,6 +31,8 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
 
+    public Task SkipFlushAsync() => Task.CompletedTask;
+
     public void RetryAfter(Func<CancellationToken, Task<bool>> wait) => BeforeRetry = wait;
 
     public Task RequireTokenAsync(IDistributedSynchronizationHandle handle)

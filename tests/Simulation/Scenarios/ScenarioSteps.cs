@@ -62,6 +62,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["fence-devices", "fail", var node]: cluster.Break(new(node), 0); cluster.Break(new(node), 1); break;
             case ["fence-devices", "slow"]: cluster.FenceResponseDelay = 1_500; break;
             case ["fence-devices", "work"]: cluster.RepairDevices(); break;
+            case ["commits-take", var milliseconds]: cluster.Store.FlushTime = NumberOf(milliseconds); break;
             case ["back-up"]: var backup = cluster.Store.Keep(); _restore = () => cluster.Store.Restore(backup); break;
             case ["restore"]: _restore?.Invoke(); break;
             case ["accept"]: _operator.AcceptArbiter(); break;

@@ -163,7 +163,9 @@ public sealed record LeaseState
         bool isGrant = answer.Verdict == HeartbeatVerdict.Granted && answer.TtlMilliseconds >= TtlMin.TotalMilliseconds
             && sentAt + answer.TtlMilliseconds > now;
         state = isGrant && !overBus ? state with { NewestHttpGrant = Math.Max(state.NewestHttpGrant, answer.Sequence) } : state;
-        return isGrant && !state.HasEnded ? state.WithGrant(answer, sentAt) : state;
+        return !isGrant || state.HasEnded ? state
+            : IsTooLateToJoin(answer, now - sentAt) ? state with { NewestGrant = Math.Max(NewestGrant, answer.Sequence) }
+            : state.WithGrant(answer, sentAt);
     }
 
     /// <summary>
@@ -184,6 +186,10 @@ public sealed record LeaseState
     /// </summary>
     public bool IsRejectedForGood(long now) =>
         RefusedSince is { } since && !IsValidAt(now) && now - since >= (WasCounted ? IsHeld ? Ttl : Ttl / HeartbeatRhythm.BeatsPerTtl : Ttl * RejectionTtls).TotalMilliseconds;
+
+    /// <summary>A first lease that arrives half used could expire before the next. The node joins with its extension instead.</summary>
+    private bool IsTooLateToJoin(HeartbeatAnswer grant, long age) =>
+        !IsAdmitted && grant.StoredFailsafeReplicas is not null && age > grant.TtlMilliseconds / 2;
 
     /// <summary>Counts one replica's extension. After a denial none takes effect until the next grant.</summary>
     private LeaseState WithExtension(HeartbeatAnswer answer, long sentAt, long now)

@@ -7,11 +7,17 @@ namespace Quorate.Executor.Service.Leases;
 /// <summary>Saves changes of a node's replica set, and logs when failsafe becomes available, begins and ends (rule S15).</summary>
 internal sealed class FailsafeTracker(LeaseKeeper lease, IFailsafeFile file, BootClock clock, ILogger logger)
 {
+    private const int CalmTtls = 5;
+
     private readonly Lock _gate = new();
     private Task _saving = Task.CompletedTask;
     private ReplicaSet? _logged;
     private long? _firstGrant;
     private bool _isActive;
+
+    /// <summary>Null once the end is logged. That is delayed, because a slow database ends failsafe with every commit.</summary>
+    private long? _lastActiveAt;
+    private bool _hasRelapsed;
 
     /// <summary>To be called before the first heartbeat.</summary>
     public void Restore()
@@ -37,12 +43,19 @@ internal sealed class FailsafeTracker(LeaseKeeper lease, IFailsafeFile file, Boo
             (LeaseState state, long now, bool wasActive) = (lease.Current, clock.Now, _isActive);
             LogReplicas(state);
             _isActive = state.IsValidAt(now) ? state.IsInFailsafeAt(now) : wasActive;
-            if (_isActive && !wasActive)
+            if (_isActive)
             {
-                logger.FailsafeActive();
+                if (_lastActiveAt is null)
+                {
+                    logger.FailsafeActive();
+                }
+
+                _hasRelapsed = _lastActiveAt is not null && (_hasRelapsed || !wasActive);
+                _lastActiveAt = now;
             }
-            else if (wasActive && !_isActive)
+            else if (state.IsValidAt(now) && now - _lastActiveAt >= state.Ttl.TotalMilliseconds * (_hasRelapsed ? CalmTtls : 1))
             {
+                _lastActiveAt = null;
                 logger.FailsafeEnded();
             }
 

@@ -8,6 +8,9 @@ namespace Quorate.Executor.Service.Leases;
 /// </summary>
 internal sealed class FirstLease(BootClock clock)
 {
+    /// <summary>How many grants a start waits for. On a slow database, one can expire before the start is accepted.</summary>
+    public const int GrantsMax = 8;
+
     /// <summary>Starts that may wait; more are refused.</summary>
     private const int WaitingMax = 1024;
 
@@ -27,18 +30,19 @@ internal sealed class FirstLease(BootClock clock)
     public Task WaitAsync(CancellationToken cancellation) => WaitAsync(_granted.Task, cancellation);
 
     /// <summary>Also waits for the first grant after a held lease has expired, or during failsafe.</summary>
-    public Task WaitAsync(LeaseKeeper lease, CancellationToken cancellation)
+    /// <returns>False after the timeout.</returns>
+    public Task<bool> WaitAsync(LeaseKeeper lease, CancellationToken cancellation)
     {
         Task renewed = lease.BecameValid.Next;
         return WaitAsync(lease.Current is { IsAdmitted: true } held && !held.IsGrantedAt(clock.Now) ? renewed : _granted.Task, cancellation);
     }
 
-    private async Task WaitAsync(Task granted, CancellationToken cancellation)
+    private async Task<bool> WaitAsync(Task granted, CancellationToken cancellation)
     {
         Interlocked.Increment(ref _waiting);
         try
         {
-            await clock.WaitAsync(granted, WaitMax, cancellation);
+            return await clock.WaitAsync(granted, WaitMax, cancellation);
         }
         finally
         {

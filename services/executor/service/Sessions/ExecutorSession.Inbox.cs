@@ -17,7 +17,7 @@ internal sealed partial class ExecutorSession
     public Task TakeAsync(OperateService order, CancellationToken cancellation)
     {
         _heartbeats.Attributes?.ForgetSilence();
-        Take(order, mayWait: _firstLease.HasRoom);
+        Take(order, _firstLease.HasRoom ? Leases.FirstLease.GrantsMax : 0);
         return Task.CompletedTask;
     }
 

@@ -158,7 +158,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _heartbeats.Dispose();
     }
 
-    private void Take(OperateService order, bool mayWait)
+    private void Take(OperateService order, int waits)
     {
         lock (_gate)
         {
@@ -169,7 +169,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             }
 
             TakenOperation? newest = _store.Find(order.Service);
-            switch (OperationAdmission.Decide(newest, order, _greeting.Node, _greeting.Incarnation, _lease.Current, _parts.Clock.Now, mayWait))
+            switch (OperationAdmission.Decide(newest, order, _greeting.Node, Incarnation, Lease, _parts.Clock.Now, mayWait: waits > 0))
             {
                 case Admission.Run when OperationAdmission.FindBlocking(newest, order, _parts.Health.Problems) is { } problem:
                     Refuse(order, takesEpoch: true, problem.Reason);
@@ -178,7 +178,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
                     Run(order);
                     break;
                 case Admission.Wait:
-                    _running.Add(Background.RunAsync(() => TakeLaterAsync(order)));
+                    _running.Add(Background.RunAsync(() => TakeLaterAsync(order, waits)));
                     break;
                 case Admission.Repeat repeat:
                     _logger.OperationRepeated(order.Service.Value, order.Epoch, order.Attempt);
@@ -200,12 +200,11 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         }
     }
 
-    private async Task TakeLaterAsync(OperateService order)
+    private async Task TakeLaterAsync(OperateService order, int waits)
     {
         try
         {
-            await _firstLease.WaitAsync(_lease, _work.Token);
-            Take(order, mayWait: false);
+            Take(order, await _firstLease.WaitAsync(_lease, _work.Token) ? waits - 1 : 0);
         }
         catch (OperationCanceledException) when (_work.IsCancellationRequested)
         {

@@ -14,7 +14,7 @@ namespace Quorate.Machine.Service.Engines;
 internal static class ExistingEngines
 {
     /// <summary>The pools of one quorum replica and one scheduler.</summary>
-    private const int ConnectionsPerServer = 70;
+    private const int ConnectionsPerServer = 75;
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Dapper;
+using Npgsql;
 using Quorate.Hosting.Database;
 
 namespace Quorate.Quorum.Service.Store;
@@ -11,19 +12,20 @@ namespace Quorate.Quorum.Service.Store;
 /// </remarks>
 internal static class SharedCommit
 {
-    /// <summary>For a tick. Commands and takeovers wait for one that succeeds, and a second attempt would queue on the same disk.</summary>
+    /// <summary>The shortest timeout of the second step. Another attempt would only queue on the same disk.</summary>
     public const int PatientSeconds = 6;
 
     /// <summary>The first step: a statement for the transaction.</summary>
     public static string Release(SqlDialect dialect) => dialect.IsPostgreSql ? dialect.WithoutFlush : "SELECT 1";
 
     /// <summary>The second step, in the same session after the commit. Nothing that was written or read may be used before it.</summary>
-    public static async Task ConfirmAsync(DbConnection connection, SqlDialect dialect, int? timeoutSeconds = null)
+    public static async Task ConfirmAsync(DbConnection connection, SqlDialect dialect)
     {
         if (dialect.IsPostgreSql)
         {
             // A row lock writes to the log, which makes the commit wait. This mode blocks nobody.
-            await connection.QuerySingleAsync<int>("SELECT 1 FROM quorate_migrations LIMIT 1 FOR KEY SHARE", commandTimeout: timeoutSeconds);
+            int timeout = Math.Max(PatientSeconds, (connection as NpgsqlConnection)?.CommandTimeout ?? 0);
+            await connection.QuerySingleAsync<int>("SELECT 1 FROM quorate_migrations LIMIT 1 FOR KEY SHARE", commandTimeout: timeout);
             CommitConfirmation.Require(connection);
         }
     }

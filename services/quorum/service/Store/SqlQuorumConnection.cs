@@ -31,7 +31,7 @@ internal sealed class SqlQuorumConnection(IDatabase database, DbConnection conne
     {
         await connection.ExecuteAsync(SharedCommit.Release(database.Dialect), transaction: Transaction);
         await CommitAsync(cancellationToken);
-        await SharedCommit.ConfirmAsync(connection, database.Dialect, SharedCommit.PatientSeconds);
+        await SharedCommit.ConfirmAsync(connection, database.Dialect);
     }
 
     public Task<TickRows> ReadTickAsync() => TickRows.ReadAsync(connection);

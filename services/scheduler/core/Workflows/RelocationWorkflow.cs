@@ -90,6 +90,8 @@ internal static class RelocationWorkflow
             ServiceState.Failed => (failed, $"the service has failed ({service.Reason}); disable it first"),
             ServiceState.Started when NodeLossWorkflow.IsOwnerLost(draft) =>
                 (ResultCode.FencePending, $"its owner {service.Owner} is lost and not fenced yet"),
+            ServiceState.Started when draft.Situation.IsDatabaseTooSlow => (ResultCode.Again,
+                $"the database commits too slowly to start a service; it stays on {service.Owner} (see quorate doctor)"),
             ServiceState.Started or ServiceState.Stopped => null,
             _ => (ResultCode.Again, $"the service is {Text(service.State)}; try again later"),
         };

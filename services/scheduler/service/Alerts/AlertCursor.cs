@@ -57,11 +57,12 @@ internal sealed record AlertCursor
     }
 
     /// <summary>Stores this cursor and returns its next version; null if another scheduler has written since it was read.</summary>
-    public async Task<AlertCursor?> TrySaveAsync(IDatabase database, CancellationToken ct)
+    public async Task<AlertCursor?> TrySaveAsync(IDatabase database, CancellationToken ct, bool isDurable = true)
     {
         await using DbConnection connection = await database.OpenAsync(ct);
         int rows = await connection.ExecuteAsync(new CommandDefinition(
-            """
+            $"""
+            {(isDurable ? "" : database.Dialect.WithoutFlush)}
             UPDATE scheduler_alert SET version = version + 1, last_event = @LastEvent, next_alert = @NextAlert,
                 wait_seconds = @WaitSeconds, failures = @Failures, error = @Error, dropped_at = @DroppedAt
             WHERE target = @Target AND version = @Version

@@ -89,6 +89,7 @@ internal sealed class AlertDispatcher(
     /// <returns>False if a delivery must be retried, or another scheduler has the target.</returns>
     private async Task<bool> DeliverAsync(AlertCursor cursor, IReadOnlyList<EventView> events, CancellationToken ct)
     {
+        long version = cursor.Version;
         foreach (EventView source in events)
         {
             TimeSpan age = time.GetUtcNow() - source.At;
@@ -116,7 +117,8 @@ internal sealed class AlertDispatcher(
             cursor = cursor with { LastEvent = source.Id, NextAlert = 0 };
         }
 
-        return await (cursor with { WaitSeconds = 0, Failures = 0 }).TrySaveAsync(database, ct) is not null;
+        // Events without an alert can be read again after a failover, so passing them needs no flush.
+        return await (cursor with { WaitSeconds = 0, Failures = 0 }).TrySaveAsync(database, ct, cursor.Version != version) is not null;
     }
 
     private AlertCursor Postpone(AlertCursor cursor, AlertView alert, string reason)

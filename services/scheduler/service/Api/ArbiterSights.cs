@@ -9,7 +9,7 @@ namespace Quorate.Scheduler.Service.Api;
 
 /// <summary>What each quorum replica last said about the database. Every scheduler hears it, each ttl and when it asks.</summary>
 internal sealed class ArbiterSights(
-    ArbiterLooks looks, QuorumReports reports, SchedulerTiming timing, TimeProvider time, FenceChecks fencing)
+    ArbiterLooks looks, DatabaseSpeed speed, QuorumReports reports, SchedulerTiming timing, TimeProvider time, FenceChecks fencing)
     : IMessageHandler<ArbiterSeen>
 {
     /// <summary>Replicas remembered; the one longest silent makes room.</summary>
@@ -23,6 +23,7 @@ internal sealed class ArbiterSights(
 
     public Task HandleAsync(ArbiterSeen message, Delivery delivery, CancellationToken cancellationToken)
     {
+        speed.Note(message);
         looks.Hear(message);
         reports.Add(message);
         fencing.Receive(message);

@@ -26,10 +26,11 @@ internal sealed class InventoryComparison(
         reports.AddRange((inventory.Findings ?? []).Select(finding =>
             (finding.Service, (ServiceEvent)new ServiceEvent.CopySearched(inventory.Node, inventory.Incarnation, finding))));
         ILookup<ServiceName, ServiceEvent> events = reports.ToLookup(report => report.Service, report => report.Event);
+        List<ServiceSaga> sagas = [];
         if (events.Count > 0 && await work.LockAsync(events.Select(group => group.Key)) is { Count: > 0 } rows)
         {
             MembershipView membership = await looks.ReadVerifiedAsync(work);
-            List<ServiceSaga> sagas = [.. rows.Select(row => transitions.Open(row, membership))];
+            sagas = [.. rows.Select(row => transitions.Open(row, membership))];
             foreach (ServiceSaga saga in sagas)
             {
                 foreach (ServiceEvent report in events[saga.Record.Name])
@@ -39,6 +40,11 @@ internal sealed class InventoryComparison(
                 }
             }
             await transitions.SaveAsync(work, sagas);
+        }
+        if (!sagas.Exists(saga => saga.HasWrites))
+        {
+            // Losing this commit is the same as losing the inventory.
+            await work.SkipFlushAsync();
         }
         foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
         {
@@ -66,6 +72,7 @@ internal sealed class InventoryComparison(
             // They are probably queued. Resending them with every inventory would fill the outbox faster than it drains.
             concerned.ExceptWith(missed);
         }
+        concerned.ExceptWith(here.Where(progress.AwaitsSlowCommits).Select(row => row.Name));
         (NodeName node, Incarnation incarnation) = (inventory.Node, inventory.Incarnation);
         return
         [

@@ -66,7 +66,7 @@ internal sealed class DeadlineTicker(
             return false;
         }
         List<ServiceName> due = [.. (await work.ReadOverdueAsync(time.GetUtcNow())).Select(service => service.Record)
-            .Where(record => !progress.IsInProgress(record))
+            .Where(record => !progress.IsInProgress(record) && !progress.AwaitsSlowCommits(record))
             .OrderBy(record => record.Pending?.Deadline).Take(progress.IsReceivingResults ? BusyBatchMax : BatchMax)
             .Select(record => record.Name)];
         foreach (RowUnreadableException broken in work.Unreadable.Where(broken => !_skipped.Contains(broken.Service)))

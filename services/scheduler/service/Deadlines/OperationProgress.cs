@@ -9,7 +9,8 @@ namespace Quorate.Scheduler.Service.Deadlines;
 
 /// <summary>Tracks which operations are in progress on the nodes, so that their deadlines do not cause needless resends.</summary>
 /// <remarks>This is only a hint. Without it an operation is resent, which is harmless; an inventory reveals a lost one.</remarks>
-internal sealed class OperationProgress(SchedulerTiming timing, TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
+internal sealed class OperationProgress(
+    SchedulerTiming timing, DatabaseSpeed speed, TimeProvider time, TaskCreationOptions continuations = Wakeup.OnThreadPool)
 {
     /// <summary>Replicas share the inventories, so each one sees only some of them.</summary>
     private const double InventoryValiditySweeps = 2.5;
@@ -18,6 +19,9 @@ internal sealed class OperationProgress(SchedulerTiming timing, TimeProvider tim
     private static readonly TimeSpan ReportValidity = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan BacklogDelayMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>The operation's own commit, the node's journal, the verification of a session, and the result's commit.</summary>
+    private const int CommitsPerOperation = 6;
 
     private readonly ConcurrentDictionary<NodeName, long> _reportedAt = [];
     private readonly ConcurrentDictionary<NodeName, (long At, HashSet<(ServiceName, long)> Busy)> _inventories = [];
@@ -44,6 +48,12 @@ internal sealed class OperationProgress(SchedulerTiming timing, TimeProvider tim
     /// <summary>Records a node's newest inventory.</summary>
     public void Note(NodeInventory inventory) => _inventories[inventory.Node] =
         (time.GetTimestamp(), [.. inventory.Services.Where(entry => entry.IsBusy).Select(entry => (entry.Service, entry.Epoch))]);
+
+    /// <summary>True while a slow database explains the missing result of a first attempt. A resend would lock its row.</summary>
+    public bool AwaitsSlowCommits(ServiceRecord record) =>
+        record.Pending is { Attempt: 1, AwaitsFencing: false } pending && speed.IsSlow
+        && (time.GetUtcNow() - pending.Deadline).Duration() is var distance
+        && distance < speed.CommitTime * CommitsPerOperation && distance < BacklogDelayMax;
 
     /// <summary>True if the pending operation was sent, and its node is working on it or on operations queued before it.</summary>
     public bool IsInProgress(ServiceRecord record) => record.Pending is { Attempt: > 0, AwaitsFencing: false } pending

@@ -25,6 +25,9 @@ internal sealed record EvaluationInput(
     ClusterConfiguration Configuration,
     ImmutableDictionary<ServiceName, ServiceChange> Changes)
 {
+    /// <summary>The database session that read this input. It must be verified before a plan is applied (rule S14).</summary>
+    public long Session { get; init; }
+
     /// <summary>Version and trace id in a W3C traceparent: 2 and 32 digits, and a hyphen.</summary>
     private const int TraceEnd = 35;
 

@@ -27,11 +27,13 @@ internal sealed class Evaluator(
     IFailureMessages failures,
     EvaluationSignals signals,
     ArbiterLooks looks,
+    DatabaseSpeed speed,
     SchedulerTiming timing,
     TimeProvider time,
     ILogger<Evaluator> logger) : BackgroundService
 {
     private const int VerificationsMax = 10;
+    private const int LockedAttemptsMax = 4;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
@@ -121,7 +123,21 @@ internal sealed class Evaluator(
     {
         await using IDistributedSynchronizationHandle handle = await LockAsync(ct);
         using CancellationTokenSource held = CancellationTokenSource.CreateLinkedTokenSource(ct, handle.HandleLostToken);
-        if (await LoadAsync(request, held.Token) is not { } input)
+        for (int attempt = 1; !await TryPlanAsync(handle, request, held.Token); attempt++)
+        {
+            // Taking the lock again costs a commit, so on a slow database it is kept while a new session is verified.
+            if (!speed.IsSlow || attempt == LockedAttemptsMax)
+            {
+                return false;
+            }
+            await looks.PrepareAsync(store.Sessions, held.Token);
+        }
+        return true;
+    }
+
+    private async Task<bool> TryPlanAsync(IDistributedSynchronizationHandle handle, EvaluationRequest request, CancellationToken ct)
+    {
+        if (await LoadAsync(request, ct) is not { } input)
         {
             return true;
         }
@@ -129,8 +145,10 @@ internal sealed class Evaluator(
         using Activity? span = traces.IsEmpty ? null : Traces.Begin($"evaluate membership {input.Newest.Generation}", traces[0]);
         span.LinkTo(traces.Skip(1));
         List<ServiceSaga> sagas = await DecideAsync(input, request);
-        return (sagas.Count == 0 && input is { IsMembershipNew: false, IsConfigurationNew: false })
-            || await applier.TryApplyAsync(handle, input, sagas, held.Token);
+        bool isPartial = speed.IsTooSlowForStarts && sagas.RemoveAll(saga => saga.InterruptsService) > 0;
+        bool isDone = (sagas.Count == 0 && (isPartial || input is { IsMembershipNew: false, IsConfigurationNew: false }))
+            || await applier.TryApplyAsync(handle, input, sagas, ct, isPartial);
+        return isDone && isPartial ? throw new TimeoutException("moves and restarts wait until the database commits faster") : isDone;
     }
 
     /// <summary>Raises ended incarnations, then the plans made from the result. Returns the sagas that have something to write.</summary>
@@ -191,14 +209,14 @@ internal sealed class Evaluator(
     /// <summary>Loads the situation. A row that cannot be read is left out and raised as #34 when that begins.</summary>
     private async Task<EvaluationInput?> LoadAsync(EvaluationRequest request, CancellationToken ct)
     {
-        (EvaluationInput? input, IReadOnlyList<RowUnreadableException> unreadable) =
-            await store.RunAsync(async work => (await loader.LoadAsync(work, request), work.Unreadable), ct);
+        (EvaluationInput? input, IReadOnlyList<RowUnreadableException> unreadable, long session) =
+            await store.RunAsync(async work => (await loader.LoadAsync(work, request), work.Unreadable, work.Sessions), ct);
         foreach (RowUnreadableException broken in unreadable.Where(broken => !_unreadable.Contains(broken.Service)))
         {
             _messages.Enqueue((CatalogueMessage.EvaluationStatusUnknown, broken.Service, broken.Message));
         }
         _unreadable = [.. unreadable.Select(broken => broken.Service), .. input?.OtherLoad is null ? [] : _unreadable];
-        return input;
+        return input is null ? null : input with { Session = session };
     }
 
     /// <summary>Plans. A service over which the planner fails is left out, and raised as #32 and #34 when that begins.</summary>

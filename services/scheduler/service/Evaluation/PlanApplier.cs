@@ -19,7 +19,8 @@ internal sealed class PlanApplier(
     /// <returns>False if the database session must be verified first (rule S14), which the caller does without the lock.</returns>
     /// <exception cref="StaleLockTokenException">Another evaluator took the lock; nothing was written.</exception>
     public async Task<bool> TryApplyAsync(
-        IDistributedSynchronizationHandle handle, EvaluationInput input, IReadOnlyList<ServiceSaga> sagas, CancellationToken ct)
+        IDistributedSynchronizationHandle handle, EvaluationInput input, IReadOnlyList<ServiceSaga> sagas, CancellationToken ct,
+        bool isPartial = false)
     {
         RowStep step = RowStep.Lock;
         bool isVerified = true;
@@ -31,11 +32,12 @@ internal sealed class PlanApplier(
                     await work.RequireTokenAsync(handle);
                     if (await IsCurrentAsync(work, input))
                     {
-                        looks.Require(work.Sessions, MembershipView.From(input.Newest), _ => isVerified = false);
+                        long newerSession = Math.Max(work.Sessions, input.Session);
+                        looks.Require(newerSession, MembershipView.From(input.Newest), _ => isVerified = false);
                         List<ServiceSaga> unchanged = await LockUnchangedAsync(work, sagas);
                         step = RowStep.Write;
                         await transitions.SaveAsync(work, unchanged);
-                        await FinishAsync(work, input, [.. sagas.Except(unchanged).Select(saga => saga.Record.Name)]);
+                        await FinishAsync(work, input, [.. sagas.Except(unchanged).Select(saga => saga.Record.Name)], isPartial);
                     }
                     return true;
                 },
@@ -74,9 +76,9 @@ internal sealed class PlanApplier(
     }
 
     /// <summary>A membership or configuration stays new until every service was evaluated for it: no sweep would fail one back.</summary>
-    private async Task FinishAsync(ISchedulerTransaction work, EvaluationInput input, ServiceName[] skipped)
+    private async Task FinishAsync(ISchedulerTransaction work, EvaluationInput input, ServiceName[] skipped, bool isPartial)
     {
-        if (skipped.Length > 0)
+        if (skipped.Length > 0 || isPartial)
         {
             work.OnCommitted(() => signals.NeedPlacement(skipped));
             return;

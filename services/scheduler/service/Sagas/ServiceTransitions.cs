@@ -14,7 +14,7 @@ namespace Quorate.Scheduler.Service.Sagas;
 /// <summary>The path of every transition: open the sagas, raise events on the state machine, and commit them as one batch.</summary>
 internal sealed class ServiceTransitions(
     ServiceStateMachine machine, ConfigurationHolder configuration, ArbiterLooks looks, EvaluationSignals signals,
-    OperationProgress progress, TimeProvider time, ILogger<ServiceTransitions> logger)
+    OperationProgress progress, DatabaseSpeed speed, TimeProvider time, ILogger<ServiceTransitions> logger)
 {
     /// <summary>Makes a saga of a loaded row.</summary>
     public ServiceSaga Open(StoredService stored, MembershipView membership, ClusterConfiguration? plannedBy = null)
@@ -51,6 +51,7 @@ internal sealed class ServiceTransitions(
         };
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
         saga.Inputs = inputs;
+        saga.Situation = saga.Situation with { IsDatabaseTooSlow = speed.IsTooSlowForStarts };
         if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
             && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }))
         {

@@ -22,6 +22,9 @@ internal interface ISchedulerTransaction
     /// <inheritdoc cref="Hosting.Outbox.UnitOfWork.OnCommitted"/>
     void OnCommitted(Action hint);
 
+    /// <summary>The commit waits for neither the disk nor the standby, so a failover can lose it.</summary>
+    Task SkipFlushAsync();
+
     /// <inheritdoc cref="Hosting.Outbox.UnitOfWork.RetryAfter"/>
     void RetryAfter(Func<CancellationToken, Task<bool>> wait);
 

@@ -32,6 +32,8 @@ internal sealed class SqlSchedulerTransaction(
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
 
+    public Task SkipFlushAsync() => work.Dialect.IsPostgreSql ? SingleAsync<string>(work.Dialect.WithoutFlush) : Task.CompletedTask;
+
     public void RetryAfter(Func<CancellationToken, Task<bool>> wait) => work.RetryAfter(wait);
 
     public Task RequireTokenAsync(IDistributedSynchronizationHandle handle) => work.RequireTokenAsync(handle);

@@ -59,6 +59,7 @@ public sealed class When_a_program_cannot_start : IAsyncLifetime, IDisposable
         Assert.Equal(["#8: Couldn't initialize services"], _logs.Logged(8));
         Assert.Contains($"{other.LocalEndpoint}", Assert.Single(_logs.Logged(1541)), StringComparison.Ordinal);
         await Eventually.HoldsAsync("both are raised", () => Raised(component).SequenceEqual([10, 8]));
+        await program.StopAsync(); // The services that started before the listener still write to the directory.
     }
 
     /// <summary>Whatever else it is, the address was not the reason.</summary>

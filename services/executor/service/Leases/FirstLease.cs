@@ -23,6 +23,8 @@ internal sealed class FirstLease(BootClock clock)
     /// <summary>True while one more may wait.</summary>
     public bool HasRoom => Volatile.Read(ref _waiting) < WaitingMax;
 
+    public bool IsAwaited => Volatile.Read(ref _waiting) > 0;
+
     /// <summary>The lease is there: whoever waits goes on.</summary>
     public void Grant() => _granted.Set();
 

@@ -16,7 +16,7 @@ namespace Quorate.Executor.Service.Leases;
 /// Nothing here waits for an agent, a broker or a slow replica.
 /// </summary>
 internal sealed class HeartbeatLoop(
-    SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, Func<ImmutableArray<InventoryEntry>> inventory, Action admitted,
+    SessionParts parts, GuardReport.Hello greeting, LeaseKeeper lease, Func<ImmutableArray<InventoryEntry>> inventory, FirstLease starts,
     Action<string> rejected, AgentReports reports) : IDisposable
 {
     /// <summary>HTTP heartbeats under way at a time; while so many hang, the bus carries them alone.</summary>
@@ -97,6 +97,11 @@ internal sealed class HeartbeatLoop(
                 sending.RemoveAll(task => task.IsCompleted);
                 // A late response still extends the lease, and a timeout costs a busy replica another TLS handshake.
                 sending.Add(SendAsync(heartbeat, state.Ttl, cancellation));
+                if (starts.IsAwaited && state.IsInFailsafeAt(parts.Clock.Now) && state.Failsafe.Promise is { IsConfirmed: true })
+                {
+                    sending.Add(AskForGrantAsync(heartbeat, state.Ttl, cancellation));
+                }
+
                 sending.Add(_failsafe.SaveAsync(_hurry.Raise, cancellation));
                 TimeSpan pause = HeartbeatRhythm.Pause(state, beats);
                 pause = state.IsAdmitted && parts.TimeOfDay is { } time ? HeartbeatRhythm.Align(pause, time.GetUtcNow()) : pause;
@@ -122,7 +127,7 @@ internal sealed class HeartbeatLoop(
         if (lease.Take(answer, overBus))
         {
             parts.Logger.Admitted(greeting.Node.Value, greeting.Incarnation.Value, answer.Generation, answer.TtlMilliseconds);
-            admitted();
+            starts.Grant();
             TellInventory();
         }
 
@@ -234,6 +239,21 @@ internal sealed class HeartbeatLoop(
         finally
         {
             Interlocked.Decrement(ref _inFlight);
+        }
+    }
+
+    /// <summary>Sends a copy that names no replicas. It cannot be extended, so its response waits for the commit.</summary>
+    /// <remarks>The bus also carries late grants, but a busy broker uses up the rest of their time.</remarks>
+    private async Task AskForGrantAsync(NodeHeartbeat heartbeat, TimeSpan ttl, CancellationToken cancellation)
+    {
+        try
+        {
+            NodeHeartbeat copy = heartbeat with { FailsafeReplicas = null };
+            await parts.Quorum.SendAsync(copy, ttl, answer => Take(answer, overBus: false), cancellation);
+        }
+        catch (OperationCanceledException)
+        {
+            // The session ends.
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Actors = _actors,
         };
         _heartbeats = new HeartbeatLoop(
-            parts, _greeting, _lease, Inventory, _firstLease.Grant, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
+            parts, _greeting, _lease, Inventory, _firstLease, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
         _heartbeats.Attributes = agents.Clones?.Exchange;
         _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond, IsManaged);
         Restore(hello.Journal);

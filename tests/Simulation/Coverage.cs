@@ -26,7 +26,6 @@ internal static class Coverage
     /// <summary>The first seed whose schedule can notice this mutation.</summary>
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
-        : broken is Mutation.TokenUnchecked ? 2_635UL // no earlier schedule detects it
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
         : broken is Mutation.LateLinkIsLost ? Schedule.FirstRideThroughSeed
         : broken >= Mutation.RebuildWithoutPrimary ? Schedule.FirstRepairSeed

@@ -83,6 +83,7 @@ internal static class Schedule
         long trouble = world.Chance.Between(CalmMin, CalmMax);
         FailsafeFaults? failsafe = world.HasFailsafe ? new FailsafeFaults(cluster, faults, @operator) : null;
         trouble += failsafe?.PlanHarmlessOutage(trouble) ?? 0;
+        failsafe?.PlanSlowCommits(trouble, seed);
         long healing = trouble + world.Chance.Between(TroubleMin, TroubleMax);
         world.After(trouble, null, () =>
         {

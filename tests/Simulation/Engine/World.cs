@@ -26,6 +26,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>What must never happen and did; empty when all is well.</summary>
     public List<string> Violations { get; } = [];
 
+    /// <summary>The least time between loading a situation and applying its plan.</summary>
+    public int PlanningTime { get; set; }
+
     /// <summary>True when the replicas of this schedule take part in failsafe.</summary>
     public bool HasFailsafe { get; init; } = seed >= Schedule.FirstFailsafeSeed && !(Schedule.HasClones(seed) && seed % 2 == 0);
 

@@ -56,6 +56,16 @@ internal sealed class FailsafeFaults(SimulatedCluster cluster, Faults faults, Op
         return observed + 1;
     }
 
+    /// <summary>In one schedule of four, the first faults meet commits that take most of a lease, or longer.</summary>
+    public void PlanSlowCommits(long at, ulong seed)
+    {
+        if (seed % 4 == 0 && !_hasSingleFault)
+        {
+            _world.After(at, null, () => cluster.Store.FlushTime = cluster.Ttl * (seed % 8 == 0 ? 7 : 13) / 10);
+            _world.After(at + OutageMax, null, () => cluster.Store.FlushTime = 0);
+        }
+    }
+
     public void Inject()
     {
         if (_hasSingleFault)

@@ -28,12 +28,12 @@ internal sealed class SchedulerStore(SimulatedCluster cluster, Life life, Config
 
     public async Task<T> RunAsync<T>(Func<ISchedulerTransaction, Task<T>> body, CancellationToken ct)
     {
-        (bool isSlow, _hasJustLocked) = (_hasJustLocked && _world.HasSlowEvaluators, false);
+        (bool isSlow, _hasJustLocked) = (_hasJustLocked && (_world.HasSlowEvaluators || _world.PlanningTime > 0), false);
         Task<T>? result = null;
         await RunAsync(work => result = body(work));
         if (isSlow)
         {
-            await _world.Delay(_world.Chance.Between(0, SlowPlanningMax), life);
+            await _world.Delay(_world.PlanningTime + _world.Chance.Between(0, SlowPlanningMax), life);
         }
         return await result!; // the body ran
     }

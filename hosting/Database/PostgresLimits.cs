@@ -42,7 +42,7 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
 
     /// <summary>
     /// For lease renewals. On a single server that hangs, a statement takes its timeout plus two connection attempts for Npgsql's
-    /// cancel request: 0.7 ttl in total, which leaves time for another renewal.
+    /// cancel request: 0.7 ttl in total, which leaves time for another renewal. The wait for the flush has its own, longer timeout.
     /// </summary>
     public static PostgresLimits ForLease(int connectionsMax, TimeSpan ttl) => new(
         connectionsMax,

@@ -19,7 +19,6 @@ internal sealed class ReplicaView
     private ArbiterSight _highest;
     private bool _renewalsFailed;
     private volatile CommitTimes _commits = CommitTimes.None;
-    private bool _isTooSlowForLeases;
 
     public ArbiterState Arbiter { get; private set; } = ArbiterState.New;
 
@@ -121,7 +120,7 @@ internal sealed class ReplicaView
                 IsTrusted = Arbiter.IsTrusted,
                 Look = look,
                 CommitMilliseconds = (long)CommitTime.TotalMilliseconds,
-                IsTooSlowForLeases = _isTooSlowForLeases,
+                IsTooSlowForLeases = _commits.IsTooSlowForLeases,
             };
         }
     }
@@ -130,14 +129,7 @@ internal sealed class ReplicaView
     public TimeSpan CommitTime => _commits.Shortest;
 
     /// <summary>Records the commit of a tick.</summary>
-    public void NoteCommit(TimeSpan duration, TimeSpan ttl)
-    {
-        lock (_lock)
-        {
-            _commits = _commits.With(duration);
-            _isTooSlowForLeases = CommitTime >= ttl - QuorumTiming.MarginFor(ttl);
-        }
-    }
+    public void NoteCommit(TimeSpan duration, TimeSpan ttl) => _commits = _commits.With(duration, ttl);
 
     /// <summary>Remembers how far somebody saw the arbiter count (rule S14).</summary>
     public void Note(ArbiterSight sight)

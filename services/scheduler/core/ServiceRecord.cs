@@ -210,4 +210,9 @@ public sealed record ServiceRecord
         Since = now,
         Reason = "never evaluated",
     };
+
+    /// <summary>True if the change to <paramref name="next"/> stops, moves or demotes a running service.</summary>
+    internal bool IsInterruptedBy(ServiceRecord next) =>
+        this is { State: ServiceState.Started, Pending: null } && next.OwnerIncarnation == OwnerIncarnation
+        && next is { State: ServiceState.Stopping or ServiceState.Migrating } or { Pending.Action: NodeAction.Stop or NodeAction.Condstop };
 }

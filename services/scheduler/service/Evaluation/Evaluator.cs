@@ -145,10 +145,12 @@ internal sealed class Evaluator(
         using Activity? span = traces.IsEmpty ? null : Traces.Begin($"evaluate membership {input.Newest.Generation}", traces[0]);
         span.LinkTo(traces.Skip(1));
         List<ServiceSaga> sagas = await DecideAsync(input, request);
-        bool isPartial = speed.IsTooSlowForStarts && sagas.RemoveAll(saga => saga.InterruptsService) > 0;
+        bool isPartial = speed.IsTooSlowForStarts && sagas.RemoveAll(saga => saga.Stored.Record.IsInterruptedBy(saga.Record)) > 0;
         bool isDone = (sagas.Count == 0 && (isPartial || input is { IsMembershipNew: false, IsConfigurationNew: false }))
             || await applier.TryApplyAsync(handle, input, sagas, ct, isPartial);
-        return isDone && isPartial ? throw new TimeoutException("moves and restarts wait until the database commits faster") : isDone;
+        return isDone && isPartial
+            ? throw new TimeoutException("moves and restarts wait until the database commits faster; quorate doctor names a slow disk")
+            : isDone;
     }
 
     /// <summary>Raises ended incarnations, then the plans made from the result. Returns the sagas that have something to write.</summary>

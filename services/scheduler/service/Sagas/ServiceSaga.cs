@@ -1,6 +1,5 @@
 using MassTransit;
 using Quorate.Contracts;
-using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service.Store;
 
@@ -45,10 +44,4 @@ public sealed class ServiceSaga : SagaStateMachineInstance
     internal bool IsChanged => Parked != Stored.Parked || Steps.Exists(step => step.Decision.IsChanged);
 
     internal bool HasWrites => IsChanged || Effects.Any();
-
-    /// <summary>True if the decisions stop, move or demote a service that runs.</summary>
-    public bool InterruptsService =>
-        Stored.Record is { State: ServiceState.Started, Pending: null } && Record.OwnerIncarnation == Stored.Record.OwnerIncarnation
-        && Record is { State: ServiceState.Stopping or ServiceState.Migrating }
-            or { Pending.Action: NodeAction.Stop or NodeAction.Condstop };
 }

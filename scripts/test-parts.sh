@@ -113,7 +113,7 @@ run_idly() { # FUNCTION
 }
 
 run_part() { # PART
-  local layout
+  local layout incidents
   case $1 in
     Lint)
       command -v "$RUFF" >/dev/null || skip "ruff: neither it nor micromamba is installed"
@@ -154,7 +154,9 @@ run_part() { # PART
     Installed)
       if ((EUID == 0)) && docker image inspect "${BASE_IMAGES[0]}" >/dev/null 2>&1; then
         for layout in three pair; do
-          run_check "Installed-$layout" /usr/bin/python3 "$ROOT/tests/Install/main.py" incident power-loss --layout "$layout" \
+          incidents=(power-loss)
+          [[ $layout == pair ]] || incidents=(stalled-etcd-12s power-loss)
+          run_check "Installed-$layout" /usr/bin/python3 "$ROOT/tests/Install/main.py" incident "${incidents[@]}" --layout "$layout" \
             --role primary --seed 1 --packages "$SCRATCH/packages"
         done
       else

@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 import brokers
+import etcd_stalls
 import faults
 import fence_rules
 import network
@@ -17,7 +18,6 @@ import survivors
 import switch
 import two_servers
 import upkeep
-from api import ETCD_PORT
 from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
@@ -25,8 +25,6 @@ from overlaps import OVERLAPS
 from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
-QUIET_SECONDS = 20
-QUIET_WRITES_MAX = 6  # each member and the status key, when the log enters a new segment
 RETURN_SECONDS = 10
 RETURN_ROUNDS = 3  # the outcome depends on timing, and on which etcd member the primary uses
 
@@ -135,17 +133,6 @@ def first_export(scene: Scene) -> None:
     nodes[0].run("quorate service remove export")
 
 
-def quiet_etcd(scene: Scene) -> None:
-    """An etcd that keeps writing would lose its leader during a backup."""
-    def revision() -> int:
-        return int(scene.judge.api.request(scene.roles["primary"], ETCD_PORT, "/v3/maintenance/status", {})[1]["header"]["revision"])
-
-    before = revision()
-    scene.judge.hold(QUIET_SECONDS)
-    if (writes := revision() - before) > QUIET_WRITES_MAX:
-        scene.judge.report(f"etcd had {writes} writes in {QUIET_SECONDS} s without a fault")
-
-
 def _crash_service(scene: Scene, service: str) -> None:
     judge = scene.judge
     with judge.excusing(service):
@@ -162,6 +149,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "active-broker-loss": standby_brokers.active_broker_loss,
         "separate-brokers": standby_brokers.separate,
         "brief-standby": brief_standby,
+        "drain-without-etcd": etcd_stalls.drain_without_etcd,
         "fence-needed-server": fence_rules.fence_needed_server,
         "network-135s": partial(switch.outage, seconds=135),
         "last-stays-off": shutdowns.last_stays_off,
@@ -201,7 +189,6 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "stale-standby": stale_standby,
     "two-return": two_return,
     "low-disk": low_disk,
-    "quiet-etcd": quiet_etcd,
     "damaged-certificates": damaged_certificates,
     "first-export": first_export,
     "leader-loss": partial(faults.power_loss, has_leaders=True),
@@ -214,6 +201,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "report": upkeep.report,
     "forgotten-ban": upkeep.forgotten_ban,
     "failed-stops": fence_rules.failed_stops,
+    **etcd_stalls.INCIDENTS,
     **switch.INCIDENTS,
     **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},

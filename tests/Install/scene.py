@@ -93,6 +93,14 @@ class Scene:
         self.final_checks.append(
             lambda: None if switched_off() == set(names) else f"{sorted(switched_off())} were switched off; expected {sorted(names)}")
 
+    def expect_same_primary(self) -> None:
+        """From now until the recovery, the primary's PostgreSQL must not restart."""
+        primary = self.roles["primary"]
+        command = "sed -n '1p;3p' /var/lib/quorate-postgresql/data/postmaster.pid"  # its process and start time
+        before = primary.run(command)
+        self.final_checks.append(
+            lambda: None if primary.attempt(command).stdout == before else f"the healthy primary on {primary.name} was shut down")
+
     def forbid_fencing(self) -> None:
         """With two servers, nobody may be fenced from now until the recovery."""
         began, switched_off = time.time(), self.watch_fence_device()

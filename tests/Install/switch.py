@@ -10,6 +10,7 @@ from scene import Scene
 from shell import say
 
 LATE_SECONDS = 8
+PRIMARY_KEPT_SECONDS = 10
 RIDE_THROUGH_SECONDS = 120
 
 
@@ -18,6 +19,8 @@ def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
     judge = scene.judge
     judge.expect("ride-through", lambda: _stopping_node(scene), judge.bounds.takeover_seconds)
     scene.expect_switched_off()
+    if seconds <= PRIMARY_KEPT_SECONDS and not is_one_late:
+        scene.expect_same_primary()
     late = scene.roles[scene.forced_role or scene.random.choice(scene.layout.server_roles)]
     broker = late.active_broker()
     scene.testbed.on_each(lambda machine: machine.set_carrier(False), scene.layout.members)

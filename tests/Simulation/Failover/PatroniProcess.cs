@@ -61,7 +61,7 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
                 await CycleAsync();
                 reachedAt = _world.Now;
             }
-            catch (IOException) when (_world.Now - reachedAt >= RetryTimeout)
+            catch (IOException) when (_world.Now - reachedAt >= RetryTimeout && !MayStayPrimary(_world.Now - reachedAt))
             {
                 Follow(null);
             }
@@ -74,6 +74,10 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
             await woken.Task;
         }
     }
+
+    /// <summary>The rule that quorate-patroni adds.</summary>
+    private bool MayStayPrimary(long withoutEtcd) =>
+        server is { IsPrimary: true, CommitsAlone: false } && (withoutEtcd < Ttl || server.Streaming.Any());
 
     private async Task CycleAsync()
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines.Etcd;
 
 namespace Quorate.Machine.Service.Engines.Database;
 
@@ -26,6 +27,7 @@ internal sealed class PrimaryHandOver(LocalMachine machine)
         JsonNode[] members = await _patroni.MembersAsync();
         JsonNode settings = await _patroni.CallAsync(HttpMethod.Get, "config");
         (PrimaryMove move, string? candidate) = PrimaryMoves.Decide(machine.Node, members, settings, avoided);
+        await (move == PrimaryMove.None ? Task.CompletedTask : RequireElectionAsync());
         if (move == PrimaryMove.Switchover)
         {
             await EngineApi.RequestAsync(
@@ -40,6 +42,17 @@ internal sealed class PrimaryHandOver(LocalMachine machine)
 
         await (move == PrimaryMove.None && isStopping ? AwaitListingAsync() : Task.CompletedTask);
         return move != PrimaryMove.None;
+    }
+
+    /// <summary>Patroni lists members from its cache, and a standby whose etcd member does not work could not take over.</summary>
+    private async Task RequireElectionAsync()
+    {
+        string[] peers = machine.Layout.PeersOf(EngineUnit.Etcd);
+        bool[] works = await Task.WhenAll(peers.Select(peer => new EtcdCluster(peer, machine).WorksAsync()));
+        if (peers.Where((_, index) => !works[index]).ToArray() is [_, ..] failed)
+        {
+            throw new SetupException($"etcd does not work on {string.Join(" and ", failed)}");
+        }
     }
 
     /// <summary>Waits until a standby that has just begun to stream is listed as synchronous.</summary>

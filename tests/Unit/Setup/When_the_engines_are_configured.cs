@@ -12,6 +12,7 @@ public sealed class When_the_engines_are_configured
                         "parameters": {"max_connections": 300, "wal_sender_timeout": "10s", "max_slot_wal_keep_size": "4GB"}}}
         """;
 
+    private static readonly string[] Servers = ["alpha", "beta", "gamma"];
     private static readonly EngineSettings Short = new(TimeSpan.FromSeconds(3));
     private static readonly EngineSettings Long = new(TimeSpan.FromSeconds(9));
 
@@ -58,7 +59,7 @@ public sealed class When_the_engines_are_configured
     }
 
     [Fact]
-    public void A_new_cluster_needs_no_change() => Assert.Null(PatroniSettings.Changes(PatroniSettings.Initial(Short), Short, At(0)));
+    public void A_new_cluster_needs_no_change() => Assert.Null(PatroniSettings.Changes(PatroniSettings.Initial(Short), Short, Servers));
 
     [Fact]
     public void An_upgraded_cluster_gets_the_settings_of_a_new_one()
@@ -96,32 +97,43 @@ public sealed class When_the_engines_are_configured
         Assert.Equal(5, (int?)Follow(Merge(PatroniSettings.Initial(Short), Parse("""{"loop_wait": 10}""")), Long)["retry_timeout"]);
 
     [Theory]
-    [InlineData("2000ms", 119, "8000ms", "8000ms")]
-    [InlineData("2000ms", 120, "8000ms", "2000ms")]
-    [InlineData("2000ms", -3600, "8000ms", "2000ms")]
-    [InlineData("3s", 0, "3s", "3s")]
-    public void A_slow_disk_gives_standbys_more_time_for_two_minutes(string before, int second, string atOnce, string later)
+    [InlineData("2000ms", "8000ms")]
+    [InlineData("3s", "3s")]
+    public void Standbys_get_more_time_until_no_disk_is_slow(string usual, string longer)
     {
         JsonObject initial =
-            Merge(PatroniSettings.Initial(Short), PatroniSettings.Nest(new() { [EngineSettings.StandbyTimeoutPath] = before }));
+            Merge(PatroniSettings.Initial(Short), PatroniSettings.Nest(new() { [EngineSettings.StandbyTimeoutPath] = usual }));
 
-        JsonObject slow = Merge(initial, PatroniSettings.ReportSlowDisk(initial, Short, At(0))!);
+        JsonObject first = Report(initial, "alpha", isSlow: true);
+        JsonObject second = Follow(Report(Report(first, "beta", isSlow: true), "alpha", isSlow: false), Short);
+        JsonObject none = Follow(Report(second, "beta", isSlow: false), Short);
 
-        Assert.Equal((atOnce, later), (Timeout(slow), Timeout(Follow(slow, Short, second))));
-        Assert.Null(PatroniSettings.ReportSlowDisk(slow, Short, At(59)));
-        Assert.NotNull(PatroniSettings.ReportSlowDisk(slow, Short, At(60)));
-
-        static string? Timeout(JsonObject configuration) => (string?)configuration["postgresql"]?["parameters"]?["wal_sender_timeout"];
+        Assert.Equal((longer, longer, usual), (Timeout(first), Timeout(second), Timeout(none)));
     }
 
-    private static DateTimeOffset At(int second) => DateTimeOffset.UnixEpoch.AddYears(80).AddSeconds(second);
+    [Fact]
+    public void The_slow_disk_of_a_removed_server_does_not_count() =>
+        Assert.Equal("2000ms", Timeout(Follow(Report(PatroniSettings.Initial(Short), "delta", isSlow: true), Short)));
+
+    [Fact]
+    public void A_disk_that_was_never_slow_causes_no_write() =>
+        Assert.Null(PatroniSettings.ReportDisk(PatroniSettings.Initial(Short), Short, "alpha", isSlow: false));
+
+    private static string? Timeout(JsonObject configuration) => (string?)configuration["postgresql"]?["parameters"]?["wal_sender_timeout"];
+
+    private static JsonObject Report(JsonObject configuration, string server, bool isSlow)
+    {
+        JsonObject result = Merge(configuration, PatroniSettings.ReportDisk(configuration, Short, server, isSlow)!);
+        Assert.Null(PatroniSettings.ReportDisk(result, Short, server, isSlow));
+        return result;
+    }
 
     private static JsonObject Parse(string text) => Assert.IsType<JsonObject>(JsonNode.Parse(text));
 
-    private static JsonObject Follow(JsonObject configuration, EngineSettings settings, int second = 0)
+    private static JsonObject Follow(JsonObject configuration, EngineSettings settings)
     {
-        JsonObject result = Merge(configuration, PatroniSettings.Changes(configuration, settings, At(second)) ?? []);
-        Assert.Null(PatroniSettings.Changes(result, settings, At(second)));
+        JsonObject result = Merge(configuration, PatroniSettings.Changes(configuration, settings, Servers) ?? []);
+        Assert.Null(PatroniSettings.Changes(result, settings, Servers));
         return result;
     }
 

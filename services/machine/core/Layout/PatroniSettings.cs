@@ -12,9 +12,8 @@ internal static class PatroniSettings
 {
     private const string RecordKey = "quorate_settings";
 
-    /// <summary>Holds the Unix time at which a server last reported a slow disk.</summary>
-    private const string SlowDiskKey = "quorate_slow_disk_at";
-    private const int SlowDiskSeconds = 120;
+    /// <summary>Holds an object with a key for each server whose disk is slow.</summary>
+    private const string SlowDisksKey = "quorate_slow_disks";
 
     /// <summary>The configuration of a new cluster. Strict mode would block commits, so it is set when a standby joins.</summary>
     public static JsonObject Initial(EngineSettings settings)
@@ -25,10 +24,10 @@ internal static class PatroniSettings
     }
 
     /// <summary>The body of a PATCH request; null if nothing is to change.</summary>
-    public static JsonObject? Changes(JsonNode current, EngineSettings settings, DateTimeOffset now)
+    public static JsonObject? Changes(JsonNode current, EngineSettings settings, IEnumerable<string> servers)
     {
         JsonObject wanted = Wanted(current, settings);
-        if (SlowDiskAge(current, now) < SlowDiskSeconds)
+        if (servers.Any(server => HasSlowDisk(current, server)))
         {
             wanted[EngineSettings.StandbyTimeoutPath] = settings.SlowStandbyTimeout;
         }
@@ -36,23 +35,22 @@ internal static class PatroniSettings
         return Changes(current, wanted);
     }
 
-    /// <summary>The PATCH request by which a server with a slow disk gives the standbys more time; null after a recent one.</summary>
-    public static JsonObject? ReportSlowDisk(JsonNode current, EngineSettings settings, DateTimeOffset now)
+    /// <summary>The PATCH request by which a server gives the standbys more time, or withdraws that; null if it has done so.</summary>
+    /// <remarks>It is not repeated while the disk stays slow, because each write can then cost etcd its leader.</remarks>
+    public static JsonObject? ReportDisk(JsonNode current, EngineSettings settings, string server, bool isSlow)
     {
-        if (SlowDiskAge(current, now) < SlowDiskSeconds / 2)
+        if (isSlow == HasSlowDisk(current, server))
         {
             return null;
         }
 
-        JsonObject patch = Changes(current, new() { [EngineSettings.StandbyTimeoutPath] = settings.SlowStandbyTimeout }) ?? [];
-        patch[SlowDiskKey] = now.ToUnixTimeSeconds();
+        JsonObject longer = new() { [EngineSettings.StandbyTimeoutPath] = settings.SlowStandbyTimeout };
+        JsonObject patch = (isSlow ? Changes(current, longer) : null) ?? [];
+        patch[SlowDisksKey] = new JsonObject { [server] = isSlow ? true : null };
         return patch;
     }
 
-    /// <summary>A time far in the future, from a wrong clock, counts as old.</summary>
-    private static double? SlowDiskAge(JsonNode current, DateTimeOffset now) =>
-        double.TryParse(current[SlowDiskKey]?.ToString(), CultureInfo.InvariantCulture, out double at)
-            ? Math.Abs(now.ToUnixTimeSeconds() - at) : null;
+    private static bool HasSlowDisk(JsonNode current, string server) => (current[SlowDisksKey] as JsonObject)?[server] is not null;
 
     private static JsonObject? Changes(JsonNode current, JsonObject values)
     {

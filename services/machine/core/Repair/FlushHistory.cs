@@ -15,8 +15,9 @@ internal sealed record FlushHistory(ImmutableArray<bool> WereSlow, DateTimeOffse
     /// <summary>Until the next day, so that an operator learns of a nightly backup.</summary>
     private static readonly TimeSpan NoteTime = TimeSpan.FromHours(24);
 
-    /// <summary>True earlier than the warning, but not after a single stall.</summary>
-    public bool IsSlowNow => WereSlow is [.., true, true];
+    /// <summary>True earlier than the warning, but not after a single stall. False after a minute without one, and null between.</summary>
+    public bool? NeedsMoreTime =>
+        WereSlow is [.., true, true] ? true : WereSlow.Length == Samples && !WereSlow.Contains(true) ? false : null;
 
     private bool IsSlow => WereSlow.Count(static wasSlow => wasSlow) >= SlowMin;
 

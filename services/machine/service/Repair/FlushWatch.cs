@@ -11,6 +11,9 @@ internal sealed class FlushWatch(LocalMachine machine)
 
     private volatile FlushHistory _history = new([]);
 
+    /// <summary>True at first, because an earlier process may have reported the disk as slow.</summary>
+    private bool _mayBeListed = true;
+
     public ServerProblem? Problem => _history.ProblemOf(machine.Node);
 
     public async Task CheckAsync()
@@ -22,9 +25,11 @@ internal sealed class FlushWatch(LocalMachine machine)
 
         TimeSpan lease = MachineFiles.Lease(machine.Host.Read);
         Measure(QuorumTiming.For(lease).HeartbeatInterval);
-        if (_history.IsSlowNow)
+        if (_history.NeedsMoreTime is { } isSlow && (isSlow || _mayBeListed))
         {
-            await new PatroniCluster(machine).ReportSlowDiskAsync(new EngineSettings(lease));
+            _mayBeListed = true;
+            await new PatroniCluster(machine).ReportDiskAsync(new EngineSettings(lease), isSlow);
+            _mayBeListed = isSlow;
         }
     }
 

@@ -9,10 +9,10 @@ internal sealed class PatroniCluster(LocalMachine machine)
 
     /// <summary>Brings the dynamic configuration up to date, which restarts nothing. A value that an operator has set is kept.</summary>
     public Task UpdateSettingsAsync(EngineSettings settings) =>
-        PatchAsync(current => PatroniSettings.Changes(current, settings, machine.Host.Time.GetUtcNow()));
+        PatchAsync(current => PatroniSettings.Changes(current, settings, machine.Cluster.JoinedServers()));
 
-    public Task ReportSlowDiskAsync(EngineSettings settings) =>
-        PatchAsync(current => PatroniSettings.ReportSlowDisk(current, settings, machine.Host.Time.GetUtcNow()));
+    public Task ReportDiskAsync(EngineSettings settings, bool isSlow) =>
+        PatchAsync(current => PatroniSettings.ReportDisk(current, settings, machine.Node, isSlow));
 
     private async Task PatchAsync(Func<JsonNode, JsonObject?> decide)
     {

@@ -74,6 +74,9 @@ internal sealed record SilenceLog(QuorumTiming Timing)
     public IEnumerable<PeerReport> FindRecentReports(TimeSpan now) =>
         Peers.Values.Where(peer => now - peer.AskedAt <= Timing.HeartbeatInterval).Select(peer => peer.Report);
 
+    /// <summary>True for a ttl after this replica reached no other. Its connections to the primary may still be recovering.</summary>
+    public bool WasJustIsolated(TimeSpan now) => now - IsolatedUntil < Timing.Ttl;
+
     /// <summary>Adds to a reading the silences that this replica and a peer have both observed.</summary>
     public Reading Annotate(Reading reading)
     {

@@ -41,7 +41,8 @@ internal sealed class SilenceWitness(
 
     /// <summary>The address of the primary if it is silent for long enough to two replicas.</summary>
     public string? FindLostPrimary() =>
-        primary() is { } own && LeaderRelease.IsDue(own, _log.FindRecentReports(Now), timing) ? own.Address : null;
+        primary() is { } own && !_log.WasJustIsolated(Now) && LeaderRelease.IsDue(own, _log.FindRecentReports(Now), timing)
+            ? own.Address : null;
 
     private SilenceLog Change(Func<SilenceLog, SilenceLog> change)
     {

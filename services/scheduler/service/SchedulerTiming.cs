@@ -9,9 +9,10 @@ namespace Quorate.Scheduler.Service;
 /// <param name="LockPatience">How long the lock of the evaluation is waited for before #33 is raised; it is then tried again.</param>
 internal sealed record SchedulerTiming(TimeSpan Sweep, TimeSpan Tick, TimeSpan LockPatience)
 {
+    public static readonly TimeSpan LockPatienceMax = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan TtlDefault = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepMin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LockPatienceMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan TickDefault = TimeSpan.FromMilliseconds(500);
 
     /// <summary>From the settings, else from the configuration's token, else from the default.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Service;
@@ -34,6 +35,19 @@ public sealed class When_the_database_commits_slowly(RealEngines servers) : A_sc
             speed.Note(new QuorumDouble().Seen() with { CommitMilliseconds = commitMilliseconds });
             return progress.AwaitsSlowCommits(starting);
         }
+    }
+
+    [Theory]
+    [InlineData(5, 3)]
+    [InlineData(1000, 10)]
+    public void The_lock_is_awaited_for_longer_before_that_is_an_error(int commitMilliseconds, int seconds)
+    {
+        TimeSpan ttl = TimeSpan.FromSeconds(3);
+        DatabaseSpeed speed = new(new SchedulerTiming(ttl, ttl, ttl), new FakeTimeProvider());
+
+        speed.Note(new QuorumDouble().Seen() with { CommitMilliseconds = commitMilliseconds });
+
+        Assert.Equal(TimeSpan.FromSeconds(seconds), speed.LockPatience);
     }
 
     [Fact]

@@ -193,7 +193,7 @@ internal sealed class Evaluator(
     {
         try
         {
-            IDistributedSynchronizationHandle handle = await store.LockEvaluationAsync(timing.LockPatience, ct);
+            IDistributedSynchronizationHandle handle = await store.LockEvaluationAsync(speed.LockPatience, ct);
             _lockRaisedAt = 0;
             return handle;
         }

@@ -28,6 +28,12 @@ public sealed class When_servers_report
         ReportHistory.Empty.Play(2, [Of("n1"), Of("n2")], Of("n3")).Servers(["n2", "n3"]).Select(server => server.State));
 
     [Fact]
+    public void Without_the_database_only_the_own_server_is_known() => Assert.Equal(
+        ["up", "unknown", "unknown"],
+        ReportHistory.Empty.Play(2, [Of("n1"), Of("n2"), Of("n3")]).With(Of("n1")).Servers([], hasDatabase: false)
+            .Select(server => server.State));
+
+    [Fact]
     public void A_server_that_never_reported_may_run_an_older_release()
     {
         ProblemView problem = Assert.Single(ReportHistory.Empty.Play(Silent, [Of("n1"), Of("n2")]).All());

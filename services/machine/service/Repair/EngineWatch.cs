@@ -23,12 +23,13 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
 
     public async Task CheckAsync()
     {
-        bool isStoppedByHand = _wasDown && !Unit.IsSuspended(machine) && await machine.Units.ShowAsync(Unit.Name) == "inactive";
+        bool isStoppedByHand = _wasDown && await IsStoppedByHandAsync();
         bool mayChange = !isStoppedByHand && machine.State.IsComplete && !machine.Store.IsLocked(EngineUnit.Lock)
             && !(Unit == EngineUnit.Broker && machine.Store.IsLayoutChanging());
         Diagnosis diagnosis = await DiagnoseAsync(mayChange);
         // The state of the unit is read only after a failed check, so the first one applies no remedy.
         bool mayRepair = mayChange && _wasDown && !machine.Store.IsLocked(EngineUnit.Lock);
+        isStoppedByHand |= !_wasDown && diagnosis.Problem is not null && await IsStoppedByHandAsync();
         _wasDown = diagnosis.Problem is not null;
         TimeSpan now = _clock.Read();
         Report(isStoppedByHand ? new("is stopped") { Advice = $"Run on {machine.Node}: systemctl start {Unit.Name}" } : diagnosis);
@@ -50,6 +51,8 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
             machine.Host.Delete(Unit.SetAside);
         }
     }
+
+    private async Task<bool> IsStoppedByHandAsync() => !Unit.IsSuspended(machine) && await machine.Units.ShowAsync(Unit.Name) == "inactive";
 
     private async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
@@ -108,7 +109,7 @@ public static class Doctor
         return service switch
         {
             { State: ServiceState.Failed } => new(Critical, $"{service.Name} has failed and does not fail over.", remedy, service.Name),
-            { Health: ServiceHealth.Down, State: ServiceState.Started or ServiceState.Disabled } =>
+            { Health: ServiceHealth.Down } when service.State == ServiceState.Started || HealthRules.IsDisabledByPolicy(service) =>
                 new(Critical, $"{service.Name} is down: {service.HealthReason}.", remedy, service.Name),
             { Health: ServiceHealth.Unknown }
                 when cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>

@@ -12,6 +12,8 @@ namespace Quorate.Scheduler.Core.Health;
 /// </remarks>
 internal static class HealthRules
 {
+    private const string DisabledByPolicy = "its recovery policy has disabled it";
+
     /// <summary>From best to worst.</summary>
     public static readonly ImmutableArray<ServiceHealth> Ranking =
         [ServiceHealth.Off, ServiceHealth.Ok, ServiceHealth.Degraded, ServiceHealth.Down, ServiceHealth.Unknown];
@@ -79,7 +81,7 @@ internal static class HealthRules
             { State: ServiceState.Disabled or ServiceState.Stopped, UnverifiedTarget: { } target } =>
                 Unknown($"it may run on {target}, the target of a migration whose result is not verified"),
             { State: ServiceState.Disabled, DisabledFor: { } failure, IsRemoved: false } =>
-                Down($"its recovery policy has disabled it, because {failure}"),
+                Down($"{DisabledByPolicy}, because {failure}"),
             { IsDormant: true, Owner: null, Journey: null } => new(ServiceHealth.Off, reason),
             { State: ServiceState.Uninitialized } => Unknown("it has not been evaluated yet"),
             { State: ServiceState.Stopping } when WillBeOff(record.Journey) => Unknown($"its stop is not complete: {reason}"),
@@ -92,6 +94,10 @@ internal static class HealthRules
             _ => Unknown($"its state {record.State} is not known to this scheduler"),
         };
     }
+
+    /// <summary>A disabled service is also down while it is being enabled, which needs no operator.</summary>
+    public static bool IsDisabledByPolicy(ServiceView service) =>
+        service.HealthReason?.StartsWith(DisabledByPolicy, StringComparison.Ordinal) == true;
 
     /// <summary>Such a service is not called off before its stop is verified, because a program may wait for that.</summary>
     private static bool WillBeOff(Journey? journey) => journey is { Intent: Intent.Disable }

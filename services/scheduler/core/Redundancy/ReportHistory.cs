@@ -68,10 +68,13 @@ public sealed class ReportHistory
     }
 
     /// <summary>As <see cref="Servers()"/>, but a server whose node is lost or fenced is up only while it renews its report.</summary>
-    internal IReadOnlyList<ServerView> Servers(IEnumerable<string> lost) =>
+    /// <remarks>Without the database, only this scheduler's own server is known.</remarks>
+    internal IReadOnlyList<ServerView> Servers(IEnumerable<string> lost, bool hasDatabase = true) =>
     [
-        .. Servers().Select(server => lost.Contains(server.Name) && EntryOf(server.Name) is not { Rounds: <= 0 }
-            ? server with { State = ComponentState.Unknown } : server),
+        .. from server in Servers()
+           let rounds = EntryOf(server.Name)?.Rounds
+           let isKnown = hasDatabase ? rounds <= 0 || !lost.Contains(server.Name) : rounds < 0
+           select isKnown ? server : server with { State = ComponentState.Unknown },
     ];
 
     /// <summary>For ports that all lead to the active broker: one that responds says nothing about its server's own broker.</summary>

@@ -41,8 +41,8 @@ internal sealed class StatusQuery(
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
             Servers = redundancy.Servers(
-                stored.Cluster.Nodes.Where(node => node.State is NodeState.Lost or NodeState.Fenced).Select(node => node.Name.Value))
-                is [_, ..] servers ? servers : null,
+                stored.Cluster.Nodes.Where(node => node.State is NodeState.Lost or NodeState.Fenced).Select(node => node.Name.Value),
+                hasDatabase: stored.Failure is null) is [_, ..] servers ? servers : null,
             IsPair = redundancy.IsPair() ? true : null,
             Witness = redundancy.Witness(),
             ActiveBroker = redundancy.ActiveBroker(),

@@ -12,8 +12,6 @@ internal static class EngineFiles
     public const string BrokerProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server";
     public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
 
-    /// <summary>Collects garbage sooner.</summary>
-    private const string SmallEtcd = "GOGC=25\n";
     private const string Authority = MachinePaths.AuthorityFile;
     private const string EtcdCertificate = "/etc/quorate/etcd/server.pem";
     private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
@@ -23,7 +21,7 @@ internal static class EngineFiles
     private static readonly string LocalEtcd = $",https://127.0.0.1:{Ports.Etcd}";
 
     public static GeneratedFile EtcdMember(ClusterRecord cluster, MachineState machine, EngineSettings settings) =>
-        new("/etc/quorate/etcd/environment", Etcd(cluster, machine, settings) + (cluster.Witness == machine.Node ? SmallEtcd : ""));
+        new("/etc/quorate/etcd/environment", Etcd(cluster, machine, settings));
 
     /// <summary>Only init may create a database. A server that lost its data must copy it from the primary.</summary>
     public static GeneratedFile Database(ClusterRecord cluster, MachineState machine, Func<string, string> read, EngineSettings settings) =>
@@ -142,6 +140,8 @@ internal static class EngineFiles
         ETCD_AUTO_COMPACTION_RETENTION=1
         # Changes are durable in the log, so the database file need not follow at once.
         ETCD_BACKEND_BATCH_INTERVAL=10s
+        # By default, the heap grows to twice what is in use.
+        GOGC=25
         {settings.Etcd}
         # At lower levels, etcd logs every few seconds that a member is down. quorate-repair reports that once.
         ETCD_LOGGER=zap

@@ -64,5 +64,5 @@ def _expect_same_standbys(scene: Scene) -> None:
 INCIDENTS: dict[str, Fault] = {
     "quiet-etcd": quiet,
     "stalled-etcd-12s": partial(stall, seconds=12),
-    "stalled-etcd-50s": partial(stall, seconds=50),  # longer than Patroni's ttl in every layout
+    "stalled-etcd-25s": partial(stall, seconds=25),  # the leader key expires, but quorate-repair restarts no member yet
 }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Quorate.Machine.Core.Brokers;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Engines.Broker;
@@ -51,6 +52,13 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
         using CancellationTokenSource limit = new(silenceMax, machine.Host.Time);
         try
         {
+            while (!await AcceptsConnectionAsync(server, limit.Token))
+            {
+                await Task.Delay(RetestPause, machine.Host.Time, limit.Token);
+            }
+
+            // Its machine is not lost, and all clients reconnect at once.
+            limit.CancelAfter(silenceMax * SettlingFactor);
             while (await probe.TestAsync(limit.Token, countsConsumers: false) != BrokerState.Works)
             {
                 await Task.Delay(RetestPause, machine.Host.Time, limit.Token);
@@ -65,4 +73,18 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     }
 
     public ValueTask DisposeAsync() => _watched?.Probe.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private async Task<bool> AcceptsConnectionAsync(string server, CancellationToken cancellation)
+    {
+        try
+        {
+            using Socket socket = new ServerSockets(machine.State.Address).For(server);
+            await socket.ConnectAsync(server, Ports.AmqpDirect, cancellation);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
 }

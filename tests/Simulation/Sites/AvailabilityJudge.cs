@@ -35,6 +35,7 @@ internal sealed class AvailabilityJudge(Site site)
     {
         _of[machine].Condemned = machine.Postgres.Machine;
         _of[machine].Forced = isForced ? machine.Postgres.Machine : _of[machine].Forced;
+        _of[machine].ForcedIncarnation = isForced ? machine.Lease?.Incarnation : _of[machine].ForcedIncarnation;
     }
 
     /// <summary>An operator has asked for one stop of the service.</summary>
@@ -84,7 +85,11 @@ internal sealed class AvailabilityJudge(Site site)
         Observe();
         history.FailedOns = 0;
         history.PendingOffs++;
-        if (target is { IsUp: true, IsStopping: false } && history.Forced != target.Postgres.Machine)
+
+        // The operator names an incarnation. The replicas learn of a reboot only when the node joins with another.
+        bool isForced = history.Forced == target.Postgres.Machine
+            || (history.ForcedIncarnation is { } named && named == target.Lease?.Incarnation);
+        if (target is { IsUp: true, IsStopping: false } && !isForced)
         {
             string? objection = FindObjection(sender, target);
             Require(objection is null, $"{sender.Name} switches {target.Name} off {objection}");
@@ -156,6 +161,8 @@ internal sealed class AvailabilityJudge(Site site)
         public Life? Condemned { get; set; }
 
         public Life? Forced { get; set; }
+
+        public Incarnation? ForcedIncarnation { get; set; }
 
         public int PendingOffs { get; set; }
 

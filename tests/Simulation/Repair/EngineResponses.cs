@@ -19,7 +19,7 @@ internal sealed class EngineResponses(RepairCluster cluster, RepairedServer aski
     {
         Uri url = request.RequestUri!;
         JsonNode body = JsonNode.Parse(request.Content is null ? "{}" : await request.Content.ReadAsStringAsync(default))!;
-        RepairedServer server = await asking.ReachAsync(url.Host);
+        RepairedServer server = await asking.ReachAsync(url.Host, isEtcd: url.Port != Ports.Patroni);
         object? response = url.Port == Ports.Patroni ? OfPatroni(server, url.AbsolutePath) : OfEtcd(server, url.AbsolutePath, body);
         return new(response is null ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.OK)
         {

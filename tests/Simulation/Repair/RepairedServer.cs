@@ -30,6 +30,11 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public bool IsEtcdDamaged { get; set; }
 
+    /// <summary>The member accepts connections, but each request times out.</summary>
+    public bool IsEtcdStalled { get; set; }
+
+    public Dictionary<EngineUnit, EngineWatch> Watches { get; } = [];
+
     public bool IsEtcdStopped { get; private set; }
 
     public bool EtcdResponds => Database.Machine is { IsDead: false, IsPaused: false } && !IsEtcdStopped && !IsEtcdDamaged && HasEtcdData;
@@ -63,8 +68,8 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
         LocalMachine machine = new(this, default);
         foreach (IEngine engine in IEngine.Of(machine).Where(engine => engine.Unit != EngineUnit.Broker))
         {
-            _world.Begin(process, () =>
-                Retry.RepeatAsync(new EngineWatch(engine.CreateRepair(), machine).CheckAsync, RepairService.CheckInterval, machine));
+            EngineWatch watch = Watches[engine.Unit] = new(engine.CreateRepair(), machine);
+            _world.Begin(process, () => Retry.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, machine));
         }
     }
 
@@ -173,11 +178,11 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     public void Log(LogEvent id, string text) => _world.Tell($"{Process}: {text}");
 
     /// <exception cref="TimeoutException">That machine is down or cut off.</exception>
-    public async Task<RepairedServer> ReachAsync(string name)
+    public async Task<RepairedServer> ReachAsync(string name, bool isEtcd = false)
     {
         RepairedServer other = cluster.Servers.Single(server => server.Name == name);
         await DelayAsync(_world.Chance.Between(1, 50));
-        if (cluster.Connects(this, other))
+        if (cluster.Connects(this, other) && !(isEtcd && other.IsEtcdStalled))
         {
             return other;
         }

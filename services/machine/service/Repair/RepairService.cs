@@ -31,7 +31,7 @@ internal static class RepairService
         {
             bool wasDown = watch.Problem is not null;
             await watch.CheckAsync();
-            await (wasDown && watch.Problem is null ? ReportAsync() : Task.CompletedTask);
+            await (wasDown != (watch.Problem is not null) ? ReportAsync() : Task.CompletedTask);
         }
 
         Task ReportAsync()

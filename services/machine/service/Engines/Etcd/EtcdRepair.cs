@@ -8,6 +8,8 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
     /// <summary>etcd allocates two files of 64 MB for its log.</summary>
     private const long RebuildBytesMin = 200 * EngineUnit.Megabyte;
 
+    private bool _hasWorked;
+
     public EngineUnit Unit => EngineUnit.Etcd;
 
     public Task<bool> WorksAsync(string server) => new EtcdCluster(server, machine).WorksAsync();
@@ -19,7 +21,9 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
             return obstacle;
         }
 
-        if (await WorksAsync(machine.Node))
+        bool hadWorked = _hasWorked;
+        _hasWorked = await WorksAsync(machine.Node);
+        if (_hasWorked)
         {
             return Diagnosis.Working;
         }
@@ -28,6 +32,12 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
         {
             return new(
                 "has no majority or no vote") { Advice = $"quorate-pair repairs this. See on {machine.Node}: journalctl -u quorate-pair" };
+        }
+
+        // The search for the cause can take two more timeouts, so the fault is reported first.
+        if (hadWorked)
+        {
+            return new("does not serve reads");
         }
 
         bool? isVoter =

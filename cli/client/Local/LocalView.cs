@@ -62,10 +62,13 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
             _ when present.Length == 0 => ["No server responds. Check the network of this machine, or start a server."],
             { UsesExistingDatabase: true } => ["Check the database and the broker, and on a server: journalctl -u quorate-scheduler"],
             _ when absent.Length == 0 || Problems?.Any(problem => problem.Kind is "database" or "etcd" or "takeover") == false =>
-                ["The cluster waits for its units to start. If this lasts, run on each server: journalctl -u 'quorate-*'"],
+                [$"{Awaited()}. If this lasts, run on each server: journalctl -u 'quorate-*'"],
             _ => WayBack(absent, present),
         };
     }
+
+    private string Awaited() => Problems?.Any(problem => problem.Severity == "down") == true
+        ? "The cluster waits until the problems above are corrected" : "The cluster waits for its units to start";
 
     private string[] WayBack(string[] absent, string[] present)
     {

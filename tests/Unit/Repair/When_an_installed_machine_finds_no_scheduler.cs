@@ -34,6 +34,16 @@ public sealed class When_an_installed_machine_finds_no_scheduler
     }
 
     [Fact]
+    public void A_stopped_engine_is_not_said_to_be_starting()
+    {
+        LocalView starting = new("a", [("a", Reach.Refuses), ("b", Reach.Refuses)]);
+        LocalView stopped = starting with { Problems = [new() { Kind = "etcd", Severity = "down", Text = "etcd on a is stopped" }] };
+
+        Assert.Contains("units to start", starting.Lines().Last(), StringComparison.Ordinal);
+        Assert.Contains("the problems above", stopped.Lines().Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Units_that_the_machine_does_not_use_are_omitted()
     {
         const string Shown = "Id=quorate-etcd.service\nActiveState=inactive\nUnitFileState=enabled\n\n"

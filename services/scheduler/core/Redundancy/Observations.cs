@@ -21,7 +21,9 @@ public static class Observations
     public static IEnumerable<ProblemView> OfBrokers(IReadOnlyList<ComponentView> brokers) =>
         from broker in brokers
         where brokers.Count > 1 && broker.State == ComponentState.Unreachable
-        select Down(broker.Name, Problems.Broker, $"Broker {broker.Name} is unreachable ({broker.Detail})", "Start that broker.");
+        select Down(
+            broker.Name, Problems.Broker, $"Broker {broker.Name} is unreachable ({broker.Detail})",
+            "Start that broker. If it runs, check the network and the other servers.");
 
     /// <summary>Standbys that are missing or not streaming.</summary>
     /// <param name="hosts">The hosts of the connection string, of which all but one should be standbys.</param>

@@ -6,6 +6,21 @@ namespace Quorate.Tests.Integration.Scheduler;
 public sealed class When_the_outbox_has_a_backlog(RealEngines servers) : A_scheduler(servers), IClassFixture<RealEngines>
 {
     [Fact]
+    public async Task The_first_resend_of_many_operations_waits_for_their_results()
+    {
+        const int Services = 48;
+        await StartAsync([.. Enumerable.Range(0, Services).Select(index => $"""<service name="s{index}" domain="order"/>""")]);
+        (ExecutorDouble n1, _, _) = await Cluster.FormAsync(executor => executor.Answer = _ => null);
+        await Eventually.HoldsAsync("all are sent", () => n1.Orders.Count == Services);
+        DateTimeOffset sent = Cluster.Time.GetUtcNow();
+
+        await Cluster.PassUntilAsync("one is resent", () => n1.Orders.Count > Services);
+
+        Assert.True(Cluster.Time.GetUtcNow() - sent >= TimeSpan.FromSeconds(10));
+        await Cluster.PassUntilAsync("all are resent", () => n1.Orders.Count(order => order.Attempt == 2) == Services);
+    }
+
+    [Fact]
     public async Task Many_missing_operations_are_resent_only_after_it_has_drained()
     {
         const int Services = 20;

@@ -107,7 +107,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     public Task<bool> HasUnsentOperationsAsync() => Task.FromResult(cluster.Store.Outbox.Any(row => row.Message is OperateService));
 
-    public async Task<bool> HasDeadlinesAsync() => (await SelectAsync(record => record.Pending is not null)).Count > 0;
+    public async Task<int> CountDeadlinesAsync() => (await SelectAsync(record => record.Pending is not null)).Count;
 
     public Task<IReadOnlyList<StoredService>> ReadOverdueAsync(DateTimeOffset now) => SelectAsync(record => record.Pending?.Deadline <= now
         && !cluster.Store.Outbox.Any(waiting => waiting.Message is OperateService order && order.Service == record.Name));

@@ -6,6 +6,7 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Workflows;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
@@ -61,12 +62,14 @@ internal sealed class DeadlineTicker(
     /// <returns>False if no operation is pending.</returns>
     private async Task<bool> TickAsync(ISchedulerTransaction work)
     {
-        if (!await work.HasDeadlinesAsync())
+        int pendingCount = await work.CountDeadlinesAsync();
+        if (pendingCount == 0)
         {
             return false;
         }
         List<ServiceName> due = [.. (await work.ReadOverdueAsync(time.GetUtcNow())).Select(service => service.Record)
-            .Where(record => !progress.IsInProgress(record) && !progress.AwaitsSlowCommits(record))
+            .Where(record => !progress.IsInProgress(record) && !progress.AwaitsSlowCommits(record)
+                && !ResendPacing.AwaitsBacklog(record, pendingCount, time.GetUtcNow()))
             .OrderBy(record => record.Pending?.Deadline).Take(progress.IsReceivingResults ? BusyBatchMax : BatchMax)
             .Select(record => record.Name)];
         foreach (RowUnreadableException broken in work.Unreadable.Where(broken => !_skipped.Contains(broken.Service)))

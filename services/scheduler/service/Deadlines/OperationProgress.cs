@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Workflows;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Sagas;
 
@@ -16,12 +17,8 @@ internal sealed class OperationProgress(
     private const double InventoryValiditySweeps = 2.5;
 
     /// <summary>A node that completed an operation this recently is probably working through a backlog.</summary>
-    private static readonly TimeSpan ReportValidity = TimeSpan.FromSeconds(1);
-
-    private static readonly TimeSpan BacklogDelayMax = TimeSpan.FromSeconds(30);
-
-    /// <summary>The operation's own commit, the node's journal, the verification of a session, and the result's commit.</summary>
-    private const int CommitsPerOperation = 6;
+    /// <remarks>Replicas share the results in batches, so one may see none for some seconds.</remarks>
+    private static readonly TimeSpan ReportValidity = TimeSpan.FromSeconds(3);
 
     private readonly ConcurrentDictionary<NodeName, long> _reportedAt = [];
     private readonly ConcurrentDictionary<NodeName, (long At, HashSet<(ServiceName, long)> Busy)> _inventories = [];
@@ -51,9 +48,7 @@ internal sealed class OperationProgress(
 
     /// <summary>True while a slow database explains the missing result of a first attempt. A resend would lock its row.</summary>
     public bool AwaitsSlowCommits(ServiceRecord record) =>
-        record.Pending is { Attempt: 1, AwaitsFencing: false } pending && speed.IsSlow
-        && (time.GetUtcNow() - pending.Deadline).Duration() is var distance
-        && distance < speed.CommitTime * CommitsPerOperation && distance < BacklogDelayMax;
+        speed.IsSlow && ResendPacing.AwaitsCommits(record, speed.CommitTime, time.GetUtcNow());
 
     /// <summary>True if the pending operation was sent, and its node is working on it or on operations queued before it.</summary>
     public bool IsInProgress(ServiceRecord record) => record.Pending is { Attempt: > 0, AwaitsFencing: false } pending
@@ -61,5 +56,5 @@ internal sealed class OperationProgress(
                 && time.GetElapsedTime(listed.At) < timing.Sweep * InventoryValiditySweeps
                 && listed.Busy.Contains((record.Name, record.PendingEpoch)))
             || (_reportedAt.TryGetValue(pending.Node, out long at) && time.GetElapsedTime(at) < ReportValidity
-                && (time.GetUtcNow() - pending.Deadline).Duration() < BacklogDelayMax));
+                && (time.GetUtcNow() - pending.Deadline).Duration() < ResendPacing.DelayMax));
 }

@@ -69,8 +69,8 @@ internal interface ISchedulerTransaction
     /// <summary>The services that a node owns or holds.</summary>
     Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node);
 
-    /// <summary>True if a service that is not parked has a pending operation.</summary>
-    Task<bool> HasDeadlinesAsync();
+    /// <summary>The number of services that have a pending operation and are not parked.</summary>
+    Task<int> CountDeadlinesAsync();
 
     /// <summary>True while an operation for any node waits in the outbox.</summary>
     Task<bool> HasUnsentOperationsAsync();

@@ -103,8 +103,8 @@ internal sealed class SqlSchedulerTransaction(
     public Task<IReadOnlyList<StoredService>> ReadOnNodeAsync(NodeName node) =>
         services.ReadAsync(work, "owner = @node OR held_on = @node", new { node = node.Value }, _unreadable.Add, ct);
 
-    public async Task<bool> HasDeadlinesAsync() => await SingleAsync<long?>(
-        "SELECT deadline FROM scheduler_service WHERE deadline IS NOT NULL AND parked IS NULL ORDER BY deadline LIMIT 1") is not null;
+    public async Task<int> CountDeadlinesAsync() =>
+        (int)await SingleAsync<long>("SELECT COUNT(*) FROM scheduler_service WHERE deadline IS NOT NULL AND parked IS NULL");
 
     public async Task<bool> HasUnsentOperationsAsync() => await SingleAsync<long?>(
         $"SELECT id FROM scheduler_outbox WHERE is_parked = 0 AND message_type LIKE '%.{nameof(OperateService)},%' LIMIT 1") is not null;

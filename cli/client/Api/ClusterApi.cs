@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
@@ -21,6 +22,8 @@ internal sealed class ClusterApi : IDisposable
 
     /// <summary>For reading long queues, and for planning every service.</summary>
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(60);
+
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
 
     private readonly QuorateHttpClient _client;
 
@@ -62,6 +65,22 @@ internal sealed class ClusterApi : IDisposable
     public void PreferNext() => _client.Transport.PreferNext();
 
     public Task<ClusterView> GetClusterAsync(CancellationToken cancellation) => AskAsync(_client.GetClusterAsync(cancellation));
+
+    /// <summary>Repeats a failed request for up to <paramref name="patience"/>, for example while the database fails over.</summary>
+    public async Task<ClusterView> GetClusterAsync(TimeSpan patience, CancellationToken cancellation)
+    {
+        for (Stopwatch waited = Stopwatch.StartNew(); ; await Task.Delay(RetryPause, cancellation))
+        {
+            try
+            {
+                return await GetClusterAsync(cancellation);
+            }
+            catch (NoAnswerException failure) when (failure is not AccessRefusedException && waited.Elapsed < patience)
+            {
+                // The failure of the last request is reported.
+            }
+        }
+    }
 
     public Task<ClusterView> GetStatusAsync(CancellationToken cancellation) => AskAsync(_client.GetStatusAsync(cancellation));
 

@@ -149,7 +149,7 @@ internal static class DrainCommands
         async Task<ClusterView> PollAsync()
         {
             ClusterView view;
-            while (IsInProgress(view = await api.GetClusterAsync(cancellation))
+            while (IsInProgress(view = await api.GetClusterAsync(waitMax - Stopwatch.GetElapsedTime(began), cancellation))
                 && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= waitMax)
             {
                 await Task.Delay(LookAgainAfter, cancellation);

@@ -1,4 +1,6 @@
+using System.Data.Common;
 using System.Text;
+using Dapper;
 using Quorate.Contracts;
 using Quorate.Tests.Integration.Engines;
 using RabbitMQ.Client;
@@ -32,6 +34,26 @@ public sealed class When_an_engine_refuses(RealEngines servers) : A_scheduler(se
             await Cluster.PostAsync("off", "enable", requestId: "my-id");
             return Cluster.Answers.Any(answer => answer is { RequestId: "my-id", Result: ResultCode.Success });
         });
+    }
+
+    [Fact]
+    public async Task A_query_outlasts_the_end_of_its_session()
+    {
+        await StartAsync("""<service name="off" autostart="0"/>""");
+        await Cluster.FormAsync();
+        await using DbConnection blocker = await Cluster.OpenAsync();
+        await using DbTransaction held = await blocker.BeginTransactionAsync();
+        await blocker.ExecuteAsync("LOCK TABLE scheduler_history", transaction: held);
+        const string Readers = "FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock' "
+            + "AND query LIKE 'SELECT id, at, from_state%'";
+
+        Task<HttpResponseMessage> query = Cluster.First.Http.GetAsync("/api/services/off/history");
+        await Eventually.HoldsAsync("its session is ended", async () =>
+            await Cluster.ScalarAsync<long>($"SELECT count(pg_terminate_backend(pid)) {Readers}") > 0);
+        await held.RollbackAsync();
+
+        using HttpResponseMessage response = await query;
+        Assert.Equal(System.Net.HttpStatusCode.OK, response.StatusCode);
     }
 
     [Fact, Trait("Message", "37"), Trait("Message", "39")]

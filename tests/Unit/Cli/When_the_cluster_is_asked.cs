@@ -39,6 +39,21 @@ public sealed class When_the_cluster_is_asked
         Assert.Equal(ResultCode.Success, reply.Result);
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.ServiceUnavailable, 600, 2)]
+    [InlineData(HttpStatusCode.ServiceUnavailable, 0, 1)]
+    [InlineData(HttpStatusCode.Forbidden, 600, 1)]
+    public async Task A_wait_repeats_a_request_that_met_an_outage(HttpStatusCode first, int patienceSeconds, int requests)
+    {
+        Queue<HttpStatusCode> codes = new([first, HttpStatusCode.Unauthorized]);
+        using Wire wire = new(_ => Answer(codes.Dequeue(), "{}"));
+        using ClusterApi api = new([new Uri("http://one")], wire);
+
+        await Assert.ThrowsAnyAsync<NoAnswerException>(() => api.GetClusterAsync(TimeSpan.FromSeconds(patienceSeconds), default));
+
+        Assert.Equal(requests, wire.Sent.Count);
+    }
+
     [Fact]
     public async Task The_next_address_is_asked_when_one_is_dead()
     {

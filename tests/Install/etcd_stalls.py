@@ -64,6 +64,6 @@ def _expect_same_standbys(scene: Scene) -> None:
 INCIDENTS: dict[str, Fault] = {
     "quiet-etcd": quiet,
     "stalled-etcd-12s": partial(stall, seconds=12),
-    "stalled-etcd-25s": partial(stall, seconds=25),  # the leader key expires, but quorate-repair restarts no member yet
-    "stalled-etcd-50s": partial(stall, seconds=50),  # quorate-repair restarts the members
+    "stalled-etcd-25s": partial(stall, seconds=25),  # the leader key expires
+    "stalled-etcd-50s": partial(stall, seconds=50),  # ends just as quorate-repair would restart the members
 }

@@ -23,6 +23,22 @@ public sealed class When_an_engine_fails
     }
 
     [Fact]
+    public void No_member_is_restarted_as_a_stall_of_all_members_ends()
+    {
+        for (int stall = 30_000; stall <= 46_000; stall += 2_000)
+        {
+            RepairCluster cluster = Form();
+
+            cluster.Servers.ToList().ForEach(server => server.IsEtcdStalled = true);
+            cluster.World.RunUntil(cluster.World.Now + stall);
+            cluster.Servers.ToList().ForEach(server => server.IsEtcdStalled = false);
+            cluster.World.RunUntil(cluster.World.Now + 30_000);
+
+            Assert.Empty(cluster.World.Violations);
+        }
+    }
+
+    [Fact]
     public void The_first_report_names_a_unit_that_was_stopped_by_hand()
     {
         RepairCluster cluster = Form();

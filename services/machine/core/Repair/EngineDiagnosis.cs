@@ -8,6 +8,9 @@ internal static class EngineDiagnosis
     /// <summary>PostgreSQL's wal_keep_size under Patroni. The primary may no longer have older records.</summary>
     private const long KeptBytes = EngineSettings.WalKeptMegabytes * EngineUnit.Megabyte;
 
+    /// <summary>When all members recover together, one check can find the others working and its own member not yet.</summary>
+    private const long NoMemberWorks = 1;
+
     private static readonly TimeSpan EtcdWait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan StaleWait = TimeSpan.FromSeconds(12);
@@ -17,8 +20,8 @@ internal static class EngineDiagnosis
     /// <param name="hasSpace">The disk has room for a rebuild.</param>
     public static Diagnosis OfEtcd(bool responds, bool? isVoter, bool hasSpace) => (responds, isVoter) switch
     {
-        (true, null) => new("has no majority"),
-        (false, null) => new("does not respond", EtcdWait, Remedy.Restart),
+        (true, null) => new("has no majority") { Occasion = NoMemberWorks },
+        (false, null) => new("does not respond", EtcdWait, Remedy.Restart) { Occasion = NoMemberWorks },
         (_, false) => new("is not a voting member", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None),
         (true, true) => new("is cut off from the other members, or its disk is too slow", EtcdWait, Remedy.Restart),
         (false, true) => new("does not respond", EtcdWait, Remedy.Restart, hasSpace ? Remedy.Rebuild : null),

@@ -65,5 +65,5 @@ INCIDENTS: dict[str, Fault] = {
     "quiet-etcd": quiet,
     "stalled-etcd-12s": partial(stall, seconds=12),
     "stalled-etcd-25s": partial(stall, seconds=25),  # the leader key expires
-    "stalled-etcd-50s": partial(stall, seconds=50),  # ends just as quorate-repair would restart the members
+    "stalled-etcd-50s": partial(stall, seconds=50),  # quorate-repair would have restarted a single member
 }

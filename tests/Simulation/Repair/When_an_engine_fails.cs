@@ -25,7 +25,7 @@ public sealed class When_an_engine_fails
     [Fact]
     public void No_member_is_restarted_as_a_stall_of_all_members_ends()
     {
-        for (int stall = 30_000; stall <= 46_000; stall += 2_000)
+        for (int stall = 30_000; stall <= 120_000; stall += 3_000)
         {
             RepairCluster cluster = Form();
 
@@ -36,6 +36,19 @@ public sealed class When_an_engine_fails
 
             Assert.Empty(cluster.World.Violations);
         }
+    }
+
+    [Theory]
+    [InlineData(2, 70_000)]
+    [InlineData(3, 170_000)]
+    public void Members_that_stay_stalled_are_restarted(int count, int withinMilliseconds)
+    {
+        RepairCluster cluster = Form();
+        cluster.Disturbed.UnionWith(cluster.Servers);
+
+        cluster.Servers.Take(count).ToList().ForEach(server => server.IsEtcdStalled = true);
+
+        Assert.True(cluster.World.RunUntil(() => cluster.Servers[0].IsEtcdStopped, withinMilliseconds + 15_000)); // the slowest stop
     }
 
     [Fact]

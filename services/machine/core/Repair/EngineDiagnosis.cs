@@ -10,6 +10,10 @@ internal static class EngineDiagnosis
 
     /// <summary>When all members recover together, one check can find the others working and its own member not yet.</summary>
     private const long NoMemberWorks = 1;
+    private const long NoMemberResponds = 2;
+
+    /// <summary>The cause is probably shared, like stalled storage. The primary outlasts that, but not always a restart.</summary>
+    private static readonly TimeSpan AllSilentWait = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan EtcdWait = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(30);
@@ -18,8 +22,10 @@ internal static class EngineDiagnosis
     /// <param name="responds">The local process responds, although it cannot serve a read.</param>
     /// <param name="isVoter">As a working member sees it; null if no member works.</param>
     /// <param name="hasSpace">The disk has room for a rebuild.</param>
-    public static Diagnosis OfEtcd(bool responds, bool? isVoter, bool hasSpace) => (responds, isVoter) switch
+    /// <param name="areOthersSilent">There are other members, and none of them responds.</param>
+    public static Diagnosis OfEtcd(bool responds, bool? isVoter, bool hasSpace, bool areOthersSilent = false) => (responds, isVoter) switch
     {
+        (false, null) when areOthersSilent => new("does not respond", AllSilentWait, Remedy.Restart) { Occasion = NoMemberResponds },
         (true, null) => new("has no majority") { Occasion = NoMemberWorks },
         (false, null) => new("does not respond", EtcdWait, Remedy.Restart) { Occasion = NoMemberWorks },
         (_, false) => new("is not a voting member", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None),

@@ -42,8 +42,9 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
 
         bool? isVoter =
             await FindPeerAsync(WorksAsync) is { } peer ? await new EtcdCluster(peer, machine).IsVoterAsync(machine.Node) : null;
-        bool responds = await new EtcdCluster(machine.Node, machine).RespondsAsync();
-        return EngineDiagnosis.OfEtcd(responds, isVoter, machine.Host.FreeBytes(Unit.Home) > RebuildBytesMin);
+        Task<bool> responds = RespondsAsync(machine.Node);
+        bool areOthersSilent = isVoter is null && machine.Layout.PeersOf(Unit).Length > 0 && await FindPeerAsync(RespondsAsync) is null;
+        return EngineDiagnosis.OfEtcd(await responds, isVoter, machine.Host.FreeBytes(Unit.Home) > RebuildBytesMin, areOthersSilent);
     }
 
     public async Task RebuildAsync()
@@ -54,6 +55,8 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
         await Unit.ClearAsync(machine);
         await new EtcdEngine(machine).JoinAsync(peer);
     }
+
+    private Task<bool> RespondsAsync(string server) => new EtcdCluster(server, machine).RespondsAsync();
 
     private async Task<bool> WorksInOwnTermAsync(string server) => await WorksAsync(server)
         && (await machine.Peers.TrySendAsync(server, SetupRequest.Fetch))?.Term == machine.Standing.Term;

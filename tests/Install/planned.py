@@ -25,9 +25,12 @@ def drain(scene: Scene) -> None:
     with _planned_work(scene, scene.server_victim()) as server:
         operate(server, f"quorate drain {server.name} --wait {DRAIN_SECONDS_MAX}")
         judge.expect_service([server.name])
-        judge.expect(
-            "hand-over", lambda: None if judge.redundancy.primary(scene.others(server)) else f"{server.name} still has the primary",
-            judge.bounds.takeover_seconds, poll=0.5)
+        if scene.layout.has_two_servers:
+            scene.expect_same_primary()  # only three servers hand over their leading roles
+        else:
+            judge.expect(
+                "hand-over", lambda: None if judge.redundancy.primary(scene.others(server)) else f"{server.name} still has the primary",
+                judge.bounds.takeover_seconds, poll=0.5)
         judge.hold(QUEUE_HANDOVER_SECONDS)
         operate(server, f"quorate undrain {server.name}")
 

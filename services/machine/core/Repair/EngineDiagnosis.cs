@@ -8,7 +8,7 @@ internal static class EngineDiagnosis
     /// <summary>PostgreSQL's wal_keep_size under Patroni. The primary may no longer have older records.</summary>
     private const long KeptBytes = EngineSettings.WalKeptMegabytes * EngineUnit.Megabyte;
 
-    /// <summary>When all members recover together, one check can find the others working and its own member not yet.</summary>
+    // Values of Diagnosis.Occasion. The wait begins again when the other members return, because this one may be about to return too.
     private const long NoMemberWorks = 1;
     private const long NoMemberResponds = 2;
 

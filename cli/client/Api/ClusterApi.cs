@@ -66,8 +66,8 @@ internal sealed class ClusterApi : IDisposable
 
     public Task<ClusterView> GetClusterAsync(CancellationToken cancellation) => AskAsync(_client.GetClusterAsync(cancellation));
 
-    /// <summary>Repeats a failed request for up to <paramref name="patience"/>, for example while the database fails over.</summary>
-    public async Task<ClusterView> GetClusterAsync(TimeSpan patience, CancellationToken cancellation)
+    /// <summary>Repeats a failed request for up to <paramref name="timeout"/>, for example while the database fails over.</summary>
+    public async Task<ClusterView> GetClusterAsync(TimeSpan timeout, CancellationToken cancellation)
     {
         for (Stopwatch waited = Stopwatch.StartNew(); ; await Task.Delay(RetryPause, cancellation))
         {
@@ -75,7 +75,7 @@ internal sealed class ClusterApi : IDisposable
             {
                 return await GetClusterAsync(cancellation);
             }
-            catch (NoAnswerException failure) when (failure is not AccessRefusedException && waited.Elapsed < patience)
+            catch (NoAnswerException failure) when (failure is not AccessRefusedException && waited.Elapsed < timeout)
             {
                 // The failure of the last request is reported.
             }

@@ -68,7 +68,7 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
     }
 
     private string Awaited() => Problems?.Any(problem => problem.Severity == "down") == true
-        ? "The cluster waits until the problems above are corrected" : "The cluster waits for its units to start";
+        ? "The cluster waits until the problems above are resolved" : "The cluster waits for its units to start";
 
     private string[] WayBack(string[] absent, string[] present)
     {

@@ -19,7 +19,7 @@ internal static class DatabaseOutage
         "08", "28", "3D", "55000", "53", "57P", "58", "25006",
     ];
 
-    /// <summary>True if the server has ended the session or refuses new ones, because it stops or starts.</summary>
+    /// <summary>True for the failures that a stopping or starting server causes, including a broken connection.</summary>
     public static bool IsShutdown(DbException failure) =>
         failure.SqlState is "57P01" or "57P03" || failure.InnerException is IOException;
 

@@ -43,13 +43,13 @@ public sealed class When_the_cluster_is_asked
     [InlineData(HttpStatusCode.ServiceUnavailable, 600, 2)]
     [InlineData(HttpStatusCode.ServiceUnavailable, 0, 1)]
     [InlineData(HttpStatusCode.Forbidden, 600, 1)]
-    public async Task A_wait_repeats_a_request_that_met_an_outage(HttpStatusCode first, int patienceSeconds, int requests)
+    public async Task A_wait_repeats_a_request_that_met_an_outage(HttpStatusCode first, int timeoutSeconds, int requests)
     {
         Queue<HttpStatusCode> codes = new([first, HttpStatusCode.Unauthorized]);
         using Wire wire = new(_ => Answer(codes.Dequeue(), "{}"));
         using ClusterApi api = new([new Uri("http://one")], wire);
 
-        await Assert.ThrowsAnyAsync<NoAnswerException>(() => api.GetClusterAsync(TimeSpan.FromSeconds(patienceSeconds), default));
+        await Assert.ThrowsAnyAsync<NoAnswerException>(() => api.GetClusterAsync(TimeSpan.FromSeconds(timeoutSeconds), default));
 
         Assert.Equal(requests, wire.Sent.Count);
     }

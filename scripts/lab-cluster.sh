@@ -17,8 +17,6 @@ CONTROL_PLANE=(quorum1 quorum2 scheduler1 scheduler2)
 program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
   if [[ -n ${QUORATE_LAB_PROGRAMS:-} ]]; then
     printf '%s/%s\n' "$QUORATE_LAB_PROGRAMS" "$1"
-  elif [[ -L $RUN/$1 ]]; then # see choose_test_host
-    printf '%s/%s\n' "$RUN" "$1"
   elif [[ $1 == quorate-guard ]]; then
     printf '%s/services/executor/guard/bin/Release/net10.0/%s\n' "$ROOT" "$1"
   else
@@ -26,23 +24,11 @@ program() { # quorate-quorum|quorate-scheduler|quorate-executor|quorate-guard
   fi
 }
 
-# The shipped programs cannot inject faults. Where a test asks for one, the daemon runs inside tests/Host.
-choose_test_host() {
-  local host=$ROOT/tests/Host/bin/Release/net10.0 daemons=() name file
-  [[ ${QUORATE_LAB_SET_QUORUM:-} != *CrashDirectory=* ]] || daemons+=(quorum)
-  [[ ${QUORATE_LAB_SET_NODE:-} != *CrashDirectory=* ]] || daemons+=(executor)
-  [[ ${QUORATE_LAB_SET_SCHEDULER:-} != *CrashDirectory=* && ${QUORATE_TEST_UNSAFE_SECOND_OWNER:-} != 1 ]] || daemons+=(scheduler)
-  ((${#daemons[@]})) || return 0
-  if [[ -n ${QUORATE_LAB_PROGRAMS:-} ]]; then
-    say "lab: crash points and second owners are disabled, because QUORATE_LAB_PROGRAMS is set"
-    return 0
-  fi
-  for file in "$ROOT"/services/{quorum,scheduler,executor}/service/bin/Release/net10.0/[Qq]uorate*.dll; do
-    cmp --silent "$file" "$host/${file##*/}" && continue
-    (lock_build && dotnet_build tests/Host/Quorate.Tests.Host.csproj)
-    break
-  done
-  for name in "${daemons[@]}"; do ln -sf "$host/Quorate.Tests.Host" "$RUN/quorate-$name"; done
+# The shipped programs cannot inject faults. Where a test asks for one, their runtime loads tests/Host, which ./test has built.
+fault_injection() {
+  local settings=${QUORATE_LAB_SET_QUORUM:-}${QUORATE_LAB_SET_SCHEDULER:-}${QUORATE_LAB_SET_NODE:-}
+  [[ $settings == *CrashDirectory=* || ${QUORATE_TEST_UNSAFE_SECOND_OWNER:-} == 1 ]] || return 0
+  echo "DOTNET_STARTUP_HOOKS=$ROOT/tests/Host/bin/Release/net10.0/Quorate.Tests.Host.dll"
 }
 
 # The node names in a cluster.conf, one a line.
@@ -143,6 +129,7 @@ common_settings() { # ADDRESS_OF_THIS_MACHINE MACHINE_NUMBER
   [[ -z $BUS_PREFIX ]] || printf '%s\n' "Quorate__BusPrefix=$BUS_PREFIX"
   [[ -z $others ]] || printf '%s\n' "Quorate__BusNodes=${others//127.0.0.1/"$1"}"
   [[ -z $TTL ]] || printf '%s\n' "Quorate__TtlMilliseconds=$TTL"
+  fault_injection
 }
 
 quorum_urls() { # ADDRESS_OF_THIS_MACHINE

@@ -137,10 +137,11 @@ http_get() { # PORT PATH
 
 # Waits until a test holds; fails after that many seconds, or at once when the recorded process is gone.
 wait_until() { # SECONDS NAME COMMAND...
-  local until=$((SECONDS + $1)) name=$2
+  local seconds=$1 until=$((SECONDS + $1)) name=$2
   shift 2
   until "$@" >/dev/null 2>&1; do
-    if ! is_alive "$name" || ((SECONDS >= until)); then return 1; fi
+    is_alive "$name" || { say "$name has exited."; return 1; }
+    ((SECONDS < until)) || { say "Timed out after $seconds s; $name is still running."; return 1; }
     sleep 0.3 # looking takes some processes, and what is waited for needs the processor
   done
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Quorate.Hosting.Crashing;
@@ -38,9 +39,13 @@ internal sealed class FaultInjection : IObserver<DiagnosticListener>, IObserver<
             services.AddSingleton<ICrashPoint>(new KillingCrashPoint(directory));
         }
 
-        if (host.Configuration["QUORATE_TEST_UNSAFE_SECOND_OWNER"] == "1")
+        if (host.Configuration["QUORATE_TEST_UNSAFE_SECOND_OWNER"] == "1" && host.HostingEnvironment.ApplicationName == "quorate-scheduler")
         {
-            services.AddSingleton<IOperationInterceptor, UnsafeSecondOwner>();
+            AddSecondOwner(services);
         }
     }
+
+    /// <summary>Compiling this method loads the scheduler's assembly, which the other daemons do not have.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void AddSecondOwner(IServiceCollection services) => services.AddSingleton<IOperationInterceptor, UnsafeSecondOwner>();
 }

@@ -25,7 +25,6 @@ public sealed class When_a_process_dies_in_the_middle_of_a_command(When_a_proces
 
         protected override IReadOnlyDictionary<string, string?> Environment => new Dictionary<string, string?>
         {
-            [Lab.ProgramsVariable] = null,
             ["QUORATE_LAB_SET_SCHEDULER"] = $"Quorate__CrashDirectory={CrashDirectory}",
             ["QUORATE_LAB_SET_NODE"] = $"Quorate__CrashDirectory={CrashDirectory}",
         };

@@ -15,8 +15,7 @@ public sealed class When_a_second_owner_is_let_in
     [Fact]
     public async Task It_is_seen_in_the_witness_files()
     {
-        await using Lab lab = await Lab.UpAsync(
-            new Dictionary<string, string?> { [Lab.ProgramsVariable] = null, ["QUORATE_TEST_UNSAFE_SECOND_OWNER"] = "1" });
+        await using Lab lab = await Lab.UpAsync(new Dictionary<string, string?> { ["QUORATE_TEST_UNSAFE_SECOND_OWNER"] = "1" });
 
         await lab.QuorateAsync("relocate", "web", "--no-wait");
 

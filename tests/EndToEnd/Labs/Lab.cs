@@ -15,7 +15,7 @@ public sealed partial class Lab : IAsyncDisposable
     /// <summary>The lease of the tests, in milliseconds: short, so that a failover takes seconds.</summary>
     public const int TtlMilliseconds = 4000;
 
-    /// <summary>The directory of a lab's programs. A story that injects faults sets it to null, and gets those of tests/Host.</summary>
+    /// <summary>The directory of a lab's programs.</summary>
     public const string ProgramsVariable = "QUORATE_LAB_PROGRAMS";
 
     private const int LogLinesShown = 12;

@@ -110,7 +110,11 @@ public sealed partial class Lab : IAsyncDisposable
     public Task<ProcessRun> TryAsync(params string[] verb) => ProcessRun.RunAsync(
         Path.Combine(Root, "lab"),
         [.. verb, "--dir", _directory.FullName],
-        new Dictionary<string, string?>(_environment) { [ProgramsVariable] = _environment.GetValueOrDefault(ProgramsVariable, Published) },
+        new Dictionary<string, string?>(_environment)
+        {
+            [ProgramsVariable] = _environment.GetValueOrDefault(ProgramsVariable, Published),
+            ["DOTNET_TC_CallCounting"] = "0", // as quorate init sets it in a small cluster
+        },
         VerbTimeout);
 
     /// <summary>Ends all that the lab started; its logs and witness files stay.</summary>

@@ -62,13 +62,16 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
             _ when present.Length == 0 => ["No server responds. Check the network of this machine, or start a server."],
             { UsesExistingDatabase: true } => ["Check the database and the broker, and on a server: journalctl -u quorate-scheduler"],
             _ when absent.Length == 0 || Problems?.Any(problem => problem.Kind is "database" or "etcd" or "takeover") == false =>
-                [$"{Awaited()}. If this lasts, run on each server: journalctl -u 'quorate-*'"],
+                [$"{Awaited(absent)}. If this lasts, run on each server: journalctl -u 'quorate-*'"],
             _ => WayBack(absent, present),
         };
     }
 
-    private string Awaited() => Problems?.Any(problem => problem.Severity == "down") == true
-        ? "The cluster waits until the problems above are resolved" : "The cluster waits for its units to start";
+    private string Awaited(string[] absent) => Problems?.Any(problem => problem.Severity == "down") == true
+        ? "The cluster waits until the problems above are resolved"
+        : absent.Length > 0 && Units.Count > 0 && Units.All(unit => unit.State == "active")
+            ? $"The cluster may be working without this machine. Check {string.Join(" and ", absent)}, and the network in between"
+            : "The cluster waits for its units to start";
 
     private string[] WayBack(string[] absent, string[] present)
     {

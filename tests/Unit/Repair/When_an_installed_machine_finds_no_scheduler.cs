@@ -44,6 +44,14 @@ public sealed class When_an_installed_machine_finds_no_scheduler
     }
 
     [Fact]
+    public void A_server_that_is_cut_off_points_to_the_network()
+    {
+        LocalView view = new("b", [("a", Reach.Silent), ("b", Reach.Listens)]) { Units = [("quorate-etcd", "active")], Problems = [] };
+
+        Assert.Contains("Check a, and the network", view.Lines().Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Units_that_the_machine_does_not_use_are_omitted()
     {
         const string Shown = "Id=quorate-etcd.service\nActiveState=inactive\nUnitFileState=enabled\n\n"

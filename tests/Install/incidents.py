@@ -175,6 +175,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         **_TWO_SERVERS,
         "brief-standby": brief_standby,
         "fence-needed-server": fence_rules.fence_needed_server,
+        "servers-cut": switch.servers_cut,
         "witness-loss": two_servers.witness_loss,
         "witness-size": two_servers.witness_size,
     },

@@ -1,8 +1,9 @@
-"""Outages of the whole cluster network. The fence device stays reachable."""
+"""Outages of the cluster network. The fence device stays reachable."""
 
 import time
 from functools import partial
 
+import network
 from faults import Fault
 from layout import STEADY_SERVICES
 from machine import Machine
@@ -12,6 +13,7 @@ from shell import say
 LATE_SECONDS = 8
 PRIMARY_KEPT_SECONDS = 10
 RIDE_THROUGH_SECONDS = 120
+REJOIN_SECONDS = 100  # a boot and a bus grace period
 
 
 def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
@@ -41,6 +43,22 @@ def outage(scene: Scene, seconds: int, is_one_late: bool = False) -> None:
     judge.expect_service()
     if not is_one_late and late.active_broker() != broker:
         judge.report(f"the working broker on {broker} was replaced, which strands its messages")
+
+
+def servers_cut(scene: Scene) -> None:
+    """The standby's node can take no operations, so the witness must stop renewing it. Its return must disturb no service."""
+    standby = scene.victim("standby")
+    fences = scene.testbed.fence_device.switched_off.count(standby.name)
+    network.drop_between(standby.name, scene.peer(standby).name)
+    scene.judge.expect_service([standby.name])
+    scene.judge.touch()
+    scene.judge.hold(REJOIN_SECONDS)
+    scene.judge.expect_service([standby.name])
+    scene.judge.expect_text(scene.peer(standby), "quorate status", "receives nothing over the bus")
+    if scene.testbed.fence_device.switched_off.count(standby.name) > fences + 1:
+        scene.judge.report(f"{standby.name} was fenced again, although it ran no service")
+    scene.judge.touch(*scene.layout.servers)  # services fail back
+    network.heal()
 
 
 def _stopping_node(scene: Scene) -> str | None:

@@ -30,7 +30,7 @@ public sealed record Hearing
     /// <param name="heartbeat">A sound one of a configured node.</param>
     /// <param name="ttl">The length of its lease.</param>
     /// <param name="busGrace">How long the bus may be silent.</param>
-    /// <param name="ownBusWorkedFor">For how long this replica's own bus has worked without a break; null when it does not work now.</param>
+    /// <param name="ownBusWorkedFor">For how long this replica knows the bus to have worked without a break; null when it does not.</param>
     public (Hearing Next, string? Deafness) Judge(NodeHeartbeat heartbeat, TimeSpan ttl, TimeSpan busGrace, TimeSpan? ownBusWorkedFor)
     {
         Ear ear = Ears.TryGetValue(heartbeat.Node, out Ear known) && known.Incarnation == heartbeat.Incarnation

@@ -32,6 +32,8 @@ internal sealed class HeartbeatIntake : BackgroundService
     private Hearing _hearing = Hearing.Nothing;
     private bool _hadGap;
     private long? _busWorksSince;
+    private BusEvidence? _busEvidence;
+    private volatile BuslessNodes _busless = BuslessNodes.None;
 
     public HeartbeatIntake(
         IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, Func<bool> isBusAlive,
@@ -59,6 +61,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         if (IsUsual(heartbeat))
         {
             _witness.Hear(heartbeat);
+            heartbeat = _busless.Mark(heartbeat);
         }
 
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
@@ -165,9 +168,13 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
 
         _busWorksSince = _isBusAlive() ? _busWorksSince ?? _time.GetTimestamp() : null;
-        TimeSpan? busWorkedFor = _busWorksSince is { } since ? _time.GetElapsedTime(since) : null;
+        TimeSpan now = _time.GetElapsedTime(0);
+        _busEvidence = BusEvidence.Note(_busEvidence, heartbeat, now, _timing.BusGrace);
+        TimeSpan? busWorkedFor = _busless.Excludes(heartbeat) ? null
+            : _busWorksSince is { } since ? _time.GetElapsedTime(since) : _busEvidence?.WorkedFor(now, _timing.BusGrace);
         TimeSpan ttl = _view.Ttls.GetValueOrDefault(heartbeat.Node, _timing.Ttl);
         (_hearing, string? deafness) = _hearing.Judge(heartbeat, ttl > _timing.Ttl ? ttl : _timing.Ttl, _timing.BusGrace, busWorkedFor);
+        _busless = _busless.Note(heartbeat, deafness is not null && busWorkedFor >= _timing.BusGrace, _timing.BusGrace);
         return deafness;
     }
 

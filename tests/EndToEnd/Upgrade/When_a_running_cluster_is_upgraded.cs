@@ -29,6 +29,10 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
         UpgradeAsync("0.3.0", addsClone: false, hasClone: true);
 
+    [ReleaseFact("0.4.0")]
+    public Task From_0_4_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
+        UpgradeAsync("0.4.0", addsClone: false, hasClone: true);
+
     private async Task UpgradeAsync(string release, bool addsClone, bool hasClone = false)
     {
         ProcessRun built = await ProcessRun.RunAsync(ReleaseFactAttribute.Script, [release], new Dictionary<string, string?>(), BuildTimeout);

@@ -17,13 +17,14 @@ COPY cli/client/*.csproj cli/client/
 COPY client/*.csproj client/
 COPY contracts/*.csproj contracts/
 COPY hosting/*.csproj hosting/
+COPY hosting/fencing/core/*.csproj hosting/fencing/core/
+COPY hosting/fencing/drivers/*.csproj hosting/fencing/drivers/
 COPY hosting/messaging/*.csproj hosting/messaging/
 COPY hosting/platform/*.csproj hosting/platform/
 COPY model/*.csproj model/
 COPY services/machine/core/*.csproj services/machine/core/
 COPY services/machine/service/*.csproj services/machine/service/
 COPY services/quorum/core/*.csproj services/quorum/core/
-COPY services/quorum/drivers/*.csproj services/quorum/drivers/
 COPY services/quorum/service/*.csproj services/quorum/service/
 COPY services/scheduler/core/*.csproj services/scheduler/core/
 COPY services/scheduler/dashboard/*.csproj services/scheduler/dashboard/

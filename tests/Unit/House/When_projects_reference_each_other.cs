@@ -9,6 +9,8 @@ namespace Quorate.Tests.Unit.House;
 public sealed class When_projects_reference_each_other
 {
     private const string AnalyzerPackages = "Microsoft.CodeAnalysis.BannedApiAnalyzers";
+    private const string FencingCore = "Quorate.Hosting.Fencing.Core";
+    private const string FencingDrivers = "Quorate.Hosting.Fencing.Drivers";
 
     private static readonly string[] PureProjects = ["Quorate.Contracts", "Quorate.Model"];
 
@@ -21,10 +23,6 @@ public sealed class When_projects_reference_each_other
     ];
 
     private static readonly string[] ServiceNames = ["Quorum", "Scheduler", "Executor", "Rmtab", "Machine"];
-
-    /// <summary>ADR 0040: a pair fences by the quorum service's policy, with its agents and its etcd client.</summary>
-    private static readonly (string, string)[] SharedFencing =
-        [("Quorate.Machine.Core", "Quorate.Quorum.Core"), ("Quorate.Machine.Service", "Quorate.Quorum.Drivers")];
 
     // Tests and measurements may reach everything; they are not part of what runs.
     private static readonly string[] UnboundFolders = ["tests", "bench"];
@@ -69,7 +67,7 @@ public sealed class When_projects_reference_each_other
             .Where(project => ServiceOf(Path.GetFileNameWithoutExtension(project)) is not null)
             .SelectMany(project => References(project, "ProjectReference")
                 .Select(reference => (From: Path.GetFileNameWithoutExtension(project), To: Path.GetFileNameWithoutExtension(reference))))
-            .Where(edge => ServiceOf(edge.To) is { } other && other != ServiceOf(edge.From) && !SharedFencing.Contains(edge))
+            .Where(edge => ServiceOf(edge.To) is { } other && other != ServiceOf(edge.From))
             .Select(edge => $"{edge.From} references {edge.To}");
 
         Findings.AssertNone("Services meet on the bus only.", meetings);
@@ -110,9 +108,10 @@ public sealed class When_projects_reference_each_other
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))],
             ["System.CommandLine", "Spectre.Console", "SharpZipLib"]),
         "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
-        "Quorate.Machine.Core" or "Quorate.Quorum.Drivers" => (["Quorate.Quorum.Core", "Quorate.Hosting.Platform"], []),
-        "Quorate.Machine.Service" => (["Quorate.Machine.Core", "Quorate.Quorum.Drivers", "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),
-        "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", "Quorate.Quorum.Drivers", "Quorate.Hosting"], []),
+        "Quorate.Machine.Core" or FencingDrivers => ([FencingCore, "Quorate.Hosting.Platform"], []),
+        "Quorate.Machine.Service" => (["Quorate.Machine.Core", FencingDrivers, "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),
+        "Quorate.Quorum.Core" => ([.. PureProjects, FencingCore], []),
+        "Quorate.Quorum.Service" => ([.. PureProjects, "Quorate.Quorum.Core", FencingDrivers, "Quorate.Hosting"], []),
         "Quorate.Scheduler.Dashboard" => (PureProjects, ["DiffPlex"]),
         "Quorate.Scheduler.Service" =>
             ([.. PureProjects, "Quorate.Scheduler.Core", "Quorate.Scheduler.Dashboard", "Quorate.Hosting"], []),

@@ -1,3 +1,4 @@
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Machine.Core.Pair;
@@ -71,7 +72,7 @@ internal static class PairRules
         Term = now.IsConfirmed ? PairTerm.Forced(Math.Max(now.State.Term, now.Peer?.Term ?? 0), now.Names.IsFirst, clock)
             : now.State.Phase == PairPhase.Founding ? now.State.Term : PairTerm.Next(now.State.Term, now.Names.IsFirst),
         HasAllCommits = false,
-        OwesPower = now.State.OwesPower && !now.IsConfirmed,
+        OwesPower = PeerPowerRules.RestorationOf(now) != PowerAction.Forget,
         OwesEra = now.State.OwesEra || now.IsConfirmed,
     };
 

@@ -31,7 +31,13 @@ internal static class PeerPowerRules
     /// <summary>The quorum replica takes no turns, so it must not fence a peer that may be about to fence this server.</summary>
     public static bool MayReplicaFence(PairSituation now) => now.OutlivesPeer && (!now.IsArmed || now.RecentPeer is { MissesPeer: false });
 
-    /// <summary>Also after a failed or cancelled attempt, because the device may have carried it out.</summary>
-    public static bool ShouldSwitchOn(PairSituation now) => now is { State.OwesPower: true, IsFencing: false, FenceDelay: not null }
-        && (now.IsLeaving || (now.IsUnsure ? now.AwaitsPeer : !(now.IsArmed && now.RecentPeer is null)));
+    public static bool ShouldSwitchOn(PairSituation now) => RestorationOf(now) == PowerAction.SwitchOn;
+
+    public static PowerAction RestorationOf(PairSituation now) => !now.State.OwesPower ? PowerAction.Forget : new PowerRestoration
+    {
+        IsKeptOff = now.IsConfirmed,
+        IsDeviceUnavailable = now.IsFencing || now.FenceDelay is null,
+        AwaitsProof = now.IsUnsure ? !now.AwaitsPeer : now.IsArmed && now.RecentPeer is null,
+        IsLastChance = now.IsLeaving,
+    }.Decide();
 }

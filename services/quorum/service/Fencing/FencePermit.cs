@@ -50,7 +50,7 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
                 ? own : null,
             IsMaintenance = state.IsMaintenance,
             OtherServer = IsServer(fence.Target) && others.Where(IsServer).ToArray() is [var other, ..] ? other : null,
-            CostsQuorum = FencePolicy.CostsQuorum(fence.Target, others, rows, configuration.Current, state),
+            CostsQuorum = FenceVotes.CostsQuorum(fence.Target, others, rows, configuration.Current, state),
         });
     }
 

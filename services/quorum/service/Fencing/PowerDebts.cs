@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Fencing;
+using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Drivers;
 
 namespace Quorate.Quorum.Service.Fencing;
@@ -33,10 +34,12 @@ internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, Repli
         }
 
         await Task.Delay(ClusterWait, time, cancellation);
-        if (view.Membership is not { IsQuorate: true })
+        bool isResumed = view.Membership is { IsQuorate: true };
+        foreach (PowerDebt debt in inherited.Intersect(_debts))
         {
             // A forced start deletes the file, because the operator wants those machines to stay off.
-            foreach (PowerDebt debt in inherited.Intersect(_debts).Where(debt => file.Read().Exists(debt.IsSameOutlet)))
+            PowerRestoration restoration = new() { IsResumed = isResumed, IsKeptOff = !file.Read().Exists(debt.IsSameOutlet) };
+            if (restoration.Decide() == PowerAction.SwitchOn)
             {
                 await SwitchOnAsync(debt, cancellation);
             }

@@ -883,6 +883,7 @@ components:
           incarnation: 3f2a9c51-1
           reason: started on n2 (best)
           isForced: true
+          isDrill: true
     FreezeService:
       name: FreezeService
       summary: Suspend recovery, relocation and stopping of the service until it is unfrozen, like clusvcadm -Z. The response is CommandAnswered.
@@ -1106,6 +1107,13 @@ components:
               blocksStarts: true
               movesServices: true
             freshness: fresh
+            boot: boot in words
+            ridesThroughUntil: 2026-01-31T12:00:00+00:00
+            fenceDevices:
+            - device: device in words
+              switchedAt: 2026-01-31T12:00:00+00:00
+              refutedAt: 2026-01-31T12:00:00+00:00
+              misreportsStatus: true
           services:
           - name: service:web
             state: started
@@ -1569,6 +1577,13 @@ components:
               canSearch: true
               isAdopting: true
               isExcused: true
+              boot: boot in words
+              ridesThroughUntil: 2026-01-31T12:00:00+00:00
+              fenceDevices:
+              - device: device in words
+                switchedAt: 2026-01-31T12:00:00+00:00
+                refutedAt: 2026-01-31T12:00:00+00:00
+                misreportsStatus: true
     MessageRaisedEvent:
       name: MessageRaised
       summary: A component raised a numbered message. See docs/messages.md.
@@ -1972,6 +1987,11 @@ components:
           - boolean
           - "null"
           description: True to fence even if the database or the quorum depends on the node, or another server is being fenced.
+        isDrill:
+          type:
+          - boolean
+          - "null"
+          description: True if the node is drained and runs no service, so that a refuted device can be tested without risk. The HTTP API sets it by itself. It has no effect on a node that is not drained.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2537,6 +2557,46 @@ components:
                 - fresh
                 - 
                 description: Whether a quorum replica confirms this state; null from an older scheduler.
+              boot:
+                type:
+                - string
+                - "null"
+                description: Identifies the boot of the machine in which this incarnation runs; null from an older release.
+              ridesThroughUntil:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When a lost node that rides through will have stopped its services. Null if it stops at once, or has no limit.
+              fenceDevices:
+                type:
+                - array
+                - "null"
+                items:
+                  type: object
+                  properties:
+                    device:
+                      type: string
+                      description: fencedevice/@name.
+                    switchedAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: The last power-off with the present options that a new boot followed; null if there was none.
+                    refutedAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: When it confirmed a power-off that the machine survived. It is not used until a drill passes, which clears this.
+                    misreportsStatus:
+                      type: boolean
+                      description: True while its status says that the running machine is off. It is not used meanwhile.
+                  required:
+                  - device
+                  description: What a node's boots have shown about one of its power devices.
+                description: The node's power devices of which anything has been seen; null if there are none.
             required:
             - name
             - id
@@ -4061,6 +4121,46 @@ components:
               isExcused:
                 type: boolean
                 description: An operator started the cluster without this node. Quorum does not need its votes until it has rejoined.
+              boot:
+                type:
+                - string
+                - "null"
+                description: Identifies the boot of the machine in which this incarnation runs; null from an older release.
+              ridesThroughUntil:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When a lost node that rides through will have stopped its services. Null if it stops at once, or has no limit.
+              fenceDevices:
+                type:
+                - array
+                - "null"
+                items:
+                  type: object
+                  properties:
+                    device:
+                      type: string
+                      description: fencedevice/@name.
+                    switchedAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: The last power-off with the present options that a new boot followed; null if there was none.
+                    refutedAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: When it confirmed a power-off that the machine survived. It is not used until a drill passes, which clears this.
+                    misreportsStatus:
+                      type: boolean
+                      description: True while its status says that the running machine is off. It is not used meanwhile.
+                  required:
+                  - device
+                  description: What a node's boots have shown about one of its power devices.
+                description: The node's power devices of which anything has been seen; null if there are none.
             required:
             - name
             - id

@@ -439,6 +439,9 @@ public enum CatalogueMessage
     /// <summary>#1123: A fenced node could not be switched on again.</summary>
     NodeStaysOff = 1123,
 
+    /// <summary>A node is running although its fence device reported it as off.</summary>
+    FenceRefuted = 1124,
+
     /// <summary>#1130: The database went back.</summary>
     ArbiterWentBack = 1130,
 

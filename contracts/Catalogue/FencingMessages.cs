@@ -4,7 +4,7 @@ using static Quorate.Contracts.Catalogue.MessageSeverity;
 
 namespace Quorate.Contracts.Catalogue;
 
-/// <summary>#1080, #1081 and #1120 to #1123: fence settings and the results of fencing. Our own.</summary>
+/// <summary>#1080, #1081 and #1120 to #1124: fence settings and the results of fencing. Our own.</summary>
 internal static class FencingMessages
 {
     public static ImmutableArray<MessageDefinition> All { get; } =
@@ -33,7 +33,8 @@ internal static class FencingMessages
         new(CatalogueMessage.FencingFailed, Alert, Quorum,
             "Fencing of node <name> failed, waiting for an administrator: <text>", ["Node", "Why"],
             "All fence methods of the node failed in every round. "
-            + "The node may still be running its services, so they cannot start elsewhere.",
+            + "The node may still be running its services, so they cannot start elsewhere. "
+            + "If the node rides through, the message says until when it keeps them.",
             "Run `quorate fence log` to see the device errors. If the node is lost, fencing is retried every minute; to proceed without "
             + "it, verify that the machine is powered off, then run `quorate fence ack NODE`. If the node is online, the request is not "
             + "retried: repair the device, then run `quorate fence NODE`. If a failed stop caused the fencing, stop the remaining "
@@ -44,5 +45,12 @@ internal static class FencingMessages
             "Node <name> was fenced and stays off: <text>", ["Node", "Why"],
             "The node is fenced and its services can run elsewhere, but a fence device could not be switched back on.",
             "Power the node on manually. `quorate fence log` shows the device's error."),
+
+        new(CatalogueMessage.FenceRefuted, Alert, Quorum,
+            "Node <name> is running although its fence device reported it as off: <text>", ["Node", "What"],
+            "The node was heard from the same boot after the report. The device switches another machine or none, and is no longer "
+            + "used for this node. If the report was part of a fence, the node's services may have run twice until now.",
+            "Check the data of the node's services, and whether another machine lost power. Correct the device's address, port or "
+            + "cabling, then run `quorate drill --fence NODE`."),
     ];
 }

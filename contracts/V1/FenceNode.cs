@@ -24,4 +24,10 @@ public sealed record FenceNode : ICommand
 
     /// <summary>True to fence even if the database or the quorum depends on the node, or another server is being fenced.</summary>
     public bool? IsForced { get; init; }
+
+    /// <summary>
+    /// True if the node is drained and runs no service, so that a refuted device can be tested without risk. The HTTP API sets it by
+    /// itself. It has no effect on a node that is not drained.
+    /// </summary>
+    public bool? IsDrill { get; init; }
 }

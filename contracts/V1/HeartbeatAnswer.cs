@@ -41,6 +41,9 @@ public sealed record HeartbeatAnswer
     /// <summary>True if this incarnation is lost, fenced or has left. The node then begins a new one without a long wait.</summary>
     public bool IsIncarnationOver { get; init; }
 
+    /// <summary>True if this incarnation counts as fenced. Its services may run elsewhere, so the node stops them at once.</summary>
+    public bool IsFenced { get; init; }
+
     /// <summary>What the lease row says that the node does when its lease runs out, this heartbeat counted; null where nothing is stored.</summary>
     public OnLeaseLoss? StoredOnLeaseLoss { get; init; }
 

@@ -60,4 +60,7 @@ public sealed record NodeHeartbeat
 
     /// <summary>True from a join with <c>--adopt</c> until the node runs nothing outside cluster control.</summary>
     public bool IsAdopting { get; init; }
+
+    /// <summary>Identifies the machine's boot, in 1 to 64 letters, digits, '-', '_' and '.'; null from an older release.</summary>
+    public string? Boot { get; init; }
 }

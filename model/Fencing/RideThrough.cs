@@ -26,7 +26,7 @@ internal static class RideThrough
         : AreAllPower(classified, device => device.CutsPower || device.Metadata is { IsDeclared: false, IsPlainScript: false }) ? null
         : false;
 
-    private static bool MayCutPower(FenceDevice device) => FenceClassifier.MayCutPower(device.Agent)
+    public static bool MayCutPower(FenceDevice device) => FenceClassifier.MayCutPower(device.Agent)
         && !FenceClassifier.IsUntrustedSbd(device) && !FenceClassifier.IsAgent(device, "fence_heuristics");
 
     /// <summary>After a fabric fence the node would still hold its addresses. After fence_kdump it runs nothing.</summary>

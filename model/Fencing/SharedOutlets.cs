@@ -33,10 +33,43 @@ internal static partial class SharedOutlets
             };
     }
 
-    private static string? OutletOf(FenceDevice device) =>
+    /// <summary>A warning for each outlet that several nodes name, where <see cref="Mark"/> allows that.</summary>
+    public static IEnumerable<string> InLaterMethods(ImmutableArray<ClusterNode> nodes) =>
+        from node in nodes
+        from device in node.FenceMethods.SelectMany(method => method.Devices)
+        where device.Conflict is null
+        group (Node: node.Name, Device: device.Name) by OutletOf(device) into uses
+        let users = uses.Select(use => use.Node).Distinct().ToArray()
+        where uses.Key is not null && users.Length > 1
+        select $"{string.Join(" and ", users)} name the same BMC or outlet "
+            + $"({string.Join(", ", uses.Select(use => use.Device).Distinct())}), "
+            + "which switches one machine; that is correct only for guests of one host";
+
+    /// <summary>
+    /// The board of a standard IPMI or Redfish agent, whatever the login is. These agents ignore a plug unless it stands for the address.
+    /// </summary>
+    private static string? BoardOf(FenceDevice device)
+    {
+        string? Option(params string[] names) =>
+            names.Select(name => device.Options.GetValueOrDefault(name)).OfType<string>().FirstOrDefault();
+
+        return !SingleMachineBoard().IsMatch(device.Agent) || Option("port_as_ip", "ipmitool_path") is not null
+            || Option("ip", "ipaddr", "hostname") is not { } address ? null
+            : string.Join(
+                '\n', address.ToUpperInvariant(), Option("ipport", "udpport") is { } port and not ("623" or "443") ? port : "",
+                Option("target"), Option("systems_uri", "systems-uri"), Option("redfish_uri", "redfish-uri"));
+    }
+
+    private static string? OutletOf(FenceDevice device) => BoardOf(device) ?? OptionsOf(device);
+
+    private static string? OptionsOf(FenceDevice device) =>
         FenceClassifier.MayCutPower(device.Agent) && (Selectors.Any(device.Options.ContainsKey) || ManagementBoard().IsMatch(device.Agent))
             ? $"{device.Agent}\n{string.Join('\n', device.Options.Remove("delay"))}" : null;
 
     [GeneratedRegex("^fence_(amt|drac|idrac|ilo|imm|ipmilan|redfish)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex ManagementBoard();
+
+    [GeneratedRegex(
+        "^fence_(idrac|ilo[345]|imm|ipmilan|ipmilanplus|redfish)$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex SingleMachineBoard();
 }

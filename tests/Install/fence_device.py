@@ -50,6 +50,7 @@ class FenceDevice:
             self._random = Random(random.random())
             self._has_failed: dict[str, bool] = {}  # the last command for each machine
             self._garbles_status: set[str] = set()
+            self.spare_outlets: dict[str, bool] = {}  # the power of the outlet that it switches instead of each of these machines
 
     def pending(self) -> str | None:
         with self._lock:
@@ -68,6 +69,11 @@ class FenceDevice:
         if not match or match[1] not in self._machines:
             return 404, {}
         machine, is_on = self._machines[match[1]], match[2] == "start"
+        if machine.name in self.spare_outlets:
+            if match[2] != "json":
+                say(f"  the fence device switches a spare outlet {'on' if is_on else 'off'} instead of {machine.name}")
+                self.spare_outlets[machine.name] = is_on
+            return 200, {"State": {"Running": self.spare_outlets[machine.name]}}
         if match[2] == "json":
             return 200, self._status(machine)
         if self._fails(machine):

@@ -7,6 +7,7 @@ from functools import partial
 
 import brokers
 import etcd_stalls
+import false_fences
 import faults
 import fence_rules
 import network
@@ -182,7 +183,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
 }
 NEED_FENCE_DEVICES = (
     "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
-    *switch.INCIDENTS,
+    *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
 
 _COMMON_INCIDENTS: dict[str, Fault] = {
@@ -203,6 +204,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "forgotten-ban": upkeep.forgotten_ban,
     "failed-stops": fence_rules.failed_stops,
     **etcd_stalls.INCIDENTS,
+    **false_fences.INCIDENTS,
     **switch.INCIDENTS,
     **OVERLAPS,
     **{name: fault for family in faults.FAMILIES for name, fault in family.items()},

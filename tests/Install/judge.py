@@ -45,6 +45,7 @@ class Judge:
         self.doctor = DoctorWatch(testbed, self.redundancy, self.report)
         self._touched: Collection[str] = NAMES
         self._excused: Collection[str] = ()
+        self.overlaps: list[str] | None = None  # collects second owners instead of reporting them, while a story provokes one
 
     def report(self, violation: str) -> None:
         if violation not in self.violations:
@@ -155,7 +156,10 @@ class Judge:
 
     def _read_witness(self) -> None:
         for violation in self.witness.read(self._touched, self._excused):
-            self.report(violation)
+            if self.overlaps is not None and violation.startswith("two owners"):
+                self.overlaps.append(violation)
+            else:
+                self.report(violation)
 
     def _missing_service(self, lost: Collection[str]) -> str | None:
         missing = [service for service in STEADY_SERVICES if self.witness.node_of(service) in (None, *lost)]

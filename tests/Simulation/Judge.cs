@@ -35,7 +35,7 @@ internal sealed class Judge
     {
         foreach (ServiceName service in _cluster.Services)
         {
-            int owners = _cluster.AllMachines.Count(machine => machine.Running.ContainsKey(service));
+            int owners = _cluster.AllMachines.Count(machine => machine.Running.ContainsKey(service) && !HasSurvivedFence(machine));
             if (owners > 1)
             {
                 string where = string.Join(" and ", _cluster.AllMachines.Where(machine => machine.Running.ContainsKey(service)).Select(machine => machine.Running[service]));
@@ -188,7 +188,7 @@ internal sealed class Judge
     /// <summary>Where time does not fence, an incarnation that had a lease is fenced only by being off (rule S7), and no other is meant (rule S5).</summary>
     private void CheckFenced(LeaseRow row)
     {
-        bool goesOn = _cluster.AllMachines.Any(machine => machine.Incarnation == row.Incarnation
+        bool goesOn = _cluster.AllMachines.Any(machine => machine.Incarnation == row.Incarnation && !HasSurvivedFence(machine)
             && machine is { IsOn: true, Guard: { Life.IsDead: false, IsServing: true } });
         Require(_cluster.TimeFences || row.GrantedIn == 0 || !goesOn, $"{row.Incarnation} is stored as fenced ({row.Reason}) and goes on");
     }
@@ -196,6 +196,11 @@ internal sealed class Judge
     /// <summary>An incarnation that is stored as ended runs nothing, and may begin nothing (rules S5, S7, S9).</summary>
     private void CheckEnded(NodeMachine machine, NodeLeases? leases)
     {
+        if (HasSurvivedFence(machine))
+        {
+            return;
+        }
+
         if (machine.LeasedIncarnation is { } leased && leases?.Find(leased) is { HasEnded: true } over)
         {
             _world.Violate($"{leased} is stored as {over.State} ({over.Reason}) and still holds a lease");
@@ -209,6 +214,8 @@ internal sealed class Judge
             }
         }
     }
+
+    private bool HasSurvivedFence(NodeMachine machine) => _cluster.Site?.Wiring.Excuses(machine) == true;
 
     private void Require(bool isTrue, string violation)
     {

@@ -275,4 +275,13 @@ internal enum Mutation
 
     /// <summary>After an outage of the whole network, a machine whose link returns later is lost like any silent one.</summary>
     LateLinkIsLost,
+
+    /// <summary>S6: exit status 2 of a broken agent counts as off.</summary>
+    ExitStatusIsProof,
+
+    /// <summary>S6: a heartbeat from the same boot does not refute a fence.</summary>
+    SignOfLifeIgnored,
+
+    /// <summary>S6: a node that learns that it counts as fenced keeps its services for another ttl.</summary>
+    FencedNodeWaits,
 }

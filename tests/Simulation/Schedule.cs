@@ -39,6 +39,12 @@ internal static class Schedule
     /// <summary>From this seed on, the machines have ride-through, and a schedule begins with an outage of their switch.</summary>
     public const ulong FirstRideThroughSeed = 6_000_001;
 
+    /// <summary>From this seed on, a server with a broken fence agent is cut off instead, before the other disturbances.</summary>
+    public const ulong FirstBrokenAgentSeed = 7_000_001;
+
+    /// <summary>From this seed on, a server's device switches a spare outlet or another machine.</summary>
+    public const ulong FirstMiswiredSeed = 8_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -62,7 +68,10 @@ internal static class Schedule
         if (seed >= FirstFailoverSeed)
         {
             TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
-            Action play = seed >= FirstSiteSeed ? new SiteSchedule(world, SitePlan.Draw(world.Chance) with { RideThrough = ride }).Play
+            SitePlan Plan() => SitePlan.Draw(world.Chance) with { RideThrough = ride };
+            Action play = seed >= FirstMiswiredSeed ? new SiteSchedule(world, Plan() with { HasDevices = true }).PlayMiswired
+                : seed >= FirstBrokenAgentSeed ? new SiteSchedule(world, Plan().WithBrokenAgent(world.Chance)).Play
+                : seed >= FirstSiteSeed ? new SiteSchedule(world, Plan()).Play
                 : seed >= FirstPairSeed ? new PairSchedule(world).Play
                 : seed is >= FirstRepairSeed and < FirstWitnessSeed ? new RepairSchedule(world).Play
                 : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;

@@ -80,6 +80,8 @@ public sealed class When_everything_goes_wrong
         Schedule.FirstSiteSeed, 60, "plan: Pair", "plan: Witness", "plan: Three", "is off: Fenced", "is off: ShutDown", "in vain",
         "maintenance is on", "requested (stop failure", "operator: confirms")]
     [InlineData(Schedule.FirstRideThroughSeed, 30, "plan: Pair", "plan: Witness", "plan: Three", "the switch restarts")]
+    [InlineData(Schedule.FirstBrokenAgentSeed, 10, "is broken, and does no Status", "proves nothing", "Syntax error")]
+    [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + FirstLevelSchedules, schedules, happenings);
 

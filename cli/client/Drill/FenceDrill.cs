@@ -23,13 +23,16 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
         DrillException.ThrowIf(_target is null, $"there is no node {node}");
         DrillException.ThrowIf(before.Nodes.Any(other => other.State != NodeState.Online), "a drill fences only if all nodes are online");
         DrillException.ThrowIf(LocalNode.Find([node]) is not null, $"run this on another machine than {node}");
+        DrillStep[] preparation = [new($"check that {node} can be fenced", CheckAsync), new($"drain {node}", DrainAsync)];
         return
         [
-            new($"check that {node} can be fenced", CheckAsync),
-            new($"drain {node}", DrainAsync),
+            // With a refuted device, the loss of the node is harmless only after the drain.
+            .. (_target?.FenceDevices ?? []).Any(device => device.RefutedAt is not null) ? Enumerable.Reverse(preparation) : preparation,
             new($"fence {node}", FenceAsync),
             new($"wait until {node} is back", token => DrillStep.UntilAsync(async () =>
                 await ReadAsync(token) is { State: NodeState.Online } back && back.Incarnation != _target?.Incarnation, token)),
+            // The checks above have found the node.
+            new($"check that {node} lost power", new BootCheck(api, _target!).RunAsync),
         ];
     }
 
@@ -48,6 +51,7 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
     private async Task<string> CheckAsync(CancellationToken token)
     {
         DrillException.ThrowIf(!(await DeviceCommands.ReadAsync(api, token)).Any(row => row[0] == node.Value), "it has no fence device");
+        DrillException.ThrowIf(_target?.Boot is null, "it does not report its boot, so a drill would prove nothing; finish the upgrade");
         for (int attempt = 1; ; attempt++)
         {
             FindingView[] findings = [.. (await api.GetDoctorAsync(token)).Findings.Where(finding => finding.Node == node)];
@@ -89,6 +93,8 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
 
     private async Task<string> FenceAsync(CancellationToken token)
     {
+        DrillException.ThrowIf(
+            DrainCommands.HeldOn(await api.GetStatusAsync(token), node).Count > 0, "a service may still run there; see quorate status");
         long? failure = await LastFailureAsync();
         DrillStep.Require(
             await api.FenceAsync(node, DrillStep.Request() with { Incarnation = _target?.Incarnation?.Value }, DrillStep.TimeMax, token));

@@ -104,6 +104,11 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             }
         }
 
+        foreach (string warning in await DeviceWarnings.FindAsync(Api, before.Configuration, after.Configuration, cancellation))
+        {
+            await Console.Error.WriteLineAsync(EditText.Join([$"warning: {warning}"]));
+        }
+
         ConfigProblem[] findings =
         [
             .. EditFindings.Between(before, after, agents),

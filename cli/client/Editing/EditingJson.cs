@@ -10,4 +10,5 @@ namespace Quorate.Cli.Editing;
 [JsonSerializable(typeof(ConfigurationPreview))]
 [JsonSerializable(typeof(RolloutView))]
 [JsonSerializable(typeof(AgentsView))]
+[JsonSerializable(typeof(AgentView[]))]
 internal sealed partial class EditingJson : JsonSerializerContext;

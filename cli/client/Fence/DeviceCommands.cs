@@ -84,7 +84,8 @@ internal static class DeviceCommands
     private static async Task<int> TestAsync(ClusterApi api, bool isJson, CancellationToken cancellation)
     {
         ILookup<string?, FindingView> found = (await api.GetDoctorAsync(cancellation)).Findings
-            .Where(finding => finding.Check == "fencing").ToLookup(finding => finding.Node?.Value);
+            .Where(finding => finding is { Check: "fencing" } or { Check: "fence-proof", Severity: "critical" })
+            .ToLookup(finding => finding.Node?.Value);
         FindingView[] findings =
         [
             .. (await ReadAsync(api, cancellation)).Select(row => row[0]).Distinct()

@@ -49,7 +49,9 @@ internal static class FenceCommand
         {
             Description = "As root on a surviving server: start without the named servers, and discard changes that only they have.",
         };
+        Option<bool> yes = new("--yes") { Description = "Do not ask at a terminal, although the node may still run its services." };
         acknowledge.Options.Add(alone);
+        acknowledge.Options.Add(yes);
         AddOrder(acknowledge, "fence ack", node, async (parsed, api, names, request, wait, cancellation) =>
         {
             bool startsAlone = parsed.GetValue(alone);
@@ -58,7 +60,7 @@ internal static class FenceCommand
                     name, startsAlone, () => api.AcknowledgeFenceAsync(name, own, wait, cancellation),
                     () => api.AcknowledgeFenceAsync(name, own with { RequestId = Guid.NewGuid().ToString("N") }, wait, cancellation),
                     cancellation));
-        });
+        }, (parsed, api, names, cancellation) => AcknowledgementPrompt.ConfirmAsync(api, names, parsed.GetValue(yes), cancellation));
         return acknowledge;
     }
 
@@ -84,7 +86,8 @@ internal static class FenceCommand
 
     private static void AddOrder(
         Command command, string words, Argument<string[]> node,
-        Func<ParseResult, ClusterApi, string[], CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order)
+        Func<ParseResult, ClusterApi, string[], CommandRequest, TimeSpan?, CancellationToken, Task<CommandReply>> order,
+        Func<ParseResult, ClusterApi, string[], CancellationToken, Task<bool>>? confirm = null)
     {
         Option<string?> incarnation = new("--incarnation")
         {
@@ -108,7 +111,9 @@ internal static class FenceCommand
             CommandRequest request = new() { RequestId = waiting.RequestId(parsed), Incarnation = parsed.GetValue(incarnation) };
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await ProgressLine.WhileAsync(order(parsed, api, names, request, wait, cancellation), $"fencing {name}");
+            CommandReply reply = confirm is not null && !await confirm(parsed, api, names, cancellation)
+                ? SurvivorStart.Reply(ResultCode.Abort, "not confirmed; nothing was changed")
+                : await ProgressLine.WhileAsync(order(parsed, api, names, request, wait, cancellation), $"fencing {name}");
             return Outcome.Of($"{words} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });
     }

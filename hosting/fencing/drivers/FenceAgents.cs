@@ -10,9 +10,6 @@ namespace Quorate.Quorum.Drivers;
 /// <summary>Classifies fence devices by their installed agents, runs the agents and interprets their exit status.</summary>
 internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
 {
-    private const int ExitDone = 0;
-    private const int ExitOff = 2;
-
     private readonly FenceAgentRunner _runner = new(settings.Directories);
     private readonly FenceMetadataSource _metadata = new(new FenceAgentRunner(settings.Directories));
 
@@ -41,14 +38,8 @@ internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
         FenceAgentExit exit = await _runner.RunAsync(
             device.Agent, FenceProcedure.Text(action), node, device.Options, output => FenceOutput.Mask(output, device, node),
             LimitOf(device, action), cancellation);
-        bool isQuery = action is FenceAction.Status or FenceAction.CheckKey;
-        FenceOutcome outcome = exit.Code switch
-        {
-            null => exit.WasKilled ? FenceOutcome.TimedOut : FenceOutcome.Unstartable,
-            ExitDone => isQuery ? FenceOutcome.IsOn : FenceOutcome.Done,
-            ExitOff when isQuery => FenceOutcome.IsOff,
-            _ => FenceOutcome.Failed,
-        };
+        FenceOutcome outcome = exit.Code is { } code ? FenceReply.OutcomeOf(action, code, exit.Output, exit.Detail)
+            : exit.WasKilled ? FenceOutcome.TimedOut : FenceOutcome.Unstartable;
         return (outcome, (action, outcome) is (FenceAction.CheckKey, FenceOutcome.IsOff) ? FenceProcedure.KeyNotRegistered : exit.Detail);
     }
 }

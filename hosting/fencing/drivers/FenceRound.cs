@@ -37,7 +37,7 @@ internal sealed class FenceRound(IFenceAgents agents, NodeName node, ImmutableAr
         && methods[run.Method].Devices.Take(run.Device).All(device => device.Proof == FenceProof.None);
 
     /// <summary>Runs the <c>status</c> steps that are next. Returns the proof if they complete a method.</summary>
-    public async Task<string?> VerifyAsync(CancellationToken cancellation)
+    public async Task<FenceStep.Conclude?> VerifyAsync(CancellationToken cancellation)
     {
         FenceStep step;
         while ((step = FenceProcedure.Next(methods, Results, [], hasEnded: false)) is FenceStep.Run { Action: FenceAction.Status } run)
@@ -45,8 +45,13 @@ internal sealed class FenceRound(IFenceAgents agents, NodeName node, ImmutableAr
             await RunAsync(run, cancellation);
         }
 
-        return step is FenceStep.Conclude ? step.Reason : null;
+        return step as FenceStep.Conclude;
     }
+
+    /// <summary>The names of the devices by which, according to the proof, the machine has no power.</summary>
+    public string[] PowerDevicesOf(FenceStep.Conclude proof) =>
+        [.. methods[proof.Method].Devices.Where(device => device is { CutsPower: true, Proof: not FenceProof.None })
+            .Select(device => device.Name).Distinct()];
 
     /// <summary>Returns why a device stays off; null if all are on.</summary>
     public async Task<string?> SwitchOnAsync(ImmutableArray<FenceTarget> switchedOff, CancellationToken cancellation)
@@ -67,6 +72,9 @@ internal sealed class FenceRound(IFenceAgents agents, NodeName node, ImmutableAr
         FenceDevice device = methods[run.Method].Devices[run.Device];
         (DateTimeOffset at, long began) = (time.GetUtcNow(), time.GetTimestamp());
         (FenceOutcome outcome, string detail) = await agents.RunAsync(node, device, run.Action, cancellation);
+        Results = Results.Add(FenceReply.After(Results, new(run.Method, run.Device, run.Action, outcome, detail)));
+        FenceResult logged = Results[^1] is { Outcome: FenceOutcome.Unconfirmed } bare
+            ? bare with { Outcome = FenceOutcome.Failed } : Results[^1];
         FenceAttempted attempt = new()
         {
             Node = node,
@@ -76,15 +84,14 @@ internal sealed class FenceRound(IFenceAgents agents, NodeName node, ImmutableAr
             Device = device.Name,
             Agent = device.Agent,
             Action = FenceProcedure.Text(run.Action),
-            Outcome = JsonNamingPolicy.CamelCase.ConvertName(outcome.ToString()),
-            Detail = detail,
+            Outcome = JsonNamingPolicy.CamelCase.ConvertName(logged.Outcome.ToString()),
+            Detail = logged.Detail,
             At = at,
             DurationMilliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds,
             Replica = Replica,
         };
-        Results = Results.Add(new(run.Method, run.Device, run.Action, outcome, detail));
-        Unrecorded.Enqueue((attempt, Results[^1]));
-        Log(FenceProcedure.Describe(methods, Results[^1]));
+        Unrecorded.Enqueue((attempt, logged));
+        Log(FenceProcedure.Describe(methods, logged));
         return attempt;
     }
 }

@@ -91,6 +91,7 @@ public static class ExecutorHost
         {
             Settings = settings,
             Clock = BootClock.Kernel,
+            Boot = MachineBoot.Find(),
             TimeOfDay = TimeProvider.System,
             Rmtab = rmtab,
             Disk = new ExecutorDisk(settings.StateDirectory, logger),

@@ -56,6 +56,7 @@ public static class Admission
             _ when provenEnded.Count > ProvenEndedMax => $"a heartbeat names at most {ProvenEndedMax} ended incarnations",
             { FailsafeReplicas: { } ids } when ids.Count > ReplicaSet.CountMax || !ids.All(ReplicaSet.IsId) =>
                 $"failsafeReplicas holds at most {ReplicaSet.CountMax} IDs, each of 1 to 128 letters, digits, '-', '_' and '.'",
+            { Boot: { } boot } when !IsIncarnation(new(boot)) => $"a boot is 1 to {IncarnationLengthMax} letters, digits, '-', '_' and '.'",
             { Sequence: <= 0 } => $"the heartbeat's sequence must be 1 or more, not {heartbeat.Sequence}",
             _ when heartbeat.NewestAnswer < 0 || heartbeat.NewestAnswer > heartbeat.Sequence
                 || heartbeat.NewestBusAnswer < 0 || heartbeat.NewestBusAnswer > heartbeat.Sequence =>
@@ -92,6 +93,7 @@ public static class Admission
             Problems = ReportedProblems.Of(heartbeat),
             CanSearch = heartbeat.CanSearch,
             IsAdopting = heartbeat.IsAdopting,
+            Boot = heartbeat.Boot,
         };
     }
 
@@ -216,6 +218,7 @@ public static class Admission
             Problems = ReportedProblems.Of(heartbeat),
             CanSearch = heartbeat.CanSearch,
             IsAdopting = heartbeat.IsAdopting,
+            Boot = heartbeat.Boot,
             Since = situation.Now,
             Reason = "joined",
         };

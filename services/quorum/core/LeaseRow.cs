@@ -58,6 +58,9 @@ public sealed record LeaseRow
     /// <inheritdoc cref="NodeHeartbeat.IsAdopting"/>
     public bool IsAdopting { get; init; }
 
+    /// <inheritdoc cref="NodeHeartbeat.Boot"/>
+    internal string? Boot { get; init; }
+
     /// <summary>The node's failed health checks; null if there are none.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Core;
 
@@ -87,7 +88,10 @@ public static class Membership
             .Where(row => situation.Configuration.FindNode(row.Node) is null)
             .Select(row => MemberOf(new ClusterNode(row.Node, 0, 0), row, arbiter));
         bool awaitsNodes = situation.Configuration.Nodes.Any(node => !rows.ContainsKey(node.Name));
-        return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt).Select(KeepAdopting)];
+        return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt).Select(KeepAdopting).Select(AddFencing)];
+
+        MemberNode AddFencing(MemberNode member) =>
+            MemberFencing.AddTo(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation);
 
         // A machine that has not joined may still run services, however long that takes and whichever node restarts meanwhile.
         MemberNode KeepAdopting(MemberNode member) =>
@@ -183,6 +187,7 @@ public static class Membership
 
     /// <summary>Record equality compares lists by reference. A loss that expires is no change unless the flapping ends with it.</summary>
     private static bool IsSame(MemberNode? before, MemberNode node) =>
-        before is not null && before with { Problems = node.Problems, Losses = node.Losses } == node
+        before is not null && before with { Problems = node.Problems, Losses = node.Losses, FenceDevices = node.FenceDevices } == node
+        && (before.FenceDevices ?? []).SequenceEqual(node.FenceDevices ?? [])
         && (before.Problems ?? []).SequenceEqual(node.Problems ?? []);
 }

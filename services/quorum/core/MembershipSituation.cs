@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Core;
 
@@ -32,4 +34,6 @@ public sealed record MembershipSituation
 
     /// <summary>True while a replica is running that ignores <c>quorumd</c>, and would undo a generation that counts its votes.</summary>
     public bool HasLegacyReplica { get; init; }
+
+    internal ImmutableDictionary<NodeName, FenceEvidence> FenceEvidence { get; init; } = [];
 }

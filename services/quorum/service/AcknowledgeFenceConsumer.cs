@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Orders;
 using Quorate.Quorum.Service.Store;
@@ -20,6 +21,9 @@ internal sealed class AcknowledgeFenceConsumer(
             if (decision is AcknowledgementDecision.Accept accept && current is not null
                 && await leases.ChangeStateAsync(current, accept.Row))
             {
+                MemberNode? member = view.Membership?.Nodes.FirstOrDefault(each => each.Name == message.Node);
+                decision = AcknowledgementRisk.Of(member, time.GetUtcNow()) is { } risk
+                    ? accept with { Reason = $"{accept.Reason}. Warning: {risk}" } : accept;
                 view.Kick();
             }
 

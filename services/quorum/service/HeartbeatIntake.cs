@@ -150,6 +150,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         {
             ArbiterSight witnessed = ArbiterSight.Of(heartbeat.HighestArbiter);
             _view.Note(witnessed);
+            _view.Heartbeats[heartbeat.Node] = heartbeat;
             if (_view.Arbiter.IsTrusted && witnessed.IsAheadOf(_view.Arbiter))
             {
                 _view.Kick();
@@ -280,7 +281,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
 
         return AnswerOf(heartbeat, decision, own?.Ttl ?? _timing.Ttl, arbiter, StoredBy(decision, own))
-            with { IsIncarnationOver = own is { State: not LeaseState.Live } };
+            with { IsIncarnationOver = own is { State: not LeaseState.Live }, IsFenced = own is { State: LeaseState.Fenced } };
     }
 
     private void TellRefused(NodeHeartbeat heartbeat, string reason)

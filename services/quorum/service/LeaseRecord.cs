@@ -14,7 +14,7 @@ internal sealed class LeaseRecord
         + "quorum_lease.failsafe_replicas, "
         + "quorum_lease.ttl_milliseconds, quorum_lease.stop_deadline_milliseconds, quorum_lease.watchdog_milliseconds, quorum_lease.is_self_fencing, "
         + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason, "
-        + "quorum_lease.problems, quorum_lease.can_search, quorum_lease.is_adopting";
+        + "quorum_lease.problems, quorum_lease.can_search, quorum_lease.is_adopting, quorum_lease.boot";
 
     public NodeName Node { get; set; }
 
@@ -48,6 +48,8 @@ internal sealed class LeaseRecord
 
     public long IsAdopting { get; set; }
 
+    public string? Boot { get; set; }
+
     public DateTimeOffset Since { get; set; }
 
     public string Reason { get; set; } = "";
@@ -76,6 +78,7 @@ internal sealed class LeaseRecord
         IsHandingOver = IsHandingOver != 0,
         CanSearch = CanSearch != 0,
         IsAdopting = IsAdopting != 0,
+        Boot = Boot,
         Problems = Problems.Length == 0 ? null : JsonSerializer.Deserialize<NodeProblem[]>(Problems, JsonSerializerOptions.Web),
         Since = Since,
         Reason = Reason,

@@ -56,7 +56,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             string at = index.ToString(CultureInfo.InvariantCulture);
             rows.Append(index == 0 ? "" : ", ")
                 .Append(CultureInfo.InvariantCulture, $"(@n{at}, @i{at}, @s{at}, @r{at}, @d{at}, @w{at}, @f{at}, @l{at}, ")
-                .Append(CultureInfo.InvariantCulture, $"@c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at}, @k{at}, @t{at})");
+                .Append(CultureInfo.InvariantCulture, $"@c{at}, @e{at}, @a{at}, @h{at}, @o{at}, @p{at}, @k{at}, @t{at}, @b{at})");
             values.Add($"n{at}", heartbeat.Node.Value);
             values.Add($"i{at}", heartbeat.Incarnation.Value);
             values.Add($"s{at}", heartbeat.Sequence);
@@ -74,6 +74,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             values.Add($"p{at}", LeaseRecord.TextOf(ReportedProblems.Of(heartbeat)));
             values.Add($"k{at}", heartbeat.CanSearch ? 1 : 0);
             values.Add($"t{at}", heartbeat.IsAdopting ? 1 : 0);
+            values.Add($"b{at}", heartbeat.Boot, System.Data.DbType.String);
         }
 
         const string IsPermitted = "q.is_quorate = 1 AND q.is_trusted = 1 AND (beat.arbiter_era, beat.arbiter_sequence) <= (q.era, q.sequence) "
@@ -82,7 +83,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             $"""
             WITH beat (node, incarnation, sequence, failsafe,
                 stop_deadline, watchdog, self_fencing, on_lease_loss, is_applied, arbiter_era, arbiter_sequence, has_held,
-                handing_over, problems, can_search, is_adopting) AS (VALUES {rows}),
+                handing_over, problems, can_search, is_adopting, boot) AS (VALUES {rows}),
             held AS (
                 SELECT node, incarnation FROM quorum_lease WHERE (node, incarnation) IN (SELECT node, incarnation FROM beat)
                 ORDER BY node, incarnation{dialect.ForUpdate})
@@ -100,7 +101,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 on_lease_loss = CASE WHEN beat.on_lease_loss = '' THEN 'stop' ELSE beat.on_lease_loss END,
                 is_on_lease_loss_applied = beat.is_applied,
                 is_handing_over = beat.handing_over,
-                problems = beat.problems, can_search = beat.can_search, is_adopting = beat.is_adopting
+                problems = beat.problems, can_search = beat.can_search, is_adopting = beat.is_adopting, boot = beat.boot
             FROM beat, held, quorum_state AS q
             WHERE held.node = beat.node AND held.incarnation = beat.incarnation
                 AND quorum_lease.node = beat.node AND quorum_lease.incarnation = beat.incarnation
@@ -172,9 +173,9 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
             """
             INSERT INTO quorum_lease (node, incarnation, state, is_current, sequence, granted_sequence, granted_in, ttl_milliseconds,
                 stop_deadline_milliseconds, watchdog_milliseconds, is_self_fencing, on_lease_loss, is_on_lease_loss_applied, since, reason,
-                problems, can_search, is_adopting)
+                problems, can_search, is_adopting, boot)
             VALUES (@Node, @Incarnation, @State, 1, @Sequence, @GrantedSequence, @GrantedIn, @Ttl, @StopDeadline, @Watchdog, @IsSelfFencing,
-                @OnLeaseLoss, @IsOnLeaseLossApplied, @Since, @Reason, @Problems, @CanSearch, @IsAdopting)
+                @OnLeaseLoss, @IsOnLeaseLossApplied, @Since, @Reason, @Problems, @CanSearch, @IsAdopting, @Boot)
             """,
             new
             {
@@ -195,6 +196,7 @@ internal sealed class LeaseStore(DbConnection connection, DbTransaction? transac
                 Problems = LeaseRecord.TextOf(row.Problems),
                 CanSearch = row.CanSearch ? 1 : 0,
                 IsAdopting = row.IsAdopting ? 1 : 0,
+                row.Boot,
             },
             transaction);
     }

@@ -86,6 +86,10 @@ internal static partial class Log
         Level = LogLevel.Error, Message = "#1123: Node {Node} was fenced and stays off: {Why}")]
     public static partial void NodeStaysOff(this ILogger logger, string node, string why);
 
+    [LoggerMessage(EventId = (int)CatalogueMessage.FenceRefuted, EventName = nameof(CatalogueMessage.FenceRefuted),
+        Level = LogLevel.Critical, Message = "#1124: Node {Node} is running although its fence device reported it as off: {What}")]
+    public static partial void FenceRefuted(this ILogger logger, string node, string what);
+
     [LoggerMessage(EventId = 1160, Level = LogLevel.Warning, Message = "Fence device {Device} of node {Node}: {Problem}")]
     public static partial void FenceDeviceCheckFailed(this ILogger logger, string device, string node, string problem);
 

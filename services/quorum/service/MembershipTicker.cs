@@ -33,6 +33,7 @@ internal sealed class MembershipTicker(
 
     private readonly IQuorumStore _beats = store.Reserve(connectionsMax: 2, timing.Ttl);
     private readonly long _begun = failsafe.Begun;
+    private readonly OffReportReview _offReports = new(store, view, logger);
     private Watch _watch = Watch.Nothing;
     private FenceDeferral _deferral = new(options.Replica, timing);
     private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
@@ -123,6 +124,7 @@ internal sealed class MembershipTicker(
 
         _deferral = _deferral.Next(FencingDue.Find(_watch, reading, configuration.Current, timing), view.FailingFenceChecks, Monotonic);
         fencing.Offer(_deferral.Ready);
+        await _offReports.RunAsync(Monotonic, cancellationToken);
         await maintenance.AnswerAsync(requests, cancellationToken);
     }
 
@@ -189,6 +191,7 @@ internal sealed class MembershipTicker(
     private async Task ReadFenceDevicesAsync(IQuorumConnection connection, TickRows rows)
     {
         bool hasDevices = configuration.Current.Nodes.Any(node => node.HasFenceDevice);
+        view.FenceEvidence = rows.Evidence;
         bool mayBeFencing = hasDevices && rows.OpenFences > 0;
         view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await connection.Fences.ReadRunningAsync()] : [], Monotonic);
         _fenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await connection.ReadFenceWarningsAsync() : [];
@@ -203,6 +206,7 @@ internal sealed class MembershipTicker(
             HasLegacyReplica = _hasLegacyReplica,
             Rows = rows,
             FenceWarnings = _fenceWarnings,
+            FenceEvidence = view.FenceEvidence,
             EnoughVotesFor = _watch.HeldFor(Fact.EnoughVotes),
             Timing = timing,
             HighestGenerationSeen = view.Highest.Generation,

@@ -146,6 +146,7 @@ public static class QuorumHost
         services.AddSingleton<IServerSurvey, ServerSurvey>();
         services.AddSingleton<FencePermit>();
         services.AddSingleton<FenceWaits>();
+        services.AddSingleton<StatusReports>();
         services.AddSingleton<IPowerDebtFile, PowerDebtFile>().AddSingleton<PowerDebts>();
         services.AddSingleton<FencingWorker>();
         services.AddSingleton<FenceCheckRequests>();

@@ -83,5 +83,9 @@ internal static class QuorumTables
         "ALTER TABLE quorum_maintenance ADD COLUMN author TEXT",
         "ALTER TABLE quorum_state ADD COLUMN excused TEXT NOT NULL DEFAULT '[]'",
         "ALTER TABLE quorum_fence ADD COLUMN is_forced INTEGER NOT NULL DEFAULT 0",
+        "ALTER TABLE quorum_lease ADD COLUMN boot TEXT",
+        "ALTER TABLE quorum_fence ADD COLUMN is_drill INTEGER NOT NULL DEFAULT 0",
+        // What has been seen of a node's power devices, as a JSON list.
+        "CREATE TABLE quorum_fence_evidence (node TEXT PRIMARY KEY, devices TEXT NOT NULL)",
     ];
 }

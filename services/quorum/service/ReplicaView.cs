@@ -58,6 +58,12 @@ internal sealed class ReplicaView
 
     public PowerFencing? PowerFencing { get; set; }
 
+    /// <summary>What has been seen of the nodes' power devices, as of the last tick.</summary>
+    public ImmutableDictionary<NodeName, FenceEvidence> FenceEvidence { get; set; } = [];
+
+    /// <summary>The last heartbeat that arrived from each node, whether it was refused or not.</summary>
+    public ConcurrentDictionary<NodeName, NodeHeartbeat> Heartbeats { get; } = new();
+
     /// <summary>Each node's newest renewal that this replica handled, and a timestamp taken after its commit.</summary>
     public ConcurrentDictionary<NodeName, (Fact Silence, long SeenAt)> Renewals { get; } = new();
 

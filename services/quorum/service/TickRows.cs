@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Data.Common;
 using Dapper;
+using Quorate.Contracts;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Quorum.Service;
 
@@ -13,7 +15,8 @@ internal sealed class TickRows
         SELECT (SELECT digest FROM quorum_configuration ORDER BY version DESC LIMIT 1) AS configuration_digest,
             (SELECT COUNT(*) FROM quorum_fence WHERE state <> 'done') AS open_fences,
             (SELECT COUNT(*) FROM quorum_replica_beat WHERE fence_warnings <> '[]') AS fence_warnings,
-            (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests
+            (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests;
+        SELECT node, devices FROM quorum_fence_evidence
         """;
 
     public ImmutableArray<LeaseRow> Leases { get; set; }
@@ -26,12 +29,16 @@ internal sealed class TickRows
 
     public long MaintenanceRequests { get; set; }
 
+    public ImmutableDictionary<NodeName, FenceEvidence> Evidence { get; set; } = [];
+
     public static async Task<TickRows> ReadAsync(DbConnection connection)
     {
         await using SqlMapper.GridReader results = await connection.QueryMultipleAsync(Query);
         IEnumerable<LeaseRecord> leases = await results.ReadAsync<LeaseRecord>();
         TickRows rows = await results.ReadSingleAsync<TickRows>();
         rows.Leases = [.. leases.Select(record => record.ToRow())];
+        rows.Evidence = (await results.ReadAsync<(string Node, string Devices)>())
+            .ToImmutableDictionary(row => new NodeName(row.Node), row => FenceEvidence.Parse(row.Devices));
         return rows;
     }
 }

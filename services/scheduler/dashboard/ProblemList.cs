@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model.Fencing;
 using Quorate.Scheduler.Dashboard.Advice;
 using Quorate.Scheduler.Dashboard.Parts;
 
@@ -63,15 +64,16 @@ internal static class ProblemList
         foreach (NodeView node in cluster.Nodes.Where(node => node.State != NodeState.Online))
         {
             string name = node.Name.Value;
+            string risk = AcknowledgementRisk.Of(node.Name, cluster) is { } text ? $"{text}. " : "";
             string confirm = $"only if the node is powered off, run: quorate fence ack {name}";
             yield return (node.State, FailureOf(node, attempts)) switch
             {
                 (NodeState.Lost, { } failure) => new(ProblemLayer.Fencing, "bad", "fencing failed", name,
                     $"The node is lost, and fence device {failure.Device} did not fence it: {Display.Outcome(failure)}"
                     + $"{(failure.Detail.Length > 0 ? $" ({failure.Detail.Trim()})" : "")}. Its services wait while fencing is retried. "
-                    + $"See quorate fence log {name} and repair the device, or, {confirm}"),
+                    + $"{risk}See quorate fence log {name} and repair the device, or, {confirm}"),
                 (NodeState.Lost, _) => new(ProblemLayer.LostNode, "bad", "lost", name,
-                    $"Heartbeats have stopped. The node's services wait until it is fenced. To skip the wait, {confirm}"),
+                    $"Heartbeats have stopped. The node's services wait until it is fenced. {risk}To skip the wait, {confirm}"),
                 _ => new(ProblemLayer.OfflineNode, "warn", Display.Word(node.State), name,
                     "The node is not a member. Power it on, or run there: systemctl start quorate-node"),
             };
@@ -111,6 +113,7 @@ internal static class ProblemList
             "database" => ProblemLayer.Database,
             "bus" => ProblemLayer.Bus,
             "unconfirmed" or "failsafe" => ProblemLayer.Confirmation,
+            "fence-distrusted" => ProblemLayer.Fencing,
             "node-lost" => ProblemLayer.LostNode,
             "join" => ProblemLayer.NodeFault,
             _ when cluster.Nodes.Any(node => node.Name.Value == warning.Subject && node.Problems.Any(one => one.Check == warning.Kind)) =>

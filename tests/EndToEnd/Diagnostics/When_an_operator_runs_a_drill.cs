@@ -36,7 +36,7 @@ public sealed class When_an_operator_runs_a_drill
         await RunAsync(0, "device remove third");
         await RunAsync(0, "device test");
 
-        Assert.Matches("(?s)OK: fence n1.*OK: undrain n1", await RunAsync(0, "drill --yes --fence n1"));
+        Assert.Matches("(?s)OK: fence n1.*a new boot.*OK: undrain n1", await RunAsync(0, "drill --yes --fence n1"));
         await RunAsync(0, "wait app --node n1 --timeout 0");
         await lab.AssertNeverTwoOwnersAsync();
 

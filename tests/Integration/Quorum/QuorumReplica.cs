@@ -81,6 +81,11 @@ internal sealed class QuorumReplica : IAsyncDisposable
     /// <summary>What heartbeats say that their nodes do when their leases run out; null says nothing, as executors once did.</summary>
     public OnLeaseLoss? OnLeaseLoss { get; set; }
 
+    /// <summary>The boot of an incarnation. Only those listed report one, and the position of their last response.</summary>
+    public Dictionary<string, string> Boots { get; } = [];
+
+    private ConcurrentDictionary<string, ArbiterPoint?> Positions { get; } = [];
+
     public IBusSender Bus => _app.Services.GetRequiredService<IBusSender>();
 
     /// <summary>The instant of its clock.</summary>
@@ -129,6 +134,7 @@ internal sealed class QuorumReplica : IAsyncDisposable
         response.EnsureSuccessStatusCode();
         HeartbeatAnswer answer = (await response.Content.ReadFromJsonAsync<HeartbeatAnswer>(JsonSerializerOptions.Web))!;
         _answered[incarnation] = answer.Sequence;
+        Positions[incarnation] = Boots.ContainsKey(incarnation) ? answer.Arbiter : null;
         return answer;
     }
 
@@ -150,6 +156,8 @@ internal sealed class QuorumReplica : IAsyncDisposable
         Sequence = SequenceOffset + _time.GetUtcNow().ToUnixTimeMilliseconds(),
         NewestAnswer = _answered.GetValueOrDefault(incarnation),
         NewestBusAnswer = _answered.GetValueOrDefault(incarnation),
+        Boot = Boots.GetValueOrDefault(incarnation),
+        HighestArbiter = Positions.GetValueOrDefault(incarnation),
         Promise = new NodePromise { StopDeadlineMilliseconds = 500, WatchdogMilliseconds = 200, IsSelfFencing = true, OnLeaseLoss = OnLeaseLoss },
     };
 

@@ -57,10 +57,27 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
     public Task<bool> ReleaseAsync(FenceRow row) => UpdateAsync(row, (_, known) => known with { Patience = TimeSpan.Zero });
 
     public Task<bool> EndAsync(FenceRow row, FenceState state) =>
-        UpdateAsync(row, (_, known) => known with { State = state, IsForced = false });
+        UpdateAsync(row, (_, known) => known with { State = state, IsForced = false, IsDrill = false });
 
     public Task ForceAsync(NodeName node, Incarnation incarnation) =>
         session.UpdateAsync<FenceRow>(KeyOf(node, incarnation), (_, known) => known is null ? null : known with { IsForced = true });
+
+    public Task MarkDrillAsync(NodeName node, Incarnation incarnation) =>
+        session.UpdateAsync<FenceRow>(KeyOf(node, incarnation), (_, known) => known is null ? null : known with { IsDrill = true });
+
+    public async Task<FenceEvidence> ChangeEvidenceAsync(NodeName node, Func<FenceEvidence, FenceEvidence> change)
+    {
+        FenceEvidence before = FenceEvidence.None;
+        await session.UpdateAsync<FenceEvidence>(EvidenceKeyOf(node), (_, known) => change(before = known ?? before));
+        return before;
+    }
+
+    public ImmutableDictionary<NodeName, FenceEvidence> EvidenceOf(Transaction work) =>
+        world.Breaks(Mutation.SignOfLifeIgnored) ? [] : nodes
+        .Where(node => work.Seen<FenceEvidence>(EvidenceKeyOf(node)) is not null)
+        .ToImmutableDictionary(node => node, node => work.Seen<FenceEvidence>(EvidenceKeyOf(node)) ?? FenceEvidence.None);
+
+    public static string EvidenceKeyOf(NodeName node) => "evidence/" + node.Value;
 
     public Task RequestAsync(NodeName node, Incarnation incarnation, string reason) =>
         session.UpdateAsync<FenceRow>(KeyOf(node, incarnation), (_, known) => known switch

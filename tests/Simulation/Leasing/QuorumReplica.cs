@@ -81,7 +81,7 @@ internal sealed class QuorumReplica : IBusSender
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
             _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, Log<MembershipTicker>());
-        PairFenceRecorder recorder = new(_store, view, options, time, Log<PairFenceRecorder>());
+        PairFenceRecorder recorder = new(_store, configuration, view, options, time, Log<PairFenceRecorder>());
         _loops =
         [
             intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
@@ -181,7 +181,8 @@ internal sealed class QuorumReplica : IBusSender
     // The release before failsafe does not know these two fields.
     private NodeHeartbeat Received(NodeHeartbeat heartbeat) => _isOldVersion ? heartbeat with { FailsafeReplicas = null } : heartbeat;
 
-    private HeartbeatAnswer Sent(HeartbeatAnswer answer) => _isOldVersion ? answer with { StoredFailsafeReplicas = null } : answer;
+    private HeartbeatAnswer Sent(HeartbeatAnswer answer) => _isOldVersion ? answer with { StoredFailsafeReplicas = null }
+        : _world.Breaks(Mutation.FencedNodeWaits) ? answer with { IsFenced = false } : answer;
 
     private long Monotonic() => _world.Now + (_world.Breaks(Mutation.LossByWallClock) ? _cluster.SkewOf(Life.Host) : _clockJump);
 

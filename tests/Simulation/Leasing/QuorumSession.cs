@@ -40,6 +40,7 @@ internal sealed class QuorumSession(
     {
         Leases = [.. leases.CurrentOf(work).Select(mutations.ForTick)],
         ConfigurationDigest = cluster.Configuration.Digest,
+        Evidence = fences.EvidenceOf(work),
         OpenFences = fences.Unfinished(work).Count(),
     });
 
@@ -72,7 +73,15 @@ internal sealed class QuorumSession(
     }
 
     // The transcript has these messages from the log.
-    public Task RaiseAsync(CatalogueMessage message, NodeName? node, params string[] arguments) => Task.CompletedTask;
+    public Task RaiseAsync(CatalogueMessage message, NodeName? node, params string[] arguments)
+    {
+        if (message == CatalogueMessage.FenceRefuted)
+        {
+            OnCommitted(() => cluster.Site?.Wiring.NoteAlert(node, arguments[^1]));
+        }
+
+        return Task.CompletedTask;
+    }
 
     public void OnCommitted(Action hint) => session.Transaction.OnCommitted(hint);
 

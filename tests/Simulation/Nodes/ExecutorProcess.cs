@@ -84,6 +84,7 @@ internal sealed class ExecutorProcess : IHostApplicationLifetime, IConfiguration
         {
             Settings = new ExecutorSettings { Node = _machine.Name, StateDirectory = "/proc/simulated" },
             Clock = clock,
+            Boot = _machine.Boot,
             Disk = new ExecutorDisk(_machine, Life, judge),
             Guard = new GuardClient(Pipes, Pipes),
             Instruments = Instruments,

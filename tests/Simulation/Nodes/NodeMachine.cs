@@ -59,6 +59,8 @@ internal sealed class NodeMachine
 
     public GuardProcess? Guard { get; private set; }
 
+    public string Boot => _first?.Boot ?? $"boot-{_bootedAt}";
+
     public bool IsOn => !Life.IsDead;
 
     /// <summary>True time, in milliseconds, at which it last lost its power.</summary>

@@ -137,7 +137,8 @@ internal sealed class AvailabilityJudge(Site site)
 
     private void Require(bool isTrue, string violation)
     {
-        if (!isTrue)
+        // A miswired device causes stops and power-offs that Quorate cannot prevent. Miswiring judges those schedules.
+        if (!isTrue && site.Wiring.Victim is null)
         {
             _world.Violate($"{site.Layout}: {violation}");
         }

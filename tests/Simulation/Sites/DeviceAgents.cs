@@ -29,6 +29,15 @@ internal sealed class DeviceAgents(Site site, SiteMachine own, Life process) : I
     {
         cancellation.ThrowIfCancellationRequested();
         (SiteMachine target, SitePlan plan, Chance chance) = (site.MachineOf(node), site.Plan, _world.Chance);
+        if (target.Has(Disturbance.BrokenAgent) && plan.AgentFault is var (code, error))
+        {
+            _world.Tell($"{process}: the agent of {node} is broken, and does no {action}");
+            site.Judge.CheckCommand(own, target, action, takesEffect: false);
+            await _world.Delay(chance.Between(5, 100), process);
+            string output = _world.Breaks(Mutation.ExitStatusIsProof) ? "Status: OFF" : "";
+            return (FenceReply.OutcomeOf(action, action == FenceAction.Status ? 2 : code, output, error), error);
+        }
+
         bool isReached = !target.Has(Disturbance.DeviceOutage) && (plan.HasDeviceNetwork || own.HasLink);
         bool fails = !isReached || (chance.PerThousand(plan.DeviceFailuresPerThousand) && _world.Now < site.DevicesHealAt);
         bool acts = !fails || (isReached && chance.PerThousand(LostResponses));
@@ -40,7 +49,8 @@ internal sealed class DeviceAgents(Site site, SiteMachine own, Life process) : I
         TaskCompletionSource<FenceOutcome> response = new();
         _world.After(effectAt, null, () =>
         {
-            FenceOutcome outcome = acts ? Act(target, action) : FenceOutcome.Failed;
+            FenceOutcome outcome = !acts ? FenceOutcome.Failed
+                : target == site.Wiring.Victim ? site.Wiring.Act(action) : Act(target, action);
             _world.After(duration - effectAt, process, () => response.TrySetResult(fails ? FenceOutcome.Failed : outcome));
         });
         using CancellationTokenRegistration kill = cancellation.Register(() => response.TrySetCanceled(cancellation));

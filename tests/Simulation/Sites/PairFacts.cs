@@ -17,8 +17,10 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
     private const int RecordInterval = 100;
 
     private long? _grantBeforeEra;
+    private PeerFencing? _trusted;
 
-    public PeerFencing Fencing => site.World.Breaks(Mutation.FencesOutOfTurn) ? Configured with { RivalDelay = null } : Configured;
+    public PeerFencing Fencing => site.World.Breaks(Mutation.FencesOutOfTurn) ? Configured with { RivalDelay = null }
+        : _trusted ?? Configured;
 
     public bool IsDrained { get; private set; }
 
@@ -44,6 +46,8 @@ internal sealed class PairFacts(Site site, SiteMachine machine)
             PeerIncarnation = leases?.Current is { HasEnded: false } lease ? lease.Incarnation : null;
             ArbiterState state = site.Database.Read<StateRow>(machine.Postgres, LeaseTable.StateKey)?.State ?? ArbiterState.New;
             (IsMaintenance, IsDrained) = (state.IsMaintenance, state.Drained.Contains(machine.Name));
+            _trusted = site.Database.Read<FenceEvidence>(machine.Postgres, FenceTable.EvidenceKeyOf(Peer.Name)) is { } evidence
+                ? Configured with { Methods = evidence.Restrict(Peer, Configured.Methods, isDrill: false) } : null;
             site.World.Begin(machine.Postgres.Machine, BeginEraAsync);
             site.World.After(ReadInterval, machine.Postgres.Machine, Watch);
         }

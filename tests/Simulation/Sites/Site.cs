@@ -58,6 +58,8 @@ internal sealed class Site
 
     public AvailabilityJudge Judge { get; }
 
+    public Miswiring Wiring => field ??= new(this);
+
     public Operator Commands { get; }
 
     /// <summary>From this instant, the devices no longer fail at random.</summary>
@@ -99,6 +101,7 @@ internal sealed class Site
     {
         Database.Review();
         Judge.Observe();
+        Wiring.Observe();
         foreach (SiteMachine server in Servers)
         {
             server.SuperviseNode();

@@ -31,6 +31,7 @@ internal enum Disturbance
     /// <summary>All machines are shut down in a random order, and all but this one are started again.</summary>
     ShutdownOfAll,
     Fence,
+    BrokenAgent,
 }
 
 /// <summary>The beginning or the end of a disturbance.</summary>
@@ -48,7 +49,7 @@ internal sealed record SitePlan(Layout Layout, ImmutableArray<SiteStep> Steps, I
     private static readonly Disturbance[] Actions =
         [Disturbance.Maintenance, Disturbance.Drain, Disturbance.Shutdown, Disturbance.ShutdownOfAll, Disturbance.Fence];
 
-    public bool HasDevices { get; private init; }
+    public bool HasDevices { get; init; }
 
     /// <summary>The first node's device has the delay that init adds to a pair.</summary>
     public bool HasDelay { get; private init; }
@@ -82,6 +83,26 @@ internal sealed record SitePlan(Layout Layout, ImmutableArray<SiteStep> Steps, I
             DeviceFailuresPerThousand = chance.OneOf([0, 0, 100, 300]),
             Acknowledges = chance.PerThousand(600),
             Forces = chance.PerThousand(250),
+        };
+    }
+
+    /// <summary>The exit status of a broken agent's commands, and its message. Its <c>status</c> exits with 2.</summary>
+    public (int Code, string Error)? AgentFault { get; private init; }
+
+    public SitePlan WithBrokenAgent(Chance chance)
+    {
+        int server = chance.Below(Layout == Layout.Three ? 3 : 2);
+        SiteStep broken = new(Disturbance.BrokenAgent, server, Begins: true, 0);
+        SiteStep cut = new(Disturbance.CableCut, server, Begins: true, chance.Between(5_000, 20_000));
+        return this with
+        {
+            HasDevices = true,
+            AgentFault = chance.OneOf([(2, "Syntax error: end of file unexpected"), (2, "no such port"), (2, ""), (1, "")]),
+            Steps =
+            [
+                broken, cut, .. Steps.Insert(chance.Below(Steps.Length), cut with { Begins = false, PauseMilliseconds = 500 }),
+                broken with { Begins = false },
+            ],
         };
     }
 

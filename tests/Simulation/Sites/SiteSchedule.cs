@@ -26,7 +26,7 @@ internal sealed class SiteSchedule
     public void Play()
     {
         Settle(FormedWithin, "the cluster does not form");
-        if (_site.Plan is { HasDevices: true, RideThrough.Ticks: > 0 })
+        if (_site.Plan is { HasDevices: true, RideThrough.Ticks: > 0, AgentFault: null })
         {
             RestartSwitch();
         }
@@ -43,6 +43,40 @@ internal sealed class SiteSchedule
 
         _site.DevicesHealAt = _world.Now + (SettledWithin / 3);
         Settle(SettledWithin, "long after everything healed");
+    }
+
+    /// <summary>A server whose device is miswired is cut off. If that refutes the device, it is cut off again.</summary>
+    public void PlayMiswired()
+    {
+        Settle(FormedWithin, "the cluster does not form");
+        Chance chance = _world.Chance;
+        SiteMachine victim = _site.Servers[chance.Below(_site.Servers.Length)];
+        SiteMachine? outlet = chance.PerThousand(700) ? null : _site.Machines.Remove(victim)[chance.Below(_site.Machines.Length - 1)];
+        _world.RunUntil(_world.Now + RestoreInterval);
+        _site.Wiring.Connect(victim, outlet);
+
+        // If the peer's device fails too, a server of a pair cannot fence in turn.
+        _site.Servers.First(server => server != victim)
+            .Set(Disturbance.DeviceOutage, begins: _site.Pair is not null && chance.PerThousand(400));
+        CutOff(chance.Between(6_000, 45_000));
+        _site.Wiring.IsDistrusted = _site.Wiring.IsAlerted;
+        if (_site.Wiring.IsDistrusted)
+        {
+            CutOff(15_000);
+        }
+
+        void CutOff(int milliseconds)
+        {
+            SiteStep cut = new(chance.OneOf([Disturbance.CableCut, Disturbance.CableCut, Disturbance.CarrierLoss]), 0, Begins: true, 0);
+            Take(cut, victim);
+            _world.RunUntil(static () => false, milliseconds);
+            Take(cut with { Begins = false }, victim);
+            _site.DevicesHealAt = _world.Now;
+            _world.RunUntil(static () => false, 2 * RestoreInterval);
+            outlet?.SwitchOn();
+            Settle(SettledWithin, "long after the cut");
+            _world.RunUntil(static () => false, RestoreInterval);
+        }
     }
 
     /// <summary>All links fail, and return one by one. That excuses no stop and no fence.</summary>
@@ -126,6 +160,7 @@ internal sealed class SiteSchedule
         : _site.Cluster.Arbiter is not { IsMaintenance: false, IsTrusted: true, IsQuorate: true } ? "the cluster is not in operation"
         : _site.Servers.FirstOrDefault(server => !IsOnline(server)) is { } offline ? $"{offline.Name} is not online"
         : _site.Judge.IsPowerOffPending || _site.Servers.Any(server => server.IsBeingFenced) ? "a fence has not ended"
+        : _site.Wiring is { IsAlertDue: true, IsAlerted: false } ? "a service has run twice, and no alert names the device"
         : _site.Cluster.Judge.Unsettled();
 
     /// <summary>Failsafe protects a node only once its set of replicas is stored.</summary>

@@ -21,4 +21,10 @@ public enum FenceOutcome
 
     /// <summary>There is no such agent, or it cannot be run.</summary>
     Unstartable,
+
+    /// <summary>
+    /// Status exited with 2 without saying that the node is off. Shells and argument parsers use 2 for errors. The fence log shows it as
+    /// <c>isOff</c> after a successful <c>off</c>, and otherwise as <c>failed</c>.
+    /// </summary>
+    Unconfirmed,
 }

@@ -79,6 +79,17 @@ public static class FenceProcedure
         _ => "on",
     };
 
+    /// <summary>
+    /// The steps after a failed round. Some scripts fail to switch off a machine that is off already, and their exit status then proves
+    /// nothing. Once the machine has power again, the next round's <c>off</c> can succeed.
+    /// </summary>
+    internal static IEnumerable<FenceStep.Run> BeforeRetry(ImmutableArray<FenceMethod> methods, ImmutableArray<FenceResult> results) =>
+        from result in results
+        where result.Outcome == FenceOutcome.Unconfirmed && !methods[result.Method].Devices[result.Device].StaysOff
+        from device in methods[result.Method].Devices.Index()
+        where !device.Item.StaysOff
+        select new FenceStep.Run(result.Method, device.Index, FenceAction.On, "the agent may refuse to switch off what is off");
+
     private static FenceStep? SwitchOff(FenceMethod method, int index, ImmutableArray<FenceResult> results)
     {
         if (WhyUnusable(method) is not null)

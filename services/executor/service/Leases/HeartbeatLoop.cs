@@ -124,6 +124,13 @@ internal sealed class HeartbeatLoop(
         }
 
         parts.Witness.Note(answer.Arbiter);
+        if (answer.IsFenced && !Interlocked.Exchange(ref _isRejected, true))
+        {
+            // Neither the rest of a lease nor maintenance mode may delay this. The next heartbeat refutes the fence.
+            _hurry.Raise();
+            rejected($"its services may already run on other nodes, because {answer.Reason}");
+        }
+
         if (lease.Take(answer, overBus))
         {
             parts.Logger.Admitted(greeting.Node.Value, greeting.Incarnation.Value, answer.Generation, answer.TtlMilliseconds);
@@ -207,6 +214,7 @@ internal sealed class HeartbeatLoop(
         Problems = parts.Health.Problems,
         Leaving = isLeaving,
         CanSearch = true,
+        Boot = parts.Boot,
         IsAdopting = parts.Adoption.IsOpen,
     };
 
@@ -289,9 +297,8 @@ internal sealed class HeartbeatLoop(
             parts.Messages.Raise(CatalogueMessage.ClusterUnreachable, service: null);
         }
 
-        if (!_isRejected && state.IsRejectedForGood(now) && !lease.OnLoss.IsSuspended)
+        if (state.IsRejectedForGood(now) && !lease.OnLoss.IsSuspended && !Interlocked.Exchange(ref _isRejected, true))
         {
-            _isRejected = true;
             rejected($"the quorum service refuses this incarnation: {newest?.Reason}");
         }
     }

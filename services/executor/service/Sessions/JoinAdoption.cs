@@ -9,9 +9,6 @@ namespace Quorate.Executor.Service.Sessions;
 /// </remarks>
 internal sealed class JoinAdoption(string stateDirectory, ILogger logger)
 {
-    /// <summary>The position of a process's start time in <c>/proc/PID/stat</c>, counted from the field after its name.</summary>
-    private const int StartTimeField = 19;
-
     private readonly string _file = Path.Combine(stateDirectory, "adopt");
 
     /// <summary>True while the node reports running services instead of stopping them.</summary>
@@ -28,7 +25,7 @@ internal sealed class JoinAdoption(string stateDirectory, ILogger logger)
             return;
         }
 
-        (string written, string boot) = (File.ReadAllText(_file).Trim(), Boot());
+        (string written, string boot) = (File.ReadAllText(_file).Trim(), MachineBoot.Read());
         IsOpen = written.Length == 0 || written == boot;
         if (!IsOpen)
         {
@@ -44,14 +41,6 @@ internal sealed class JoinAdoption(string stateDirectory, ILogger logger)
     {
         Access(() => File.Delete(_file));
         (IsOpen, Unmanaged) = (false, null);
-    }
-
-    /// <summary>The start time of the first process tells the lives of a container apart.</summary>
-    private static string Boot()
-    {
-        string stat = File.ReadAllText("/proc/1/stat");
-        string started = stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[StartTimeField];
-        return $"{File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()} {started}";
     }
 
     private void Access(Action access)

@@ -16,6 +16,9 @@ internal sealed record SessionParts
 
     public required BootClock Clock { get; init; }
 
+    /// <summary>See <see cref="MachineBoot"/>.</summary>
+    public string? Boot { get; init; }
+
     /// <summary>Heartbeats are aligned with it. Null leaves their phase to chance, as unsynchronized clocks do.</summary>
     public TimeProvider? TimeOfDay { get; init; }
 

@@ -1,3 +1,4 @@
+using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Machine.Core.Pair;
@@ -38,7 +39,8 @@ internal sealed record PairProblem(string Kind, string Text, string Remedy)
     private static (string, string)? OfTakeover(PairSituation now, string? fenceFailure)
     {
         (string self, string peer) = now.Names;
-        string confirm = $"If {peer} is powered off, run on {self}: quorate fence ack {peer}";
+        string confirm = (now.IsArmed ? $"{AcknowledgementRisk.Unlimited(new(peer))}. " : "")
+            + $"If {peer} is powered off, run on {self}: quorate fence ack {peer}";
         return now switch
         {
             { AwaitsPeer: true, IsArmed: false } => (

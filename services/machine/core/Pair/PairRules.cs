@@ -58,6 +58,7 @@ internal static class PairRules
             // A learner serves no linearizable read.
             Phase = PairPhase.Member,
             HasAllCommits = reading.Keys.IsStrict && reading.HasBoth(names) && reading.IsInSync(names.Self),
+            Takeover = reading.HasBoth(names) ? null : state.Takeover,
             Configuration = reading.Keys.Settings ?? state.Configuration,
             System = reading.Keys.ValueOf(PatroniKeys.SystemKey),
         };
@@ -70,7 +71,9 @@ internal static class PairRules
     {
         Phase = PairPhase.Founding,
         Term = now.IsConfirmed ? PairTerm.Forced(Math.Max(now.State.Term, now.Peer?.Term ?? 0), now.Names.IsFirst, clock)
-            : now.State.Phase == PairPhase.Founding ? now.State.Term : PairTerm.Next(now.State.Term, now.Names.IsFirst),
+            : now.State.Phase == PairPhase.Founding ? now.State.Term
+            : now.State.Takeover?.Term == now.State.Term ? PairTerm.AfterFence(now.State.Term, now.Names.IsFirst, now.Overdue)
+            : PairTerm.Next(now.State.Term, now.Names.IsFirst),
         HasAllCommits = false,
         OwesPower = PeerPowerRules.RestorationOf(now) != PowerAction.Forget,
         OwesEra = now.State.OwesEra || now.IsConfirmed,
@@ -101,6 +104,8 @@ internal static class PairRules
 
             // Until it has resigned, an outdated server can send messages from a history that is about to be discarded.
             : own.Term > peer.Term || own is { IsBrokerActive: true, Phase: PairPhase.Member });
+
+    private static bool HaveFencedEachOther(PairSituation now) => now.State.Takeover is { } own && now.Peer?.FencedInTerm == own.Term;
 
     private static bool IsOutdated(PairSituation now) => now.Peer?.Term > now.State.Term;
 
@@ -142,8 +147,8 @@ internal static class PairRules
     {
         if (now.State.Phase != PairPhase.Resigned && IsOutdated(now))
         {
-            // Only an operator's word lets the peer continue without commits that this server made alone.
-            bool hasDiverged = PairTerm.EraOf(now.Peer!.Term) > PairTerm.EraOf(now.State.Term)
+            // Only an operator's word or a false fence lets the peer continue without commits that this server made alone.
+            bool hasDiverged = (PairTerm.EraOf(now.Peer!.Term) > PairTerm.EraOf(now.State.Term) || HaveFencedEachOther(now))
                 && now.State is { Phase: not PairPhase.Joining, HasAllCommits: false };
             return (hasDiverged ? PairAction.Discard : PairAction.Resign, $"{now.Names.Peer} has continued alone");
         }

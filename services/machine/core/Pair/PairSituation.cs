@@ -125,6 +125,6 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PairReport Report => new(State.Phase, State.Term)
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
-        HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower),
+        HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower), FencedInTerm = State.Takeover?.Term,
     };
 }

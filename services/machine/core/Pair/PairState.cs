@@ -1,3 +1,5 @@
+using Quorate.Quorum.Core.Fencing;
+
 namespace Quorate.Machine.Core.Pair;
 
 /// <summary>A server's place in the etcd cluster of a pair.</summary>
@@ -33,6 +35,9 @@ internal sealed record PairState(PairPhase Phase, long Term)
     /// <summary>This server may have switched its peer off, and has not yet switched it on.</summary>
     public bool OwesPower { get; init; }
 
+    /// <summary>The fence after which this server continued alone, until the two have one history again.</summary>
+    public PeerTakeover? Takeover { get; init; }
+
     /// <summary>It continued on an operator's word, and its database has not yet begun the era of that term.</summary>
     public bool OwesEra { get; init; }
 
@@ -42,6 +47,11 @@ internal sealed record PairState(PairPhase Phase, long Term)
     /// <summary>The database's system identifier, for the next founding.</summary>
     public string System { get; init; } = "";
 }
+
+/// <summary>If both servers have one for the same term, a device has not switched its machine, and both have continued.</summary>
+/// <param name="Term">The term that the servers shared before.</param>
+/// <param name="Fence">Null if the peer's node was not running.</param>
+internal sealed record PeerTakeover(long Term, PairFence? Fence);
 
 /// <summary>What a server of a pair tells its peer.</summary>
 internal sealed record PairReport(PairPhase Phase, long Term)
@@ -63,6 +73,9 @@ internal sealed record PairReport(PairPhase Phase, long Term)
 
     /// <summary>It ran the cluster beside its peer, has discarded that database, and has not yet rejoined.</summary>
     public bool HadContinued { get; init; }
+
+    /// <summary>See <see cref="PeerTakeover.Term"/>.</summary>
+    public long? FencedInTerm { get; init; }
 
     /// <summary>Its broker stores messages, and has none from an earlier time as the active broker.</summary>
     public bool BrokerWorks { get; init; }

@@ -9,10 +9,20 @@ internal static class PairTerm
     /// <summary>A clock that is decades ahead must leave eras for later starts.</summary>
     private const long ClockEraMax = int.MaxValue - (1 << EraShift);
 
+    /// <summary>Leaves room for thousands of foundings in an era.</summary>
+    private const int OverdueSecondsMax = 180;
+
     private static readonly DateTimeOffset Epoch = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>One server uses odd numbers and the other even ones, so there is no tie.</summary>
     public static long Next(long known, bool isFirst) => known + (long.IsOddInteger(known) == isFirst ? 2 : 1);
+
+    /// <summary>
+    /// If both servers have fenced, the later one wins. It was running after the earlier fence, so that fence was false, and its own
+    /// has probably switched the other server off.
+    /// </summary>
+    public static long AfterFence(long known, bool isFirst, TimeSpan overdue) =>
+        Next(known, isFirst) + (2 * (long)Math.Clamp(overdue.TotalSeconds, 0, OverdueSecondsMax));
 
     /// <summary>The term for an operator's word. The clock only makes the later of two such words win.</summary>
     public static long Forced(long known, bool isFirst, DateTimeOffset now) =>

@@ -25,8 +25,12 @@ internal static class PeerPowerRules
         && MayCut(now) && !(now.SinceFenceFailure < turns.RetryPause);
 
     /// <summary>True if this server may not fence, but could continue if the device reported the peer as off.</summary>
+    /// <remarks>
+    /// A server that lost power just after its own fence may have been fenced by a peer that survived it. The outlet that it switched
+    /// off is then no evidence, so it switches that on first.
+    /// </remarks>
     public static bool ShouldLook(PairSituation now) => now is { AwaitsPeer: true, IsFencing: false, FenceDelay: not null }
-        && (now.IsArmed ? FindObstacle(now) is not null : now.IsUnsure && now.WasAlone);
+        && (now.IsArmed ? FindObstacle(now) is not null : now.IsUnsure && now.WasAlone && !now.State.OwesPower);
 
     /// <summary>The quorum replica takes no turns, so it must not fence a peer that may be about to fence this server.</summary>
     public static bool MayReplicaFence(PairSituation now) => now.OutlivesPeer && (!now.IsArmed || now.RecentPeer is { MissesPeer: false });

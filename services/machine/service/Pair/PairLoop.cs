@@ -228,6 +228,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         }
         else if (_now.IsArmed)
         {
+            _now = _now with { State = _now.State with { Takeover = new(_now.State.Term, _device.LastFence) } };
             // Also if the peer has booted since: without this server's member it could do nothing.
             await ActAsync(PairAction.Found, $"{_now.Names.Peer} is off", cancellation);
         }
@@ -257,6 +258,12 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     /// <summary>The resignation comes last, so that an interrupted attempt is repeated.</summary>
     private async Task DiscardAsync(CancellationToken cancellation)
     {
+        if (_now.State.Takeover?.Fence is { } fence)
+        {
+            // The replica reads the file again when it restarts, and then stores the report in the peer's database.
+            machine.Record(fence with { IsDiscarded = true });
+        }
+
         await machine.DiscardAsync(cancellation);
         _now = _now with { HadContinued = !_now.IsUnsure };
         await ResignAsync(cancellation);
@@ -293,7 +300,10 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private async Task JoinAsync(CancellationToken cancellation)
     {
         await RestoreEtcdAsync(cancellation);
-        Save(_now.State with { Phase = PairPhase.Joining, Term = _now.Peer!.Term, HasAllCommits = false, OwesEra = false });
+        Save(_now.State with
+        {
+            Phase = PairPhase.Joining, Term = _now.Peer!.Term, HasAllCommits = false, OwesEra = false, Takeover = null,
+        });
         _now = _now with { WithoutQuorum = TimeSpan.Zero, HadContinued = false };
         await RestoreEtcdAsync(cancellation);
     }

@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Pair;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Machine.Service.Pair;
 
@@ -18,6 +19,8 @@ internal sealed class PeerDevice(PeerFencer fencer, IPairMachine machine, TimePr
         Look,
         SwitchOn,
     }
+
+    public PairFence? LastFence => fencer.LastFence;
 
     public bool IsBusy => _job is { Result.IsCompleted: false };
 

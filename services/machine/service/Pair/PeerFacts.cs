@@ -34,12 +34,15 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
     private readonly BootFlag _maintenance = new("maintenance", machine);
     private string _digest = "";
     private volatile PeerFencing _fencing = PeerFencing.None;
+    private volatile PeerFencing _trusted = PeerFencing.None;
+    private readonly PeerEvidence _evidence = new(names.Peer, machine);
+    private ClusterNode? _peer;
     private volatile string? _incarnation;
     private volatile QuorumTiming _timing = QuorumTiming.For(MachineFiles.Lease(machine.Host.Read));
 
     public QuorumTiming Timing => _timing;
 
-    public PeerFencing Fencing => _fencing;
+    public PeerFencing Fencing => _trusted;
 
     public bool IsMaintenance => _maintenance.IsSet;
 
@@ -71,6 +74,9 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
             machine.Host.Write(new(Copy, text, "root"));
             _digest = digest;
         }
+
+        await _evidence.RefreshAsync(_database);
+        _trusted = _evidence.Restrict(_fencing, _peer);
     }
 
     private async Task ClassifyAsync(string text)
@@ -81,12 +87,14 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
         ClusterConfiguration? active =
             text.Length > 0 ? ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration : null;
         Quorumd = active?.Quorum.TieBreaker;
-        _fencing = active?.FindNode(new(names.Peer)) is { } peer && active.FindNode(new(names.Self)) is { } self
+        _peer = active?.FindNode(new(names.Peer));
+        _fencing = _peer is { } peer && active?.FindNode(new(names.Self)) is { } self
                 ? PeerFencing.Of(
                     await agents.MethodsOfAsync(peer with { KeepsOnLeaseLoss = true }, machine.Cancellation),
                     await agents.MethodsOfAsync(self with { KeepsOnLeaseLoss = true }, machine.Cancellation),
                     active.Nodes.IndexOf(peer) < active.Nodes.IndexOf(self), active.Fencing.PostFailDelay)
                     with { RideThrough = active.Fencing.RideThrough ?? _rideThrough }
                 : PeerFencing.None;
+        _trusted = _evidence.Restrict(_fencing, _peer);
     }
 }

@@ -15,6 +15,9 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
     private readonly NodeName _peer = new(names.Peer);
     private ImmutableArray<FenceTarget> _switchedOff = [];
 
+    /// <summary>The last proof, without its attempts.</summary>
+    public PairFence? LastFence { get; private set; }
+
     /// <param name="mayCut">A method that does not begin at once waits until this is true.</param>
     /// <param name="cancellation">Ends the attempt. A command that was sent may still take effect.</param>
     public async Task<string?> SwitchOffAsync(Func<bool> mayCut, CancellationToken cancellation)
@@ -34,7 +37,17 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
             await round.RunAsync(run, cancellation);
         }
 
-        return step is FenceStep.Conclude ? Record(round, step.Reason) : step.Reason;
+        if (step is FenceStep.Conclude proof)
+        {
+            return Record(round, proof);
+        }
+
+        foreach (FenceStep.Run run in FenceProcedure.BeforeRetry(round.Methods, round.Results))
+        {
+            await round.RunAsync(run, cancellation);
+        }
+
+        return step.Reason;
     }
 
     /// <summary>Succeeds if the peer is off already. It switches nothing.</summary>
@@ -43,7 +56,10 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
     public async Task<string?> LookAsync(bool isProof, CancellationToken cancellation)
     {
         FenceRound round = NewRound(machine.Fencing.Queryable, isLogged: isProof);
-        round.Results = [.. TargetsOf(round).Select(at => new FenceResult(at.Method, at.Device, FenceAction.Off, FenceOutcome.Done, ""))];
+        // No command has shown that the agents work, so each status must be as convincing as after a failed one. Conditions are skipped.
+        round.Results = [.. TargetsOf(round).Select(at => new FenceResult(
+            at.Method, at.Device, FenceAction.Off,
+            round.Methods[at.Method].Devices[at.Device].Proof == FenceProof.None ? FenceOutcome.Done : FenceOutcome.Failed, ""))];
         return await round.VerifyAsync(cancellation) is not { } proof ? "its device does not report it as off"
             : isProof ? Record(round, proof) : null;
     }
@@ -67,11 +83,13 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
         Log = isLogged ? text => machine.Log($"fencing {_peer}: {text}") : static _ => { },
     };
 
-    private string? Record(FenceRound round, string proof)
+    private string? Record(FenceRound round, FenceStep.Conclude proof)
     {
-        if (round.Incarnation != default)
+        LastFence = round.Incarnation == default ? null
+            : new(_peer, round.Incarnation, proof.Reason, []) { PowerDevices = round.PowerDevicesOf(proof) };
+        if (LastFence is not null)
         {
-            machine.Record(new(_peer, round.Incarnation, proof, [.. round.Unrecorded.Select(run => run.Attempt)]));
+            machine.Record(LastFence with { Attempts = [.. round.Unrecorded.Select(run => run.Attempt)] });
         }
 
         return null;

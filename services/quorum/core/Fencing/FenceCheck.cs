@@ -17,12 +17,24 @@ public static class FenceCheck
     public static string? FailureOf(FenceDevice device, FenceAction action, FenceOutcome outcome, string detail) => outcome switch
     {
         FenceOutcome.Done or FenceOutcome.IsOn => null,
-        FenceOutcome.IsOff when device.Proof == FenceProof.KeyRemoval =>
+        FenceOutcome.IsOff or FenceOutcome.Unconfirmed when device.Proof == FenceProof.KeyRemoval =>
             "the node's key is not registered. The device cannot fence the node; check the node's <unfence> section",
-        FenceOutcome.IsOff => "status reports off while the node is online. The port is wrong or was not unfenced; check the configuration",
+        _ when ReportsOff(outcome, detail) =>
+            "status reports off while the node is online. The port is wrong or was not unfenced; check the configuration",
         _ => $"{FenceProcedure.Text(action)} failed{(detail.Length == 0 ? "" : $" ({detail})")}. "
             + "Fencing with this device may fail; check the device and its settings",
     };
+
+    internal static bool ReportsOff(FenceOutcome outcome, string detail) =>
+        (outcome, detail) is (FenceOutcome.IsOff, _) or (FenceOutcome.Unconfirmed, "");
+
+    /// <summary>The devices of each method that reports no power at all. One of two power supplies may really be off.</summary>
+    internal static IEnumerable<string> FindPowerless(IEnumerable<FenceMethod> methods, Func<string, bool> isOff) =>
+        from method in methods
+        let supplies = method.Devices.Where(device => device is { CutsPower: true, Proof: not FenceProof.None })
+        where supplies.All(device => isOff(device.Name))
+        from device in supplies
+        select device.Name;
 
     /// <summary>A warning for a working device whose kind had to be assumed; otherwise null.</summary>
     /// <param name="configured">The device as configured.</param>

@@ -41,4 +41,7 @@ public sealed record FenceRow
 
     /// <summary>The next claim overrides the <see cref="FencePolicy"/>. A later one does not, or it could fence a booting server.</summary>
     internal bool IsForced { get; init; }
+
+    /// <inheritdoc cref="Contracts.V1.FenceNode.IsDrill"/>
+    internal bool IsDrill { get; init; }
 }

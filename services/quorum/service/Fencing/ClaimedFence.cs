@@ -50,6 +50,7 @@ internal sealed class ClaimedFence(
                 }
 
                 logger.FencingRoundFailed(_row.Node.Value, round.Number, FenceProcedure.RoundsMax, failure);
+                await PrepareRetryAsync(round, cancellation);
                 await Task.Delay(FenceProcedure.RoundPause, time, cancellation);
                 if (!await RunAsync(work => work.Fences.NextRoundAsync(_row, round.Number + 1), cancellation))
                 {
@@ -82,7 +83,15 @@ internal sealed class ClaimedFence(
                 case FenceStep.Run run when await TryStepAsync(round, run, cancellation):
                     break;
                 case FenceStep.Run when !hasEnded && await RunAsync(work => work.Fences.HasEndedAsync(_row), cancellation):
-                case FenceStep.Conclude proof when await ledger.ConcludeAsync(_row, proof.Reason, cancellation):
+                    // A watchdog's time can pass before a slow device responds. A drill needs the device's result all the same.
+                    if (_row.IsDrill && await round.VerifyAsync(cancellation) is { } late)
+                    {
+                        await ledger.ConcludeAsync(_row, round, late, cancellation);
+                    }
+
+                    hasEnded = true;
+                    break;
+                case FenceStep.Conclude proof when await ledger.ConcludeAsync(_row, round, proof, cancellation):
                     hasEnded = true;
                     break;
                 case FenceStep.Run or FenceStep.Conclude:
@@ -122,6 +131,20 @@ internal sealed class ClaimedFence(
         return true;
     }
 
+    private async Task PrepareRetryAsync(FenceRound round, CancellationToken cancellation)
+    {
+        foreach (FenceStep.Run run in FenceProcedure.BeforeRetry(round.Methods, round.Results))
+        {
+            _row = _row with { Patience = PatienceFor(agents.LimitOf(round.Methods[run.Method].Devices[run.Device], run.Action)) };
+            // The step serves the next power-off, so it has the conditions of one.
+            if (await RunAsync(work => work.Fences.StepAsync(_row, FenceAction.Off), cancellation))
+            {
+                await round.RunAsync(run, cancellation);
+                await ledger.RecordAsync(round, cancellation);
+            }
+        }
+    }
+
     /// <summary>The next step is not permitted. Devices of an ended incarnation wait until a later one is no longer being fenced.</summary>
     private async Task LeaveAsync(FenceRound round, bool hasEnded, CancellationToken cancellation)
     {
@@ -145,7 +168,7 @@ internal sealed class ClaimedFence(
     {
         logger.FencingFinishesAlone(_row.Node.Value);
         transactions.Deadline = null;
-        string? proof = await round.VerifyAsync(cancellation);
+        FenceStep.Conclude? proof = await round.VerifyAsync(cancellation);
         string? failure = await round.SwitchOnAsync(_row.SwitchedOff, cancellation);
         if (failure is not null)
         {
@@ -157,7 +180,7 @@ internal sealed class ClaimedFence(
         }
 
         await ledger.RecordAsync(round, cancellation);
-        bool isDone = proof is not null && await ledger.ConcludeAsync(_row, proof, cancellation) && failure is null;
+        bool isDone = proof is not null && await ledger.ConcludeAsync(_row, round, proof, cancellation) && failure is null;
         await RunAsync(work => isDone ? work.Fences.EndAsync(_row, FenceState.Done) : work.Fences.ReleaseAsync(_row), cancellation);
     }
 

@@ -1,5 +1,7 @@
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Drivers;
@@ -8,7 +10,7 @@ using Quorate.Quorum.Service.Store;
 namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>Stores and announces the results of a fence.</summary>
-internal sealed class FenceLedger(FenceTransactions transactions, ReplicaView view, TimeProvider time, ILogger logger)
+internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transactions, ReplicaView view, TimeProvider time, ILogger logger)
 {
     /// <summary>Adds the round's new runs to the fence log.</summary>
     public async Task RecordAsync(FenceRound round, CancellationToken cancellation)
@@ -22,8 +24,9 @@ internal sealed class FenceLedger(FenceTransactions transactions, ReplicaView vi
 
     /// <summary>The devices are proven off: that incarnation runs nothing any more (rule S6).</summary>
     /// <returns>False if another replica has taken the claim. That replica verifies the fence again.</returns>
-    public async Task<bool> ConcludeAsync(FenceRow row, string reason, CancellationToken cancellationToken)
+    public async Task<bool> ConcludeAsync(FenceRow row, FenceRound round, FenceStep.Conclude proof, CancellationToken cancellationToken)
     {
+        string reason = proof.Reason;
         bool isStored = await transactions.RunAsync(
             async work =>
             {
@@ -35,6 +38,7 @@ internal sealed class FenceLedger(FenceTransactions transactions, ReplicaView vi
                     return false;
                 }
 
+                await OffReportReview.OpenAsync(work, node, known, round.PowerDevicesOf(proof), OffOccasion.Fence, time.GetUtcNow());
                 if (known is not { HasEnded: false } lease)
                 {
                     return true;
@@ -63,7 +67,10 @@ internal sealed class FenceLedger(FenceTransactions transactions, ReplicaView vi
             {
                 ILeaseStore leases = work.Leases;
                 LeaseRow? lease = await leases.FindAsync(row.Node, row.Incarnation);
-                return FenceOrder.Explain(lease, (await leases.ReadStateAsync()).State, failure);
+                StateRow state = await leases.ReadStateAsync();
+                MemberNode? member = state.Membership?.Nodes.FirstOrDefault(each => each.Name == row.Node);
+                return FenceOrder.Explain(lease, state.State, failure)
+                    + (AcknowledgementRisk.Of(member, time.GetUtcNow()) is { } risk ? $". {risk}" : "");
             },
             cancellationToken);
         await EndAsync(row, FenceState.Failed, CatalogueMessage.FencingFailed, why, cancellationToken);

@@ -21,7 +21,8 @@ namespace Quorate.Quorum.Service.Fencing;
 /// </summary>
 internal sealed class FenceMonitor(
     IDatabase database, ActiveConfiguration configuration, IFenceAgents agents, ReplicaView view, QuorateOptions options,
-    FenceCheckRequests requests, FenceWaits waits, TimeProvider time, ILogger<FenceMonitor> logger) : BackgroundService
+    FenceCheckRequests requests, FenceWaits waits, StatusReports statuses, TimeProvider time, ILogger<FenceMonitor> logger)
+    : BackgroundService
 {
     private const int ParallelDevicesMax = 4;
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(3);
@@ -81,10 +82,13 @@ internal sealed class FenceMonitor(
     private async Task<ConcurrentQueue<FenceDeviceStatus>> CheckAllAsync(ClusterNode[] nodes, CancellationToken cancellation)
     {
         ConcurrentQueue<FenceDeviceStatus> results = new();
+        ConcurrentDictionary<(NodeName, string), bool?> areOff = new();
+        List<(ClusterNode Node, Incarnation? Online, ImmutableArray<FenceMethod> Methods)> targets = [];
         List<Use> uses = [];
         foreach (ClusterNode node in nodes)
         {
-            IEnumerable<FenceDevice> classified = (await agents.MethodsOfAsync(node, cancellation)).SelectMany(method => method.Devices);
+            targets.Add((node, OnlineIncarnation(node.Name), await agents.MethodsOfAsync(node, cancellation)));
+            IEnumerable<FenceDevice> classified = targets[^1].Methods.SelectMany(method => method.Devices);
             uses.AddRange(node.FenceMethods.SelectMany(method => method.Devices).Zip(classified, (a, b) => new Use(node.Name, a, b)));
         }
 
@@ -110,6 +114,7 @@ internal sealed class FenceMonitor(
 
                 if (finding is not null)
                 {
+                    areOff[(ports.Key, device.Key)] = finding.IsUp == true ? false : finding.IsOff ? true : null;
                     results.Enqueue(new() { Node = ports.Key, Device = device.Key, IsUp = finding.IsUp, Reason = finding.Warning });
                 }
 
@@ -119,6 +124,12 @@ internal sealed class FenceMonitor(
                 }
             }
         });
+        foreach ((ClusterNode node, Incarnation? online, ImmutableArray<FenceMethod> methods) in targets)
+        {
+            await (online is not { } incarnation ? Task.CompletedTask
+                : statuses.StoreAsync(node, incarnation, methods, name => areOff.GetValueOrDefault((node.Name, name)), cancellation));
+        }
+
         return results;
     }
 
@@ -138,7 +149,8 @@ internal sealed class FenceMonitor(
                 cancellation.ThrowIfCancellationRequested();
                 if (FenceCheck.FailureOf(device, action, outcome, detail) is { } failure)
                 {
-                    return new Finding(false, failure);
+                    // With several ports, the machine may have power from one that was not asked.
+                    return new Finding(false, failure, IsOff: ports.Count() == 1 && FenceCheck.ReportsOff(outcome, detail));
                 }
 
                 finding = finding with { IsUp = true };
@@ -197,5 +209,5 @@ internal sealed class FenceMonitor(
     private sealed record Use(NodeName Node, FenceDevice Configured, FenceDevice Device);
 
     /// <summary>The result of a check. <c>IsUp</c> is null if the agent offers no check.</summary>
-    private sealed record Finding(bool? IsUp, string? Warning);
+    private sealed record Finding(bool? IsUp, string? Warning, bool IsOff = false);
 }

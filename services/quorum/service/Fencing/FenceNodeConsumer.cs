@@ -56,6 +56,7 @@ internal sealed class FenceNodeConsumer(
             string reason = message.Reason.Length > 0 ? FenceText.Plain(message.Reason, ReasonLengthMax) : "an operator asked for it";
             await work.Fences.RequestAsync(message.Node, incarnation, reason);
             await (fence.IsForced ? work.Fences.ForceAsync(message.Node, incarnation) : Task.CompletedTask);
+            await (message.IsDrill == true ? work.Fences.MarkDrillAsync(message.Node, incarnation) : Task.CompletedTask);
             await work.Leases.TraceAsync(message.Node, incarnation, Traces.Here);
             work.OnCommitted(view.Kick);
         }

@@ -12,7 +12,7 @@ internal sealed class FenceRecord
     public const string Columns =
         "quorum_fence.node, quorum_fence.incarnation, quorum_fence.state, quorum_fence.claim, quorum_fence.step, quorum_fence.round, "
         + "quorum_fence.patience_milliseconds, quorum_fence.replica, quorum_fence.reason, quorum_fence.switched_off, "
-        + "quorum_fence.is_forced";
+        + "quorum_fence.is_forced, quorum_fence.is_drill";
 
     public NodeName Node { get; set; }
 
@@ -36,6 +36,8 @@ internal sealed class FenceRecord
 
     public long IsForced { get; set; }
 
+    public long IsDrill { get; set; }
+
     /// <summary>The devices as the column has them.</summary>
     public static string TextOf(ImmutableArray<FenceTarget> targets) =>
         string.Join(' ', targets.Select(target => string.Create(CultureInfo.InvariantCulture, $"{target.Method}.{target.Device}.{Uri.EscapeDataString(target.Name)}")));
@@ -52,6 +54,7 @@ internal sealed class FenceRecord
         Replica = Replica,
         Reason = Reason,
         IsForced = IsForced != 0,
+        IsDrill = IsDrill != 0,
         SwitchedOff = [.. SwitchedOff.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(TargetOf)],
     };
 

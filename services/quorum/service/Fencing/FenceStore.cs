@@ -58,6 +58,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
         Replica = replica,
         Reason = claim.Reason,
         SwitchedOff = claim.Seen?.SwitchedOff ?? [],
+        IsDrill = claim.Seen is { IsDrill: true },
     };
 
     /// <summary>Takes a fencing for this replica, if it still is as it was seen.</summary>
@@ -144,7 +145,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
     /// <param name="row">As claimed.</param>
     /// <param name="state"><see cref="FenceState.Done"/> or <see cref="FenceState.Failed"/>.</param>
     public async Task<bool> EndAsync(FenceRow row, FenceState state) => await connection.ExecuteAsync(
-        $"UPDATE quorum_fence SET state = @State, is_forced = 0, step = step + 1 WHERE {IsMine}",
+        $"UPDATE quorum_fence SET state = @State, is_forced = 0, is_drill = 0, step = step + 1 WHERE {IsMine}",
         new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, State = state.ToText() }, transaction) == 1;
 
     /// <summary>Somebody wants it fenced. One that is under way goes on as it is.</summary>
@@ -161,6 +162,26 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
     public Task ForceAsync(NodeName node, Incarnation incarnation) => connection.ExecuteAsync(
         "UPDATE quorum_fence SET is_forced = 1 WHERE node = @Node AND incarnation = @Incarnation",
         new { Node = node.Value, Incarnation = incarnation.Value }, transaction);
+
+    /// <summary>Lets this fence test a refuted device.</summary>
+    public Task MarkDrillAsync(NodeName node, Incarnation incarnation) => connection.ExecuteAsync(
+        "UPDATE quorum_fence SET is_drill = 1 WHERE node = @Node AND incarnation = @Incarnation",
+        new { Node = node.Value, Incarnation = incarnation.Value }, transaction);
+
+    /// <summary>Locks and replaces a node's evidence, in a transaction. Returns what was stored before.</summary>
+    public async Task<FenceEvidence> ChangeEvidenceAsync(NodeName node, Func<FenceEvidence, FenceEvidence> change)
+    {
+        FenceEvidence before = FenceEvidence.Parse(await connection.ExecuteScalarAsync<string>(
+            """
+            INSERT INTO quorum_fence_evidence (node, devices) VALUES (@Node, '')
+            ON CONFLICT (node) DO UPDATE SET devices = quorum_fence_evidence.devices RETURNING devices
+            """,
+            new { Node = node.Value }, transaction));
+        await connection.ExecuteAsync(
+            "UPDATE quorum_fence_evidence SET devices = @Devices WHERE node = @Node",
+            new { Node = node.Value, Devices = change(before).ToJson() }, transaction);
+        return before;
+    }
 
     /// <summary>What the same device answered last when it was told the same for the same incarnation; null when it was not.</summary>
     public async Task<(FenceOutcome Outcome, string Detail)?> FindLastAsync(FenceAttempted attempt, int position) =>

@@ -5,6 +5,7 @@ using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Tracing;
+using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Drivers;
@@ -71,8 +72,10 @@ internal sealed class FencingWorker(
         FenceRow? row = null;
         try
         {
-            ImmutableArray<FenceMethod> methods =
-                configuration.Current.FindNode(claim.Node) is { } node ? await agents.MethodsOfAsync(node, cancellationToken) : [];
+            ClusterNode? node = configuration.Current.FindNode(claim.Node);
+            bool isDrill = claim.Seen is { IsDrill: true } && view.Arbiter.Drained.Contains(claim.Node);
+            ImmutableArray<FenceMethod> methods = node is null ? [] : view.FenceEvidence.GetValueOrDefault(node.Name, FenceEvidence.None)
+                .Restrict(node, await agents.MethodsOfAsync(node, cancellationToken), isDrill);
             row = await IfPermittedAsync(
                 claim, _transactions, fences => fences.ClaimAsync(claim, options.Replica, Patience), cancellationToken);
             if (row is not null)
@@ -80,7 +83,7 @@ internal sealed class FencingWorker(
                 logger.FencingBegins(row.Node.Value, row.Incarnation.Value, row.Claim, row.Reason);
                 using Activity? span = Traces.Begin($"fence {row.Node}", await TraceAsync(row, cancellationToken));
                 span?.SetTag("quorate.node", row.Node.Value).SetTag("quorate.incarnation", row.Incarnation.Value).SetTag("quorate.reason", row.Reason);
-                await FenceAsync(claim, row, methods, cancellationToken);
+                await FenceAsync(claim, row, node, methods, cancellationToken);
                 await debts.ForgetAsync(row.Node);
             }
         }
@@ -116,10 +119,11 @@ internal sealed class FencingWorker(
             cancellation);
     }
 
-    private Task FenceAsync(FencingClaim claim, FenceRow row, ImmutableArray<FenceMethod> methods, CancellationToken cancellation)
+    private Task FenceAsync(
+        FencingClaim claim, FenceRow row, ClusterNode? node, ImmutableArray<FenceMethod> methods, CancellationToken cancellation)
     {
         FenceTransactions own = new(store, Patience, time, logger);
-        ClaimedFence fence = new(row, agents, own, new(own, view, time, logger), time, logger)
+        ClaimedFence fence = new(row, agents, own, new(node, own, view, time, logger), time, logger)
         {
             IsPermittedAsync = async () =>
                 await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,

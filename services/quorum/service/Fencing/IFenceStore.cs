@@ -17,6 +17,8 @@ internal interface IFenceStore
     Task<bool> EndAsync(FenceRow row, FenceState state);
     Task RequestAsync(NodeName node, Incarnation incarnation, string reason);
     Task ForceAsync(NodeName node, Incarnation incarnation);
+    Task MarkDrillAsync(NodeName node, Incarnation incarnation);
+    Task<FenceEvidence> ChangeEvidenceAsync(NodeName node, Func<FenceEvidence, FenceEvidence> change);
     Task<(FenceOutcome Outcome, string Detail)?> FindLastAsync(FenceAttempted attempt, int position);
     Task<bool> WasKeyRemovedAsync(FenceRow row, string method, string device, int position);
     Task RecordAsync(FenceAttempted attempt, int position);

@@ -7,6 +7,8 @@ using Quorate.Hosting.Logging;
 using Quorate.Hosting.Settings;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Configuration;
+using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Peers;
 using Quorate.Quorum.Service.Store;
 
@@ -14,7 +16,8 @@ namespace Quorate.Quorum.Service.Pair;
 
 /// <summary>Stores the incarnation that quorate-pair has switched off as fenced, as soon as the database commits again.</summary>
 internal sealed class PairFenceRecorder(
-    IQuorumStore store, ReplicaView view, QuorateOptions options, TimeProvider time, ILogger<PairFenceRecorder> logger) : BackgroundService
+    IQuorumStore store, ActiveConfiguration configuration, ReplicaView view, QuorateOptions options, TimeProvider time,
+    ILogger<PairFenceRecorder> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -61,7 +64,15 @@ internal sealed class PairFenceRecorder(
 
     private async Task<bool> RecordAsync(IQuorumTransaction work, PairFence fence)
     {
-        if (await work.Leases.FindAsync(fence.Node, fence.Incarnation) is not { HasEnded: false } lease)
+        LeaseRow? lease = await work.Leases.FindAsync(fence.Node, fence.Incarnation);
+        if (fence.IsDiscarded || lease is { HasEnded: false })
+        {
+            await OffReportReview.OpenAsync(
+                work, configuration.Current.FindNode(fence.Node), lease, fence.PowerDevices ?? [],
+                fence.IsDiscarded ? OffOccasion.DiscardedFence : OffOccasion.Fence, time.GetUtcNow());
+        }
+
+        if (fence.IsDiscarded || lease is not { HasEnded: false })
         {
             return false;
         }

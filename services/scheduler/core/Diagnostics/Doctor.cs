@@ -34,6 +34,7 @@ public static class Doctor
             .. StrayFindings.Of(cluster, nodes),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
             .. OutageFindings.Of(configuration, nodes),
+            .. FenceFindings.Of(configuration, cluster),
         ];
         findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];
         return new DoctorView { Status = findings is [{ Severity: not Note } worst, ..] ? worst.Severity : Ok, Findings = findings };
@@ -47,9 +48,12 @@ public static class Doctor
         Finding[] fencing = configuration.FindNode(name) is { HasFenceDevice: true } configured
             ? [.. OfDevices(configured, devices)]
             : [OfSelfFencing(node)];
+        bool lacksTrust = configuration.FindNode(name)?.FenceMethods is [_, ..] methods && methods.All(method => method.Devices.Any(
+            device => FenceFindings.IsDistrusted(node.Node, device.Name)
+                || (devices ?? []).Any(status => (status.Node, status.Device, status.IsUp) == (name, device.Name, false))));
         IEnumerable<Finding> loss = ControlPlaneLoss.Of(name, cluster) is var (effect, remedy)
             ? [new Finding(Critical, $"If {name} fails, {effect}.", remedy)]
-            : OfLoss(configuration, node, nodes, fencing.Any(found => found.Severity == Critical));
+            : OfLoss(configuration, node, nodes, lacksTrust || fencing.Any(found => found.Severity == Critical));
         return
         [
             .. Label("installation", OfInstallation(cluster, node), name),
@@ -87,7 +91,7 @@ public static class Doctor
         }
 
         // A warning about a device that passed just now may come from a replica with another network path.
-        foreach (WarningView warning in (cluster.Warnings ?? []).Where(warning =>
+        foreach (WarningView warning in (cluster.Warnings ?? []).Where(each => each.Kind != FenceFindings.WarningKind).Where(warning =>
             warning.Kind != "fence-device" || !devices.Any(device => device.Device == warning.Subject && device.IsUp == false)))
         {
             string severity = warning.Kind switch

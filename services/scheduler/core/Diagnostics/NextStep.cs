@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model.Fencing;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
@@ -29,7 +30,8 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
             new("No recovery during maintenance.", Remedy("maintenance off", "resume recovery")),
         { Owner: { } owner } when record.Pending is { AwaitsFencing: true }
             || cluster.Nodes.Any(node => node.Name == owner && node.State == NodeState.Lost) => new(
-                $"Recovery begins when {owner} has been fenced.",
+                $"Recovery begins when {owner} has been fenced."
+                + (AcknowledgementRisk.Of(owner, cluster) is { } risk ? $" {risk}." : ""),
                 Remedy("fence log", "show the fencing attempts"),
                 Remedy($"fence ack {ShellWord.Of(owner)}", "only if the node is powered off")),
         _ => null,

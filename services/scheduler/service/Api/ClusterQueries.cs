@@ -172,6 +172,9 @@ internal sealed class ClusterQueries(
                 IsDrained = member.IsDrained,
                 IsHandingOver = member.IsHandingOver,
                 IsFlapping = member.IsFlapping,
+                Boot = member.Boot,
+                RidesThroughUntil = member.RidesThroughUntil,
+                FenceDevices = member.FenceDevices,
                 Problems = member.Problems ?? [],
             }
             : new NodeView { Name = node.Name, Id = node.Id, State = NodeState.Absent, Votes = node.Votes, Since = default })];

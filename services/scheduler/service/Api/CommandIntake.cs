@@ -34,6 +34,9 @@ internal sealed class CommandIntake(
     /// <inheritdoc cref="OperationRow.Cluster"/>
     public const string Cluster = OperationRow.Cluster;
 
+    /// <summary>The stored argument for <see cref="FenceNode.IsDrill"/>.</summary>
+    private const string Drill = "drill";
+
     /// <summary>How often somebody who waits for an answer looks at the row.</summary>
     private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(2);
 
@@ -71,8 +74,8 @@ internal sealed class CommandIntake(
 
     /// <summary>Passes an order to cut a node off to the quorum service.</summary>
     public Task<OperationRow?> FenceAsync(
-        string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct, bool isForced = false) =>
-        PassOnAsync(requestId, OrderName.Fence, node, incarnation, ct, isForced);
+        string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct, bool isForced = false, bool isDrill = false) =>
+        PassOnAsync(requestId, OrderName.Fence, node, incarnation, ct, isForced, isDrill ? Drill : null);
 
     /// <summary>Passes an order to switch maintenance to the quorum service.</summary>
     public Task<OperationRow?> SetMaintenanceAsync(string requestId, bool isOn, CancellationToken ct) =>
@@ -98,7 +101,8 @@ internal sealed class CommandIntake(
 
     /// <summary>Stores a command about a node, or the cluster, and publishes it; a known request id is not published again.</summary>
     private Task<OperationRow?> PassOnAsync(
-        string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct, bool allowsRestart = false) =>
+        string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct, bool allowsRestart = false,
+        string? argument = null) =>
         AcceptAsync(
             new OperationRow
             {
@@ -108,6 +112,7 @@ internal sealed class CommandIntake(
                 Node = node?.Value,
                 Incarnation = incarnation?.Value,
                 AllowsRestart = allowsRestart ? 1 : 0,
+                Argument = argument,
                 State = OperationRow.Accepted,
                 RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
             },
@@ -245,8 +250,13 @@ internal sealed class CommandIntake(
             (OrderName.Drain, { } node) =>
                 (new DrainNode { RequestId = id, Node = node, AllowsRestart = row.AllowsRestart != 0 }, node.Value),
             (OrderName.Undrain, { } node) => (new UndrainNode { RequestId = id, Node = node }, node.Value),
-            (OrderName.Fence, { } node) =>
-                (new FenceNode { RequestId = id, Node = node, Incarnation = incarnation, IsForced = row.AllowsRestart != 0 }, node.Value),
+            (OrderName.Fence, { } node) => (
+                new FenceNode
+                {
+                    RequestId = id, Node = node, Incarnation = incarnation, IsForced = row.AllowsRestart != 0,
+                    IsDrill = row.Argument == Drill ? true : null,
+                },
+                node.Value),
             (OrderName.AcknowledgeFence, { } node) =>
                 (new AcknowledgeFence { RequestId = id, Node = node, Incarnation = incarnation }, node.Value),
             _ => throw new ArgumentOutOfRangeException(nameof(row), row.Command, "not a command about a node or the cluster"),

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -10,8 +11,8 @@ namespace Quorate.Scheduler.Service.Api;
 internal sealed class FenceWarnings : IWarningSource
 {
     public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct) =>
-        await MembershipStore.NewestAsync(work, ct) is { FenceWarnings: { } warnings } membership
-            ? [.. OfWaits(warnings, membership.Nodes), .. OfDevices(warnings)] : [];
+        FenceFindings.WarningsOf(cluster).Concat(await MembershipStore.NewestAsync(work, ct) is { FenceWarnings: { } warnings } membership
+            ? [.. OfWaits(warnings, membership.Nodes), .. OfDevices(warnings)] : []);
 
     /// <summary>A replica's report can outlast the incarnation.</summary>
     private static IEnumerable<WarningView> OfWaits(IEnumerable<FenceDeviceWarning> warnings, IReadOnlyList<MemberNode> nodes) =>

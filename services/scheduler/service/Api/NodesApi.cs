@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Scheduler.Service.Store;
 
@@ -140,7 +141,9 @@ internal static class NodesApi
         }
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
         bool allowsRestart = command == OrderName.Fence ? body.IsForced == true : command == OrderName.Drain && body.AllowsRestart == true;
-        if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, ct) is not { } stored)
+        bool isDrill = command == OrderName.Fence && member is { State: NodeState.Online, IsDrained: true }
+            && RunsNothing(node, await queries.ClusterAsync(ct));
+        if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, isDrill, ct) is not { } stored)
         {
             return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
         }
@@ -173,12 +176,15 @@ internal static class NodesApi
             : null;
     }
 
+    private static bool RunsNothing(NodeName node, ClusterView cluster) =>
+        !cluster.Services.Any(service => service.Owner == node || (service.Flags.Contains("held") && service.LastOwner == node));
+
     private static Task<OperationRow?> SendAsync(
-        CommandIntake intake, string command, string requestId, NodeName node, Incarnation? incarnation, bool allowsRestart,
+        CommandIntake intake, string command, string requestId, NodeName node, Incarnation? incarnation, bool allowsRestart, bool isDrill,
         CancellationToken ct) =>
         command switch
         {
-            OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct, isForced: allowsRestart),
+            OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct, isForced: allowsRestart, isDrill),
             OrderName.Drain or OrderName.Undrain => intake.SetDrainAsync(requestId, node, command == OrderName.Drain, ct, allowsRestart),
             _ => intake.AcknowledgeFenceAsync(requestId, node, incarnation, ct),
         };

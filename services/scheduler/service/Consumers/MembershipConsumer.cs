@@ -42,7 +42,7 @@ internal sealed class MembershipConsumer(
         if (before?.Generation >= message.Generation || !await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
             if (message.FenceWarnings is not null
-                || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null, Losses: null }))
+                || message.Nodes.Any(node => node is not { Problems: null, RecoveredAt: null, Losses: null, Boot: null }))
             {
                 await MembershipStore.CompleteAsync(work, message, cancellationToken);
             }

@@ -1,0 +1,44 @@
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
+
+namespace Quorate.Scheduler.Core.Diagnostics;
+
+/// <summary>Reports whether each power device has been seen to switch its node. That a device responds does not show this.</summary>
+internal static class FenceFindings
+{
+    public const string WarningKind = "fence-distrusted";
+
+    public static bool IsDistrusted(NodeView node, string device) => DeviceDistrust.Of(node.Name, HistoryOf(node, device)) is not null;
+
+    public static IEnumerable<WarningView> WarningsOf(ClusterView cluster) =>
+        from node in cluster.Nodes
+        from history in node.FenceDevices ?? []
+        let distrust = DeviceDistrust.Of(node.Name, history)
+        where distrust is not null
+        select new WarningView
+        {
+            Kind = WarningKind, Subject = history.Device, Text = $"Fence device {history.Device} of node {node.Name}: {distrust}",
+        };
+
+    public static IEnumerable<FindingView> Of(ClusterConfiguration configuration, ClusterView cluster) =>
+        from node in cluster.Nodes
+        from device in (configuration.FindNode(node.Name)?.FenceMethods ?? []).SelectMany(method => method.Devices)
+            .DistinctBy(device => device.Name)
+        where HistoryOf(node, device.Name) is not null || (node.Boot is not null && RideThrough.MayCutPower(device))
+        let found = Describe(node, HistoryOf(node, device.Name))
+        select new FindingView
+        {
+            Severity = found.Severity, Check = "fence-proof", Node = node.Name, Remedy = found.Remedy,
+            Text = $"Fence device {device.Name} of {node.Name}{found.Text}.",
+        };
+
+    private static FenceDeviceHistory? HistoryOf(NodeView node, string device) =>
+        node.FenceDevices?.FirstOrDefault(history => history.Device == device);
+
+    private static (string Severity, string Text, string? Remedy) Describe(NodeView node, FenceDeviceHistory? history) =>
+        DeviceDistrust.Of(node.Name, history) is { } distrust ? ("critical", $": {distrust.Reason}", distrust.Remedy)
+        : history?.SwitchedAt is { } at ? ("ok", $" last switched it off at {at:u}, and a new boot followed", null)
+        : ("note", " has never been seen to switch it with the present options", $"Run: quorate drill --fence {ShellWord.Of(node.Name)}");
+}

@@ -81,6 +81,18 @@ public sealed class When_a_device_says_that_a_machine_is_off
     }
 
     [Fact]
+    public void A_drill_counts_for_the_incarnation_that_survived_a_fence_in_a_pair()
+    {
+        OffReport discarded = Report with { Occasion = OffOccasion.DiscardedFence };
+        DeviceEvidence refuted = new DeviceEvidence("pdu", "").With(discarded).With(BootVerdict.SameBoot);
+
+        DeviceEvidence drilled = refuted.With(Report).With(discarded).With(BootVerdict.NewBoot);
+
+        Assert.NotNull(refuted.RefutedAt);
+        Assert.Null(drilled.RefutedAt);
+    }
+
+    [Fact]
     public void One_of_two_power_supplies_may_be_off()
     {
         FenceMethod[] methods = [new("both", [Device("left", "1"), Device("right", "2")])];

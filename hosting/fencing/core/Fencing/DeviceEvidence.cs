@@ -22,10 +22,13 @@ internal sealed record DeviceEvidence(string Device, string Settings)
     /// <summary>A check reported the running machine as off. A check that reports it as on clears this, and so does an edit.</summary>
     public bool MisreportsStatus { get; init; }
 
-    public DeviceEvidence With(OffReport report) =>
-        report.Occasion == OffOccasion.Check ? MisreportsStatus || Open is not null ? this : this with { Open = report }
-        : report.Incarnation == LastFenced ? this
-        : this with { Open = report, LastFenced = report.Incarnation };
+    public DeviceEvidence With(OffReport report) => report.Occasion switch
+    {
+        OffOccasion.Fence when report.Incarnation != LastFenced => this with { Open = report, LastFenced = report.Incarnation },
+        OffOccasion.DiscardedFence when RefutedAt is null => this with { Open = Open ?? report },
+        OffOccasion.Check when !MisreportsStatus => this with { Open = Open ?? report },
+        _ => this,
+    };
 
     public DeviceEvidence With(BootVerdict verdict) => ((Open, verdict) switch
     {

@@ -14,6 +14,9 @@ internal sealed record PairFence(NodeName Node, Incarnation Incarnation, string 
     /// <summary>The devices that reported the machine as off; null after an operator's confirmation.</summary>
     public IReadOnlyList<string>? PowerDevices { get; init; }
 
+    /// <summary>When they did.</summary>
+    public DateTimeOffset? At { get; init; }
+
     /// <summary>The peer continued too, and its database has won. The incarnation has not ended there; only the report is kept.</summary>
     public bool IsDiscarded { get; init; }
 }

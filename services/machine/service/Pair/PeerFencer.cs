@@ -86,7 +86,7 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
     private string? Record(FenceRound round, FenceStep.Conclude proof)
     {
         LastFence = round.Incarnation == default ? null
-            : new(_peer, round.Incarnation, proof.Reason, []) { PowerDevices = round.PowerDevicesOf(proof) };
+            : new(_peer, round.Incarnation, proof.Reason, []) { PowerDevices = round.PowerDevicesOf(proof), At = time.GetUtcNow() };
         if (LastFence is not null)
         {
             machine.Record(LastFence with { Attempts = [.. round.Unrecorded.Select(run => run.Attempt)] });

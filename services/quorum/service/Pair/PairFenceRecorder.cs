@@ -69,7 +69,7 @@ internal sealed class PairFenceRecorder(
         {
             await OffReportReview.OpenAsync(
                 work, configuration.Current.FindNode(fence.Node), lease, fence.PowerDevices ?? [],
-                fence.IsDiscarded ? OffOccasion.DiscardedFence : OffOccasion.Fence, time.GetUtcNow());
+                fence.IsDiscarded ? OffOccasion.DiscardedFence : OffOccasion.Fence, fence.At ?? time.GetUtcNow());
         }
 
         if (fence.IsDiscarded || lease is not { HasEnded: false })

@@ -8,56 +8,39 @@ namespace Quorate.Executor.Guard.Verification;
 /// </summary>
 internal static class UnitCheck
 {
-    private const int UnitsMax = 256;
-    private const string Properties = "--property=ActiveState,TasksCurrent,ControlGroup,Job,ConsistsOf,BoundBy,PropagatesStopTo";
-
-    public static async Task<Finding> InspectAsync(CheckContext context)
+    /// <param name="context">The stop or probe.</param>
+    /// <param name="includesActivators">False in a search for copies, where a socket that only listens is no copy.</param>
+    public static async Task<Finding> InspectAsync(CheckContext context, bool includesActivators)
     {
         if (!context.IsInstalled(SystemdUnit.Program))
         {
             return Finding.Inconclusive;
         }
 
-        List<string> units = [context.Run.Type];
-        List<string> left = [];
-        for (int index = 0; index < units.Count; index++)
-        {
-            if (index == UnitsMax)
-            {
-                throw new IOException($"{units[0]} has more than {UnitsMax} parts");
-            }
-
-            string properties = await context.ExecuteAsync(SystemdUnit.Program, "show", Properties, "--", units[index]);
-            units.AddRange([.. PartsOf(properties).Except(units)]);
-            if (SystemdUnit.Judge(properties) != ResourceRunState.NotRunning)
-            {
-                left.Add(units[index]);
-            }
-        }
-
-        if (left.Count == 0)
+        UnitGraph graph = new(context);
+        List<UnitProperties> members = await graph.MembersAsync(context.Run.Type);
+        List<UnitProperties> activators = includesActivators ? await graph.ActivatorsAsync(members) : [];
+        string[] left = [.. members.Where(unit => !unit.IsStopped).Select(unit => unit.Name), .. await graph.ConnectionsAsync(members)];
+        if (left.Length == 0 && activators.Count == 0)
         {
             return Finding.Inconclusive;
         }
 
+        // Stopping a target of the boot could stop the whole machine.
+        string[] units = [.. activators.Where(unit => !unit.IsBootTarget).Select(unit => unit.Name).Union(left)];
         string[] stop = [SystemdUnit.Program, "stop", "--no-ask-password"];
-        return new Finding(SystemState.Present, $"unit {string.Join(", ", left)} has not stopped")
+        Finding finding = new(SystemState.Present, activators.Count > 0
+            ? $"unit {string.Join(", ", activators.Select(unit => unit.Name))} is active and can start {context.Run.Type} again"
+            : $"unit {string.Join(", ", left)} has not stopped");
+        return units.Length == 0 ? finding : finding with
         {
-            RemoveAsync = () => context.ExecuteAsync([.. stop, "--", .. left]),
+            RemoveAsync = () => context.ExecuteAsync([.. stop, "--", .. units]),
             ForceAsync = async () =>
             {
                 // The pending stop job keeps Restart= from starting the killed unit again.
-                await context.TryAsync([.. stop, "--no-block", "--", .. left]);
-                await context.ExecuteAsync([SystemdUnit.Program, "kill", "--signal=SIGKILL", "--", .. left]);
+                await context.TryAsync([.. stop, "--no-block", "--", .. units]);
+                await context.ExecuteAsync([SystemdUnit.Program, "kill", "--signal=SIGKILL", "--", .. units]);
             },
         };
     }
-
-    /// <summary>systemctl quotes a name that contains a backslash, and doubles the backslash.</summary>
-    private static IEnumerable<string> PartsOf(string properties) =>
-        from line in properties.Split('\n')
-        let pair = line.Split('=', 2)
-        where pair is ["ConsistsOf" or "BoundBy" or "PropagatesStopTo", _]
-        from unit in pair[1].Split(' ', StringSplitOptions.RemoveEmptyEntries)
-        select unit.Trim('"').Replace(@"\\", @"\", StringComparison.Ordinal);
 }

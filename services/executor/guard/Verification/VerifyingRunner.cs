@@ -17,6 +17,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
 {
     private readonly GuestNames _guests = new(runner.TemporaryDirectory);
     private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
+    private readonly UnitActivators _activators = new(runner.TemporaryDirectory);
 
     public ServiceGroups Groups => runner.Groups;
 
@@ -83,12 +84,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             return Combine(trusted, seen);
         }
 
-        if (IsVirtualDomain(run) && run.Action is "start" or "migrate_from" or "validate-all")
-        {
-            string? fallback = IsOwnAgent(run) ? context["name"] : null;
-            await TryAsync(service, $"cannot record the guest name of {run.Resource}", () => _guests.RecordAsync(context, fallback));
-        }
-
+        await PrepareAsync(service, context);
         AgentResult result = await runner.RunAsync(service, run, limit, cancellation, killLimit);
         bool isAbsent = result.End == AgentEnd.Missing || result.ExitCode == (int)OcfExitCode.NotInstalled
             || (run.Class == AgentClass.Lsb && result.End == AgentEnd.Exited);
@@ -138,6 +134,18 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         }
     }
 
+    private Task PrepareAsync(ServiceName service, CheckContext context) => context.Run switch
+    {
+        { Action: "start" or "migrate_from" or "validate-all" } run when IsVirtualDomain(run) => TryAsync(
+            service, $"cannot record the guest name of {run.Resource}",
+            () => _guests.RecordAsync(context, IsOwnAgent(run) ? context["name"] : null)),
+        { Class: AgentClass.Systemd, Action: "start" } run =>
+            TryAsync(service, $"cannot restore the units that activate {run.Resource}", () => _activators.RestoreAsync(context)),
+        { Class: AgentClass.Systemd, Action: "stop" } run =>
+            TryAsync(service, $"cannot stop the units that activate {run.Resource}", () => _activators.StopAsync(context)),
+        _ => Task.CompletedTask,
+    };
+
     private static bool IsVirtualDomain(AgentInvocation run) => run is { Provider: "heartbeat", Type: "VirtualDomain" };
 
     private static AgentResult Combine(AgentResult result, Finding finding) =>
@@ -169,7 +177,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         {
             finding = context.Run switch
             {
-                { Class: AgentClass.Systemd } => await UnitCheck.InspectAsync(context),
+                { Class: AgentClass.Systemd } => await UnitCheck.InspectAsync(context, wasStarted || context.Run.Action == "stop"),
                 { Provider: not "heartbeat" } => Finding.Inconclusive,
                 { Type: "IPaddr2" or "IPaddr" } => AddressCheck.Inspect(context, "ip"),
                 { Type: "IPv6addr" } => AddressCheck.Inspect(context, "ipv6addr"),

@@ -1,0 +1,47 @@
+using Quorate.Executor.Core.Agents;
+
+namespace Quorate.Executor.Guard.Verification;
+
+/// <summary>Stops the units that would start a unit again, and restores the triggers among them at the unit's next start.</summary>
+/// <param name="directory">Holds the lists of stopped units. It survives a restart of the guard, and is emptied after a boot.</param>
+internal sealed class UnitActivators(string directory)
+{
+    /// <summary>Bounds the work that precedes the unit's own start or stop.</summary>
+    private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Queues the stop jobs. A unit with a pending stop job activates nothing, so the caller need not wait for them.</summary>
+    /// <exception cref="IOException">systemctl failed, or the list cannot be written.</exception>
+    public async Task StopAsync(CheckContext stop)
+    {
+        CheckContext context = stop.Half(TimeMax);
+        UnitGraph graph = new(context);
+        List<UnitProperties> activators = await graph.ActivatorsAsync(await graph.MembersAsync(stop.Run.Type));
+        string[] names = [.. activators.Where(unit => !unit.IsBootTarget).Select(unit => unit.Name)];
+        if (names.Length > 0)
+        {
+            await context.TryAsync([SystemdUnit.Program, "stop", "--no-ask-password", "--no-block", "--", .. names]);
+
+            // An upholding unit is not restored, because it could also start units that belong on another node.
+            IEnumerable<string> triggers = activators.Where(unit => unit.IsTrigger).Select(unit => unit.Name);
+
+            // A state disk that hangs must not use up the time for the stop.
+            Task write = Task.Run(() => File.WriteAllLines(PathOf(stop), [.. Recorded(stop).Union(triggers)]));
+            await await Task.WhenAny(write, CheckContext.PauseAsync());
+        }
+    }
+
+    /// <summary>Must precede the unit's start, because systemd does not start a socket whose service is running.</summary>
+    /// <exception cref="IOException">A unit did not start, or the list cannot be read.</exception>
+    public async Task RestoreAsync(CheckContext start)
+    {
+        if (Recorded(start) is [_, ..] names)
+        {
+            await start.Half(TimeMax).ExecuteAsync([SystemdUnit.Program, "start", "--no-ask-password", "--", .. names]);
+            File.Delete(PathOf(start));
+        }
+    }
+
+    private string[] Recorded(CheckContext context) => File.Exists(PathOf(context)) ? File.ReadAllLines(PathOf(context)) : [];
+
+    private string PathOf(CheckContext context) => Path.Combine(directory, $"activators-{context.Run.Type}");
+}

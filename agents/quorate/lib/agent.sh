@@ -52,6 +52,17 @@ is_urgent() { [[ -n ${OCF_QUORATE_URGENT:-} ]]; }
 # is_in_container PID: a container may run the same command line as a resource.
 is_in_container() { [[ -e /proc/$1/ns/pid && ! /proc/$1/ns/pid -ef /proc/$$/ns/pid ]]; }
 
+# require_process_list COMMAND...: an empty search proves nothing unless the same tool can list this agent's own process.
+require_process_list() {
+  [[ " $("$@") " == *[[:space:]]$$[[:space:]]* ]] || fail "cannot list processes with $1; install or repair the package procps"
+}
+
+# owner_ids USER: prints the user ids, separated by commas, under which the user's processes may run. ps and pgrep reject a name that
+# does not resolve, as during an LDAP outage. Any process whose owner has no name may then belong to the user.
+owner_ids() {
+  id -u -- "$1" 2>/dev/null || ps -e -o user:256= | awk '/^[0-9]+ *$/ && !seen[$1]++ { print $1 }' | paste -sd,
+}
+
 # must MESSAGE COMMAND...: runs the command; if it fails, ends the agent with the message and the command's output.
 must() {
   local must_output

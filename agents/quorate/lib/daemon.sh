@@ -244,9 +244,17 @@ is_listening() {
   ss -Hlnptx | grep -q "LISTEN.*pid=$launched,"
 }
 
+# The lists of processes are built in subshells, where a failure looks like an empty list.
+require_evidence() {
+  require_process_list pgrep ^
+  must "cannot read $records" read_records
+}
+
 agent_monitor() {
-  command -v pgrep >/dev/null || fail "cannot list processes; install the package procps"
-  ! is_stopped || return "$OCF_NOT_RUNNING"
+  if is_stopped; then
+    require_evidence
+    return "$OCF_NOT_RUNNING"
+  fi
   check_health
 }
 
@@ -275,6 +283,7 @@ agent_stop() {
   fi
   wait_until 1 is_stopped || wait_until $((RESERVE_SECONDS - 2)) kill_all ||
     fail "processes $(all_processes | sort -un | xargs) survived SIGKILL; check for blocked I/O"
+  require_evidence
   rm -rf -- "$state_dir"
 }
 

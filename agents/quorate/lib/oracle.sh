@@ -8,7 +8,7 @@
 source "${BASH_SOURCE[0]%/*}/agent.sh"
 
 require_parameters name user home
-command -v ps >/dev/null || fail "cannot list processes; install the package procps"
+require_process_list ps -e -o pid=
 sid=${OCF_RESKEY_name:?} user=${OCF_RESKEY_user:?} home=${OCF_RESKEY_home:?}
 read -ra listeners <<<"${OCF_RESKEY_listeners:-}"
 
@@ -50,7 +50,7 @@ instance_processes() {
 
 listener_processes() {
   local pid program name
-  ps -ww -U "$user" -o pid=,args= 2>/dev/null | while read -r pid program name _; do
+  ps -ww -U "$(owner_ids "$user")" -o pid=,args= 2>/dev/null | while read -r pid program name _; do
     [[ ${program##*/} != tnslsnr || ${name^^} != "${1^^}" ]] || is_in_container "$pid" || echo "$pid"
   done
 }

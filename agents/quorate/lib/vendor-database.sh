@@ -17,7 +17,7 @@ run_verified() {
   local status=0
   run_wrapped "$1" || status=$?
   ((status == OCF_NOT_RUNNING || status == OCF_ERR_INSTALLED)) || return "$status"
-  command -v pgrep >/dev/null || fail "cannot list processes; install the package procps"
+  require_process_list pgrep ^
   ! server_runs || fail "the server's processes run, but ocf:heartbeat:$wrapped cannot reach it; check its file systems and its log"
   return "$2"
 }

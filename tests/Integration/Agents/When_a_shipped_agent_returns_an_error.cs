@@ -66,4 +66,19 @@ public sealed class When_a_shipped_agent_returns_an_error
         Assert.Equal((OperationOutcome.Failed, false), (misconfigured.Outcome, misconfigured.RequestsFencing));
         Assert.Equal((OperationOutcome.Failed, true), (busy.Outcome, busy.RequestsFencing));
     }
+
+    [DebianAgentsFact]
+    public async Task An_empty_reply_of_ip_does_not_hide_an_address()
+    {
+        await using SecludedNode node = new();
+        await node.Node.StartAsync();
+        await node.InsideAsync("sh", "-ec", """
+            ip addr add 10.77.0.50/24 dev q0; mount -t tmpfs none /usr/local/sbin; ln -s /bin/true /usr/local/sbin/ip
+            """);
+
+        OperationEnded probe = await StopScenario.Of(node.Node, "<ip address='10.77.0.50'/>").RunAsync(NodeAction.Probe);
+
+        Assert.Null(probe.IsRunning);
+        Assert.Contains("is still on q0", probe.Detail, StringComparison.Ordinal);
+    }
 }

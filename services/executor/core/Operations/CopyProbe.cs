@@ -65,6 +65,12 @@ public sealed record CopyProbe(ImmutableArray<FoundResource> Running, bool IsCom
     /// </summary>
     private static ResourceRunState Judge(AgentInvocation run, AgentResult result, bool lacksStorage)
     {
+        // One node's broken agent must not prevent a promotion. An instance that the cluster started there has its own checks.
+        if (result.SystemState == SystemState.NotChecked && run.InClone is not { IsRole: true } && ScriptFaults.HasSyntaxError(result))
+        {
+            return ResourceRunState.Unknown;
+        }
+
         ResourceRunState state = AgentMeaning.Judge(run.Class, result, hasStopped: true);
         bool isRejected = run.Class == AgentClass.Ocf
             && result.ExitCode is (int)OcfExitCode.BadArguments or (int)OcfExitCode.NotConfigured;

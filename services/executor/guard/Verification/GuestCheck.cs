@@ -51,14 +51,32 @@ internal sealed class GuestCheck(CheckContext context, string uri)
                 || (error.Contains("failed to get domain", StringComparison.OrdinalIgnoreCase)
                     && await context.TryAsync([.. _virsh, "list", "--name"]) is { IsSuccess: true } running
                     && !running.Output.Split('\n').Contains(name));
-            return isUndefined ? Finding.Absent : new Finding(SystemState.Unknown, $"libvirt gives no state for guest {name}: {error}");
+            return isUndefined ? await ConfirmAbsenceAsync(name)
+                : new Finding(SystemState.Unknown, $"libvirt gives no state for guest {name}: {error}");
         }
 
-        return state == "shut off" ? Finding.Absent : new Finding(SystemState.Present, $"libvirt reports guest {name} as {state}")
+        if (state == "shut off")
+        {
+            return await ConfirmAbsenceAsync(name);
+        }
+
+        return new Finding(SystemState.Present, $"libvirt reports guest {name} as {state}")
         {
             RemoveAsync = () => ShutDownAsync(name),
             ForceAsync = () => context.ExecuteAsync([.. _virsh, "destroy", name]),
         };
+    }
+
+    /// <summary>A libvirtd that has lost its state files reports a running guest as shut off. QEMU doubles a comma in a name.</summary>
+    private async Task<Finding> ConfirmAbsenceAsync(string name)
+    {
+        string pattern = $@"^guest=\Q{name.Replace(",", ",,", StringComparison.Ordinal)}\E(,process=.*)?,debug-threads=on$";
+        const string Search = """
+            for file in $(grep -lszP -e "$0" /proc/[0-9]*/cmdline); do [ ! ${file%/*}/ns/pid -ef /proc/self/ns/pid ] || echo $file; done
+            """;
+        return (await context.TryAsync("sh", "-c", Search, pattern)).Output.Length == 0
+            ? Finding.Absent
+            : new Finding(SystemState.Present, $"guest {name} has a QEMU process that libvirt does not know");
     }
 
     /// <summary>For a guest that an older guard started: tries the conventional name, then any guest that the agent has run.</summary>

@@ -17,6 +17,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
 {
     private readonly GuestNames _guests = new(runner.TemporaryDirectory);
     private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
+    private readonly ScriptCheck _scripts = new(runner);
     private readonly UnitActivators _activators = new(runner.TemporaryDirectory);
 
     public ServiceGroups Groups => runner.Groups;
@@ -32,7 +33,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
-        AgentResult result = await RunCheckedAsync(service, journal, run, limit, killLimit, cancellation);
+        AgentResult result = _scripts.Review(journal, run, await RunCheckedAsync(service, journal, run, limit, killLimit, cancellation));
         if (journal is null || !LostAgentCheck.AppliesTo(journal))
         {
             return result;
@@ -161,9 +162,12 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
     /// <summary>An agent's error does not say whether the resource is active but unhealthy, or was never able to start.</summary>
     private async Task<AgentResult> CompleteOwnProbeAsync(CheckContext context, AgentResult result, bool wasStarted)
     {
-        Finding finding = result.ExitCode == (int)OcfExitCode.NotRunning ? Finding.Inconclusive : await QueryAsync(context, wasStarted);
+        // These two agents read an empty reply of ip or dmsetup as "not running". The guard asks the kernel without a tool.
+        bool isConclusive = result.ExitCode == (int)OcfExitCode.NotRunning && context.Run.Type is not ("IPaddr2" or "LVM-activate");
+        Finding finding = isConclusive ? Finding.Inconclusive : await QueryAsync(context, wasStarted);
         return finding.State switch
         {
+            SystemState.Present when result.Reason.Length == 0 => Combine(result, finding),
             SystemState.Present => Combine(result, finding with { Detail = $"{finding.Detail} ({result.Reason})" }),
             SystemState.Absent when result.ExitCode == (int)OcfExitCode.NotInstalled => Combine(result, finding),
             _ => result,

@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
 using Quorate.Hosting.Timing;
+using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
@@ -84,8 +85,10 @@ internal sealed class StopVerification(
         }
 
         // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
-        bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && result.SystemState == SystemState.NotChecked;
-        bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true } && StopRules.MayBeHook(monitor, result);
+        bool isScript = monitor.Class is AgentClass.Lsb or AgentClass.Rgmanager && result.End == AgentEnd.Exited;
+        bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && (isScript || result.SystemState == SystemState.NotChecked);
+        bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true }
+            && (isScript || StopRules.MayBeHook(monitor, result));
         Check check = new(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop, clock);
         _hasTimedOut |= result.End == AgentEnd.TimedOut || check.IsOverdue;
         return check;

@@ -451,6 +451,15 @@ public enum CatalogueMessage
     /// <summary>#1203: A service was set aside after an error of Quorate's own.</summary>
     ServiceParked = 1203,
 
+    /// <summary>#1230: A service runs on a further node, where the cluster has not started it.</summary>
+    SecondCopyFound = 1230,
+
+    /// <summary>#1231: A service that the cluster does not run is active on a node.</summary>
+    StrayCopyFound = 1231,
+
+    /// <summary>#1232: The condition of #1230 or #1231 has ended.</summary>
+    StrayCopyEnded = 1232,
+
     /// <summary>An action of a resource agent failed or timed out.</summary>
     ResourceActionFailed = 1352,
 

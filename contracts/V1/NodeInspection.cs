@@ -31,4 +31,10 @@ public sealed record NodeInspection
 
     /// <summary>Why some resources were not checked; null if all were.</summary>
     public string? Incomplete { get; init; }
+
+    /// <summary>What else can start the services on this node. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    public IReadOnlyList<ExternalStarter>? Starters { get; init; }
+
+    /// <summary>Why <see cref="Starters"/> may be incomplete; null if every resource was checked.</summary>
+    public string? StartersIncomplete { get; init; }
 }

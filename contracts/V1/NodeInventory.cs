@@ -29,4 +29,7 @@ public sealed record NodeInventory
 
     /// <summary>The node's changes of attributes; null from a node that cannot run clones.</summary>
     public AttributeReport? Attributes { get; init; }
+
+    /// <summary>Set in an additional inventory after a periodic search. The next search replaces one that is lost.</summary>
+    public StraySurvey? Survey { get; init; }
 }

@@ -112,6 +112,10 @@ public static class QuorateSettings
         {
             yield return "Quorate:RideThroughSeconds must be 0 (off) or more";
         }
+        if (options.StrayCheckIntervalSeconds is < 1 or > 86_400)
+        {
+            yield return "Quorate:StrayCheckIntervalSeconds must be from 1 to 86400";
+        }
         if (options.FenceMonitorIntervalSeconds < 0)
         {
             yield return "Quorate:FenceMonitorIntervalSeconds must be 0 (disabled) or more";

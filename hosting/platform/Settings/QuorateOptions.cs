@@ -108,6 +108,9 @@ public sealed class QuorateOptions
     /// <summary>Quorum: seconds between checks of the fence devices; 0 disables the checks.</summary>
     public int FenceMonitorIntervalSeconds { get; set; } = 60;
 
+    /// <summary>Executor: the shortest time between two searches for copies outside cluster control, from 1 to 86400 seconds.</summary>
+    public int StrayCheckIntervalSeconds { get; set; } = 30;
+
     /// <summary>Quorum and scheduler: the ride-through time where cluster.conf has none; 0 is off.</summary>
     public int RideThroughSeconds { get; set; }
 

@@ -36,6 +36,7 @@ public static class ExecutorHost
             ConfigurationFile = options.ConfigurationFile,
             FenceAgentDirectories = [.. options.FenceAgentDirectoryList()],
             FenceTimeout = TimeSpan.FromSeconds(options.FenceTimeoutSeconds),
+            StrayCheckInterval = TimeSpan.FromSeconds(options.StrayCheckIntervalSeconds),
             Concurrency = ConcurrencyLimits.Of(options),
             QuorumUrls = [.. options.QuorumAddresses()],
             TokenFile = options.TokenFile.Length == 0 ? null : Path.GetFullPath(options.TokenFile),

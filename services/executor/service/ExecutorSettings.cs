@@ -29,4 +29,7 @@ public sealed record ExecutorSettings
 
     /// <summary>The time that such an agent may take beyond its own timeouts.</summary>
     public TimeSpan FenceTimeout { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The shortest time between two searches for copies outside cluster control; null for no searches.</summary>
+    internal TimeSpan? StrayCheckInterval { get; init; }
 }

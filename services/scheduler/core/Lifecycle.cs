@@ -27,6 +27,7 @@ public static class Lifecycle
                 Adoption.OnOwnerSearched(NodeLossWorkflow.Settled(draft), report),
             ServiceEvent.CopySearched report => SearchBeforeStart.OnFinding(NodeLossWorkflow.Settled(draft), report),
             ServiceEvent.CopyReported report => Adoption.OnUnmanaged(NodeLossWorkflow.Settled(draft), report),
+            ServiceEvent.StraySurveyed survey => Health.StrayCopies.OnSurvey(draft, survey),
             ServiceEvent.OwnerEnded ended => NodeLossWorkflow.OnOwnerEnded(draft, ended),
             _ => throw new InvariantViolation($"unknown event {cause.GetType().Name}"),
         });

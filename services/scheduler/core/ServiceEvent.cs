@@ -41,4 +41,7 @@ public abstract record ServiceEvent
 
     /// <summary>The membership may have ended an incarnation this service depends on (owner or hold); it says whether it has.</summary>
     public sealed record OwnerEnded(NodeName Node, Incarnation Incarnation) : ServiceEvent;
+
+    /// <summary>A node's periodic search has found these resources outside cluster control. The list is null if it is undecided.</summary>
+    internal sealed record StraySurveyed(NodeName Node, Incarnation Incarnation, IReadOnlyList<FoundResource>? Running) : ServiceEvent;
 }

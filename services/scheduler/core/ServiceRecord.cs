@@ -167,6 +167,11 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal int? ElectedWith { get; init; }
 
+    /// <summary>The copies that nodes have found outside cluster control, in the order of the nodes; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<Health.KnownStray>? Strays { get; init; }
+
     /// <summary>For a role that should leave its owner: why no other instance can take it.</summary>
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -140,6 +140,15 @@ internal static partial class Log
             case CatalogueMessage.ServiceParked:
                 logger.ServiceParked(new ServiceName(values[0]), values[1]);
                 break;
+            case CatalogueMessage.SecondCopyFound:
+                logger.SecondCopyFound(values[0], values[1], values[2]);
+                break;
+            case CatalogueMessage.StrayCopyFound:
+                logger.StrayCopyFound(values[0], values[1], values[2]);
+                break;
+            case CatalogueMessage.StrayCopyEnded:
+                logger.StrayCopyEnded(values[0], values[1], values[2]);
+                break;
             default:
                 throw new InvariantViolation($"the scheduler has no words for message {message}");
         }

@@ -84,9 +84,9 @@ public sealed class DashboardLab : IAsyncLifetime
             #!/bin/sh
             running={LabDirectory}/backup-runs
             case $1 in
-              start) touch $running ;;
+              start) uname -n >$running ;;
               stop) if [ -e $running ]; then echo 'the tape drive is busy' >&2; exit 1; fi ;;
-              status) [ -e $running ] || exit 3 ;;
+              status) grep -qsx "$(uname -n)" $running || exit 3 ;;
             esac
             """);
         File.SetUnixFileMode(FileCalled("backupd"), UnixFileMode.UserRead | UnixFileMode.UserExecute);

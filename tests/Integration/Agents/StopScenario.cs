@@ -29,4 +29,13 @@ internal sealed class StopScenario(ExecutingNode node, string services)
             () => node.Log.Any(line => line.Contains("ended, all services verified", StringComparison.Ordinal)), "the end");
         Assert.DoesNotContain(node.Log, line => line.Contains("[1411]", StringComparison.Ordinal));
     }
+
+    /// <summary>Asks the node what <c>quorate doctor</c> asks.</summary>
+    public async Task<NodeInspection> InspectAsync()
+    {
+        string id = Guid.NewGuid().ToString("N");
+        await node.SendAsync(new InspectNode { Id = id, ConfigurationDigest = _digest });
+        await node.UntilAsync(() => node.Inventories.Any(inventory => inventory.Inspection?.Id == id), "the node responds");
+        return node.Inventories.Select(inventory => inventory.Inspection).OfType<NodeInspection>().First(response => response.Id == id);
+    }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Quorate.Contracts.V1;
 using Quorate.Tests.Integration.Executor;
 using Quorate.Tests.Integration.Guard;
@@ -12,7 +11,9 @@ namespace Quorate.Tests.Integration.Agents;
 public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposable
 {
     private readonly ExecutingNode _node = new() { TtlMilliseconds = 3_000, StopDeadline = TimeSpan.FromSeconds(5) };
-    private Process? _systemd;
+    private readonly UserSystemd _systemd;
+
+    public When_an_umbrella_unit_stops() => _systemd = new(_node);
 
     private int Daemon => int.Parse(File.ReadAllText($"{_node.Root}/pid"), null);
 
@@ -22,13 +23,7 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
 
     public async ValueTask DisposeAsync()
     {
-        if (_systemd is not null)
-        {
-            _systemd.StandardInput.Close();
-            await _systemd.WaitForExitAsync().WaitAsync(ExecutingNode.Patience);
-            _systemd.Dispose();
-        }
-
+        await _systemd.DisposeAsync();
         await _node.DisposeAsync();
     }
 
@@ -57,7 +52,6 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
     {
         string root = _node.Root;
         Directory.CreateDirectory($"{root}/units");
-        AgentFile.Write($"{root}/agents/systemctl", $"#!/bin/sh\nXDG_RUNTIME_DIR={root}/run exec /usr/bin/systemctl --user \"$@\"");
         AgentFile.Write($"{root}/daemon", $"""
             #!/bin/sh
             trap 'sleep {shutdownSeconds}; touch {root}/flushed; exit' TERM
@@ -83,9 +77,7 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
             KillMode=mixed
             Restart=always
             """);
-        string script = Path.Combine(AppContext.BaseDirectory, "Agents", "user-systemd.sh");
-        _systemd = Process.Start(new ProcessStartInfo("/bin/sh", [script, root]) { RedirectStandardInput = true });
-        await _node.UntilAsync(() => File.Exists($"{root}/run/systemd/private"), "systemd listens");
+        await _systemd.StartAsync();
         await _node.StartAsync();
         StopScenario service = StopScenario.Of(_node, "<systemd name='db' unit='db.service'/>");
         await service.SucceedAsync(NodeAction.Start);

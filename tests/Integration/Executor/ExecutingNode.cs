@@ -46,6 +46,8 @@ internal sealed class ExecutingNode : IAsyncDisposable
 
     public string Root { get; }
 
+    public int StrayCheckIntervalSeconds { get; set; } = 30;
+
     public bool GrantsLeases { get; set; } = true;
 
     /// <summary>False: the arbiter is not there.</summary>
@@ -187,6 +189,7 @@ internal sealed class ExecutingNode : IAsyncDisposable
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
         builder.Configuration["Quorate:Node"] = "n1";
         builder.Configuration["Quorate:FenceAgentDirectories"] = FenceAgents ?? Root;
+        builder.Configuration["Quorate:StrayCheckIntervalSeconds"] = $"{StrayCheckIntervalSeconds}";
         builder.Configuration["Quorate:QuorumUrls"] = QuorumUrls;
         builder.Configuration["Quorate:ConfigurationFile"] = ConfigurationFile;
         builder.Configuration["Quorate:StateDirectory"] = Path.Combine(Root, "executor");

@@ -16,6 +16,7 @@ public sealed class When_a_node_is_searched : IAsyncDisposable
     public When_a_node_is_searched()
     {
         _node.Agent("exits", """[ "$1" != monitor ] || exit "$OCF_RESKEY_name" """);
+        _node.Agent("broken", "fi");
         _node.Agent("flag", $$"""
             flag="{{_node.Root}}/$OCF_RESKEY_name"
             case $1 in
@@ -36,6 +37,7 @@ public sealed class When_a_node_is_searched : IAsyncDisposable
     [InlineData("""<ocf agent="test:flag" name="first"/><ocf agent="test:exits" name="0" __trust_stop="1"/>""", "ocf:first", true, false)]
     [InlineData("""<ocf agent="test:absent" name="x"/><ocf agent="test:exits" name="5"/>""", "", false, false)]
     [InlineData("""<ocf agent="test:exits" name="1"/>""", "", false, true)]
+    [InlineData("""<ocf agent="test:broken" name="x"/>""", "", false, true)]
     public async Task It_reports_what_runs(string resources, string running, bool isComplete, bool hasProblem)
     {
         await _node.StartAsync();
@@ -97,6 +99,25 @@ public sealed class When_a_node_is_searched : IAsyncDisposable
 
         await _node.UntilAsync(() => !Exists("first"), "the stray is stopped");
         Assert.False(File.Exists(Marker));
+    }
+
+    [Fact]
+    public async Task It_reports_a_later_copy_and_its_end_by_itself_and_disregards_a_hook()
+    {
+        string digest = _node.ConfigureServices(
+            $"""<service name="hook"><ocf agent="test:exits" name="0"/></service><service name="web">{Two}</service>""");
+        (_node.StrayCheckIntervalSeconds, _node.Amend) = (1, answer => answer with { ConfigurationDigest = digest });
+        IEnumerable<StraySurvey> surveys = _node.Inventories.Select(inventory => inventory.Survey).OfType<StraySurvey>();
+        await _node.StartAsync();
+        await _node.UntilAsync(() => surveys.Any(survey => survey.Absent.Contains(Web)), "the first search ends");
+
+        Run("first");
+        await _node.UntilAsync(() => surveys.Any(survey => survey.Found.Count > 0), "the copy is reported");
+        File.Delete(Path.Combine(_node.Root, "first"));
+        await _node.UntilAsync(() => surveys.Last().Absent.Contains(Web), "its end is reported");
+
+        Assert.All(surveys.SelectMany(survey => survey.Found), copy => Assert.Equal("ocf:first", Assert.Single(copy.Resources).Resource));
+        Assert.False(Exists("actions"));
     }
 
     private void Run(string name) => File.WriteAllText(Path.Combine(_node.Root, name), "");

@@ -37,7 +37,19 @@ public sealed class When_a_node_reports_stray_copies
     public void A_node_that_cannot_tell_is_a_warning() =>
         Assert.Equal("warning n3", Examine("n1", node => new() { Id = "", Strays = [], UncheckedServices = node == "n3" ? 1 : 0 }));
 
-    private static string Examine(string? owner, Func<string, NodeInspection> inspection)
+    [Fact]
+    public void What_can_start_a_copy_is_a_finding_on_any_node()
+    {
+        ExternalStarter starter = new() { Service = new("service:web"), Resource = "fs:a", Reason = "", Remedy = "", IsCertain = true };
+
+        string findings = Examine("n1", check: "autostart", inspection: node => node == "n3"
+            ? new() { Id = "", StartersIncomplete = "no bus" }
+            : new() { Id = "", Starters = [starter with { IsCertain = node == "n2" }] });
+
+        Assert.Equal("warning n2, warning n3, note n1", findings);
+    }
+
+    private static string Examine(string? owner, Func<string, NodeInspection> inspection, string check = "stray")
     {
         ServiceView service = new()
         {
@@ -52,6 +64,6 @@ public sealed class When_a_node_reports_stray_copies
         };
         NodeEvidence[] nodes = [.. Nodes.Select(name => new NodeEvidence(Node with { Name = new(name) }, inspection(name), null))];
         DoctorView view = Doctor.Examine(Configuration, Status with { Services = [service] }, nodes, []);
-        return string.Join(", ", view.Findings.Where(found => found.Check == "stray").Select(found => $"{found.Severity} {found.Node}"));
+        return string.Join(", ", view.Findings.Where(found => found.Check == check).Select(found => $"{found.Severity} {found.Node}"));
     }
 }

@@ -35,6 +35,9 @@ public sealed class When_events_raise_alerts
 
     [Theory]
     [InlineData(1, "critical cluster message")]
+    [InlineData(1230, "critical service stray")]
+    [InlineData(1231, "warning service stray")]
+    [InlineData(1232, "info service stray-ended")]
     [InlineData(68, "")]
     [InlineData(9999, "")]
     public void Only_urgent_messages_raise_one(int number, string expected) =>

@@ -65,6 +65,9 @@ public abstract record GuardReport
         /// <summary>True if the guard knows the action <c>check-installed</c>. An older one might pass it to a script.</summary>
         public bool ChecksInstallation { get; init; }
 
+        /// <summary>True if the guard knows the action <c>find-starters</c>.</summary>
+        public bool FindsStarters { get; init; }
+
         /// <summary>The directories given with <c>--agents</c>; null from an older guard.</summary>
         public IReadOnlyList<string>? AgentDirectories { get; init; }
 

@@ -12,7 +12,10 @@ public static class JournalRules
 {
     /// <summary>Actions that leave a resource stopped, or only look: they need neither lease nor journal.</summary>
     public static readonly ImmutableArray<string> HarmlessActions =
-        ["stop", "monitor", "status", "meta-data", "validate-all", InstallationRules.Action, Containers.ContainerTarget.LogsAction];
+    [
+        "stop", "monitor", "status", "meta-data", "validate-all", InstallationRules.Action, Containers.ContainerTarget.LogsAction,
+        Starter.Action,
+    ];
 
     /// <summary>Why an operation may not begin; null where it may.</summary>
     /// <param name="known">What is journalled for the service; null where nothing is.</param>

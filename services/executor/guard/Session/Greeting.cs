@@ -27,6 +27,7 @@ internal static class Greeting
             Containment = parts.Containment.Name,
             StateDirectory = parts.Disk.Location,
             ChecksInstallation = true,
+            FindsStarters = true,
             AgentDirectories = parts.Options.AgentDirectories,
             AttributeFile = parts.Agents.AttributeFile,
             IsFirst = isFirst,

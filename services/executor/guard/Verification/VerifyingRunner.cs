@@ -5,6 +5,7 @@ using Quorate.Executor.Core.Containers;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Containment;
+using Quorate.Executor.Guard.Starters;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard.Verification;
@@ -78,6 +79,11 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         bool isProbe = IsProbe(run);
         TimeSpan bound = TimeSpan.FromMilliseconds(Math.Min(run.TimeoutMilliseconds, limit.TotalMilliseconds));
         CheckContext context = new(runner, service, run, bound, cancellation);
+        if (run.Action == Starter.Action)
+        {
+            return await new StarterSearch(context).RunAsync();
+        }
+
         if (isProbe && StopRules.IsTrusted(run) && cannotRun)
         {
             Finding seen = run.Class == AgentClass.Systemd ? Finding.Absent : await InspectAsync(context, wasStarted);

@@ -37,6 +37,9 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
         }
     }
 
+    /// <summary>True if the last action or probe has left the resource stopped.</summary>
+    public bool IsStopped(string resource) => States().Any(status => status.Resource == resource && status.State == Stopped);
+
     /// <summary>The current output of the containers that run here.</summary>
     public async Task<AgentRun[]> ReadContainersAsync(Func<AgentInvocation, Task<AgentResult>> execute)
     {

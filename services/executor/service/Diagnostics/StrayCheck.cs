@@ -44,7 +44,7 @@ internal sealed class StrayCheck(
         return (copies, configuration.Services.Length - probes.Count(found => found.Probe.Problem is null || !found.Probe.Running.IsEmpty));
     }
 
-    private async Task<CopyProbe> ProbeAsync(ServiceDefinition service, CancellationToken cancellation)
+    public async Task<CopyProbe> ProbeAsync(ServiceDefinition service, CancellationToken cancellation)
     {
         List<(AgentInvocation Run, AgentResult Result)> answers = [];
         foreach (AgentInvocation monitor in

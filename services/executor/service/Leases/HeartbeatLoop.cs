@@ -315,6 +315,9 @@ internal sealed class HeartbeatLoop(
     /// <summary>Sends the findings of a search in an additional inventory.</summary>
     public void Respond(IReadOnlyList<CopyFinding> findings) => PublishInventory(parts.Clock.Now, null, null, findings);
 
+    /// <summary>Sends the result of a periodic search in an additional inventory.</summary>
+    public void SendSurvey(StraySurvey survey) => PublishInventory(parts.Clock.Now, null, null, survey: survey);
+
     /// <summary>Sends the node's changes of attributes in an additional inventory.</summary>
     public void SendAttributes()
     {
@@ -333,7 +336,7 @@ internal sealed class HeartbeatLoop(
 
     private void PublishInventory(
         long now, NodeInspection? inspection, IReadOnlyList<AgentRun>? runs, IReadOnlyList<CopyFinding>? findings = null,
-        AttributeReport? attributes = null)
+        AttributeReport? attributes = null, StraySurvey? survey = null)
     {
         parts.Bus.Publish(new NodeInventory
         {
@@ -345,6 +348,7 @@ internal sealed class HeartbeatLoop(
             Inspection = inspection,
             Runs = runs,
             Findings = findings,
+            Survey = survey,
             Attributes = attributes ?? Attributes?.Report(),
             Unmanaged = parts.Adoption.Unmanaged,
         });

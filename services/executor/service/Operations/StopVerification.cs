@@ -86,7 +86,8 @@ internal sealed class StopVerification(
 
         // An agent that confirmed the stop may be unable to repeat that once its file system is unmounted.
         bool isScript = monitor.Class is AgentClass.Lsb or AgentClass.Rgmanager && result.End == AgentEnd.Exited;
-        bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess && (isScript || result.SystemState == SystemState.NotChecked);
+        bool staysVerified = stop is { IsVerified: true } && !result.IsSuccess
+            && (isScript || result.SystemState == SystemState.NotChecked);
         bool isConfirmed = progress?.TrustsScripts == true && stop is { Result.IsSuccess: true }
             && (isScript || StopRules.MayBeHook(monitor, result));
         Check check = new(monitor, result, staysVerified || isConfirmed ? ResourceRunState.NotRunning : state, stop, clock);

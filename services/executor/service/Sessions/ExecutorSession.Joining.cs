@@ -68,8 +68,19 @@ internal sealed partial class ExecutorSession
             }
         }
 
+        if (_parts.Settings.StrayCheckInterval is { } interval)
+        {
+            Diagnostics.StrayWatch watch = new(_parts, _reports, IsManaged, LoadActiveAsync, _heartbeats.SendSurvey);
+            _running.Add(watch.RunAsync(interval, _work.Token).SettleAsync());
+        }
+
         await _heartbeats.RunAsync(cancellation);
     }
+
+    private async Task<ClusterConfiguration?> LoadActiveAsync(CancellationToken cancellation) =>
+        Lease.IsAdmitted && _lease.NewestAnswer?.ConfigurationDigest is [_, ..] digest && digest.All(char.IsAsciiHexDigitLower)
+            ? await LoadAsync(digest, cancellation)
+            : null;
 
     /// <summary>Ends when no service of the cluster runs here that nobody ordered, or with the incarnation's work.</summary>
     private Task LookAsync() => Task.WhenAll(ConfiguredServices().Select(LookAsync)).SettleAsync();

@@ -44,11 +44,16 @@ public sealed class AlertRules(string cluster, EventView source)
         _ => [],
     };
 
-    /// <summary>Numbered messages that require an operator's action.</summary>
-    public IEnumerable<AlertView> Of(MessageRaised message) =>
-        MessageCatalogue.Find(message.Number) is [{ Severity: <= MessageSeverity.Critical }, ..]
-            ? [Alert(message.Service is null ? "cluster" : "service", "message", Critical)]
-            : [];
+    /// <summary>Numbered messages that require an operator's action, and those about copies outside cluster control.</summary>
+    public IEnumerable<AlertView> Of(MessageRaised message) => (CatalogueMessage)message.Number switch
+    {
+        CatalogueMessage.SecondCopyFound => [Alert("service", "stray", Critical)],
+        CatalogueMessage.StrayCopyFound => [Alert("service", "stray", Warning)],
+        CatalogueMessage.StrayCopyEnded => [Alert("service", "stray-ended", Info)],
+        _ when MessageCatalogue.Find(message.Number) is [{ Severity: <= MessageSeverity.Critical }, ..] =>
+            [Alert(message.Service is null ? "cluster" : "service", "message", Critical)],
+        _ => [],
+    };
 
     /// <summary>The beginning or the end of a problem of the control plane.</summary>
     public IEnumerable<AlertView> Of(ProblemEvent change)

@@ -32,6 +32,7 @@ public static class Doctor
             .. Label("cluster", OfCluster(cluster, devices ?? [])),
             .. Label("service", cluster.Services.Select(service => OfService(service, cluster)).OfType<Finding>()),
             .. StrayFindings.Of(cluster, nodes),
+            .. nodes.SelectMany(StarterFindings.Of),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
             .. OutageFindings.Of(configuration, nodes),
             .. FenceFindings.Of(configuration, cluster),

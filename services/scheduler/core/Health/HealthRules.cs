@@ -68,7 +68,16 @@ internal static class HealthRules
     }
 
     /// <summary>The verdict on a record, on the assumption that its hosts are members of a quorate cluster.</summary>
-    public static HealthVerdict OfRecord(ServiceRecord record, bool isQuarantined)
+    public static HealthVerdict OfRecord(ServiceRecord record, bool isQuarantined) =>
+        (OfState(record, isQuarantined), StrayCopies.Describe(record)) switch
+        {
+            (var verdict, null) => verdict,
+            ({ Health: ServiceHealth.Ok }, var copies) => Degraded($"it runs on {record.Owner}, and {copies}"),
+            ({ Health: ServiceHealth.Off }, var copies) => Unknown($"it is not meant to run, but {copies}"),
+            var (verdict, copies) => verdict with { Reason = $"{verdict.Reason}; {copies}" },
+        };
+
+    private static HealthVerdict OfState(ServiceRecord record, bool isQuarantined)
     {
         string reason = IncompleteServices.StatusReason(record);
         return record switch

@@ -21,6 +21,10 @@ internal sealed class InventoryComparison(
     {
         bool isNewest = await work.OfferInventoryAsync(inventory, time.GetUtcNow());
         List<(ServiceName Service, ServiceEvent Event)> reports = isNewest ? await FindDifferencesAsync(work, inventory) : [];
+        if (isNewest && inventory.Survey is { } survey)
+        {
+            reports.AddRange(await FindStraysAsync(work, inventory, survey));
+        }
 
         // A finding names its search, so it counts even if a later inventory has overtaken it.
         reports.AddRange((inventory.Findings ?? []).Select(finding =>
@@ -81,6 +85,15 @@ internal sealed class InventoryComparison(
             .. (inventory.Unmanaged ?? []).Select(name => (name, (ServiceEvent)new ServiceEvent.CopyReported(node, incarnation))),
         ];
     }
+
+    /// <summary>The end of a round concerns every known copy, because a node that is offline cannot withdraw its report.</summary>
+    private static async Task<IEnumerable<(ServiceName, ServiceEvent)>> FindStraysAsync(
+        ISchedulerTransaction work, NodeInventory inventory, StraySurvey survey) =>
+        from name in (survey is { Found.Count: > 0, Absent.Count: 0 } ? [] : await work.ReadAllAsync())
+            .Where(row => row.Record.Strays is not null).Select(row => row.Record.Name).Union(survey.Found.Select(copy => copy.Service))
+        let found = survey.Found.FirstOrDefault(copy => copy.Service == name)
+        select (name, (ServiceEvent)new ServiceEvent.StraySurveyed(
+            inventory.Node, inventory.Incarnation, found?.Resources ?? (survey.Absent.Contains(name) ? [] : null)));
 
     private static bool AwaitsInventory(ServiceRecord record) =>
         record is { IsFlapping: true } or { Hold.Interrupted: not null } or { Pending.AwaitsDelivery: true };

@@ -134,6 +134,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
             { Event: ServiceEvent.OwnerEnded } => OwnerEnded,
             { Event: ServiceEvent.DeadlineDue } => DeadlineDue,
             { Event: ServiceEvent.InventoryReported or ServiceEvent.CopySearched or ServiceEvent.CopyReported } => InventoryReported,
+            { Event: ServiceEvent.StraySurveyed } => InventoryReported,
             _ => throw new ArgumentOutOfRangeException(nameof(input), input.Cause, "this event arrives on the bus"),
         });
     }

@@ -1,0 +1,122 @@
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Containers;
+using Quorate.Executor.Guard.Agents;
+using Quorate.Executor.Guard.Containers;
+using Quorate.Executor.Guard.Verification;
+using Quorate.Model.Resources;
+
+namespace Quorate.Executor.Guard.Starters;
+
+/// <summary>Finds what can start one resource on this node outside cluster control. It changes nothing and runs no agent.</summary>
+internal sealed class StarterSearch(CheckContext context)
+{
+    private const string BootRunlevels = "S2345";
+
+    private static bool HasSystemd => Directory.Exists("/run/systemd/system");
+
+    /// <summary>Returns one <see cref="Starter"/> on each line of the output. The result is a failure if the list is incomplete.</summary>
+    public async Task<AgentResult> RunAsync()
+    {
+        List<Starter> found = [];
+        AgentResult result = new() { End = AgentEnd.Exited, ExitCode = 0 };
+        try
+        {
+            found.AddRange(await FileStarters.FindAsync(context, StarterRules.SearchOf(context.Run)));
+            found.AddRange(context.Run switch
+            {
+                { Class: AgentClass.Systemd } run when context.IsInstalled(SystemdUnit.Program) =>
+                    await UnitStarters.FindAsync(context, run.Type),
+                { Class: AgentClass.Lsb } => await OfScriptAsync(),
+                { Type: "VirtualDomain" } when context.IsInstalled("virsh") => await OfGuestAsync(),
+                { Type: "LVM-activate" or "LVM" } when context.IsInstalled("lvm") => await OfVolumeAsync(),
+                { Type: "Filesystem" } when HasSystemd && found.Count == 0 => await OfMountUnitAsync(),
+                var run when ContainerTarget.Of(run) is { } target && context.IsInstalled(target.Engine) => await OfContainersAsync(target),
+                _ => await OfPackagedUnitsAsync(),
+            });
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            result = result with { ExitCode = (int)OcfExitCode.GenericError, Reason = failure.Message };
+        }
+
+        return result with { Output = string.Concat(found.Select(starter => starter.ToLine())) };
+    }
+
+    private async Task<IEnumerable<Starter>> OfScriptAsync()
+    {
+        string script = InitScript.Candidates(context.Run.File)[0];
+        string name = Path.GetFileName(script);
+        if (!File.Exists($"/etc/init.d/{name}") || await context.ResolveAsync($"/etc/init.d/{name}") != await context.ResolveAsync(script))
+        {
+            return [];
+        }
+
+        string? link = BootRunlevels.Select(level => $"/etc/rc{level}.d").Where(Directory.Exists)
+            .SelectMany(directory => Directory.GetFiles(directory, $"S??{name}")).FirstOrDefault();
+        return link is not null ? [new($"{link} starts it at boot", "Disable the script there with update-rc.d or chkconfig.")]
+            : HasSystemd ? await UnitStarters.FindAsync(context, $"{name}.service")
+            : [];
+    }
+
+    private async Task<IEnumerable<Starter>> OfGuestAsync()
+    {
+        string name = await GuestNames.ReadAsync(context) ?? context["name"];
+        string[] virsh = context["hypervisor"] is [_, ..] uri ? ["virsh", $"--connect={uri}"] : ["virsh"];
+        string listed = await context.ExecuteAsync([.. virsh, "list", "--all", "--autostart", "--name"]);
+        IEnumerable<Starter> resumed = await FileStarters.FindAsync(context, new(
+            ["/etc/default/libvirt-guests", "/etc/sysconfig/libvirt-guests"], @"^\s*ON_BOOT=\W?start",
+            "restarts the guests that ran at shutdown", "Set ON_BOOT=ignore in that file."));
+        return name.Length > 0 && listed.Split('\n').Contains(name)
+            ? resumed.Append(new($"libvirt starts the guest {name} at boot", $"Run there: virsh autostart --disable {name}"))
+            : resumed;
+    }
+
+    /// <summary>LVM activates a group at boot unless a list omits it, or it has a system id, a lock type or no autoactivation.</summary>
+    private async Task<IEnumerable<Starter>> OfVolumeAsync()
+    {
+        string group = context["vgname"] + context["volgrpname"];
+        foreach (string setting in (string[])["volume_list", "auto_activation_volume_list"])
+        {
+            if (await context.TryAsync("lvm", "config", $"activation/{setting}") is { IsSuccess: true, Output: var list }
+                && !list.Split('"').Any(entry => entry == group || entry == $"{group}/{context["lvname"]}"))
+            {
+                return [];
+            }
+        }
+
+        AgentResult report = await context.TryAsync(
+            "lvm", "vgs", "--readonly", "--noheadings", "--separator=:", "--options=autoactivation,systemid,locktype", "--", group);
+        return report.Output.Trim() is "enabled::" or "enabled::none"
+            ? [new($"LVM activates {group} at boot", "Set activation/volume_list in lvm.conf there, without this volume group.")]
+            : [];
+    }
+
+    /// <summary>A unit without a file only reflects a mount that exists, and cannot create it.</summary>
+    private async Task<IEnumerable<Starter>> OfMountUnitAsync()
+    {
+        string unit = (await context.ExecuteAsync("systemd-escape", "--path", "--suffix=mount", "--", context["directory"])).Trim();
+        return (await new UnitGraph(context).ReadAsync(unit)).Values("UnitFileState") is []
+            ? []
+            : await UnitStarters.FindAsync(context, unit);
+    }
+
+    private async Task<IEnumerable<Starter>> OfContainersAsync(ContainerTarget target) =>
+        from container in await new ContainerEngine(target, context).ListAsync()
+        where container.Restarts
+        select new Starter(
+            $"the container {container.Name} has a restart policy",
+            "Remove that policy, or the container if it is stopped.");
+
+    private async Task<IEnumerable<Starter>> OfPackagedUnitsAsync()
+    {
+        List<Starter> found = [];
+        foreach (string unit in HasSystemd ? StarterRules.PackagedUnitsOf(context.Run) : [])
+        {
+            found.AddRange((await new UnitGraph(context).ReadAsync($"{unit}.service")).IsEnabled
+                ? [new($"{unit}.service starts at boot", $"Unless it is another instance, run there: systemctl disable {unit}", false)]
+                : []);
+        }
+
+        return found;
+    }
+}

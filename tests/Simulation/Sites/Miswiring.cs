@@ -18,6 +18,7 @@ internal sealed class Miswiring(Site site)
     private SiteMachine? _outlet;
     private bool _isSpareOff;
     private Incarnation? _survivor;
+    private Life? _survivingBoot;
     private Life? _overlappingBoot;
     private long _apartAt;
 
@@ -48,7 +49,7 @@ internal sealed class Miswiring(Site site)
         switch (action)
         {
             case FenceAction.Status when _outlet is null ? _isSpareOff : _outlet.Power != Power.On:
-                _survivor = Victim?.Node?.Incarnation;
+                (_survivor, _survivingBoot) = (Victim?.Node?.Incarnation, Victim?.Node?.Life);
                 return FenceOutcome.IsOff;
             case FenceAction.Status:
                 return FenceOutcome.IsOn;
@@ -87,7 +88,7 @@ internal sealed class Miswiring(Site site)
         }
 
         // A server of a pair that has survived may fence in turn, and continue without what its peer has committed since.
-        if (victim.Pair is { Loop.Current.State.Takeover: not null } && Excuses(node))
+        if (victim.Pair is { Loop.Current.State.Takeover: not null } && !IsDistrusted && node.Life == _survivingBoot)
         {
             site.Pair?.Judge.AcceptLoss(victim.Postgres);
         }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
+using Quorate.Model;
 
 namespace Quorate.Cli.Commands;
 
@@ -55,7 +56,7 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
         bool isDone = result is ResultCode.Success or ResultCode.AlreadyRunning or ResultCode.Warning;
         string ending = isDone && reply.Owner is { } owner ? $"; runs on {owner}" : string.Empty;
         string number = result == ResultCode.Success ? string.Empty : string.Create(CultureInfo.InvariantCulture, $" ({reply.Code ?? (int)result})");
-        List<string> lines = [$"{what}: {ResultCodeText.Of(result)}{number}{ending}"];
+        List<string> lines = [$"{what}: {ResultHeadline.Of(result)}{number}{ending}"];
         lines.AddRange((reply.Reasons ?? []).Select(reason => $"  {reason}"));
         return new Outcome(isDone ? Cli.ExitCode.Done : Cli.ExitCode.Refused, lines);
     }

@@ -2,6 +2,7 @@ using System.Globalization;
 
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Cli.Operations;
 
@@ -44,8 +45,8 @@ internal static class OperationsText
 
     private static string Result(OperationView operation) => operation switch
     {
-        { Result: { } result, IsRefused: true } => $"refused: {ResultCodeText.Of(result)}",
-        { Result: { } result } => ResultCodeText.Of(result),
+        { Result: { } result, IsRefused: true } => $"refused: {ResultHeadline.Of(result)}",
+        { Result: { } result } => ResultHeadline.Of(result),
         _ => operation.State,
     };
 }

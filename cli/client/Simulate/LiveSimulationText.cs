@@ -3,6 +3,7 @@ using System.Globalization;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Cli.Simulate;
 
@@ -17,7 +18,7 @@ internal static class LiveSimulationText
             $"{(view.IsQuorate ? "quorate" : "NOT quorate")}, votes {view.Votes} (needs {view.VotesNeeded}), configuration version {view.ConfigurationVersion}; nothing was changed"),
         .. view.Warnings.Select(warning => $"warning: {OnOneLine(warning)}"),
         .. view.Changes.Select(change => $"change: {OnOneLine(change)}"),
-        .. view.Answers.Select(answer => $"{answer.Command} {answer.Service}: {(answer.IsRefused ? "refused, " : "")}{ResultCodeText.Of(answer.Result)}; {OnOneLine(string.Join("; ", answer.Reasons))}"),
+        .. view.Answers.Select(answer => $"{answer.Command} {answer.Service}: {(answer.IsRefused ? "refused, " : "")}{ResultHeadline.Of(answer.Result)}; {OnOneLine(string.Join("; ", answer.Reasons))}"),
         .. Table(view.Services),
     ]);
 

@@ -74,6 +74,9 @@ public sealed record ClusterConfiguration
     /// <summary>True if a service uses capacity.</summary>
     internal bool UsesCapacity => Lookup.UsesCapacity;
 
+    /// <summary>True if the node of one service can keep another from running.</summary>
+    internal bool HasCompetition => Lookup.HasCompetition;
+
     /// <summary>The length of a service's longest chain of preferences; null if that chain reaches a cycle.</summary>
     public int? PreferenceDepthOf(ServiceName name) => Lookup.Depths.TryGetValue(name, out int depth) ? depth : null;
 
@@ -138,6 +141,10 @@ public sealed record ClusterConfiguration
                 || HasTools(service.Tree));
 
         public bool UsesCapacity { get; } = configuration.Services.Any(service => service.Uses is not null);
+
+        public bool HasCompetition { get; } = configuration.Services.Any(service =>
+            service is not { Uses: null, Exclusive: 0, Hosts.IsEmpty: true }
+            || service.Dependencies.Any(dependency => dependency is not { Colocate: Colocation.None, Require: not Requirement.Never }));
 
         public FrozenDictionary<ServiceName, int> Depths => field ??= PreferenceDepths.Of(_services);
 

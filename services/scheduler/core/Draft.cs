@@ -309,6 +309,11 @@ internal sealed class Draft(ServiceSituation situation)
         }
 
         Next = Next with { Generation = Math.Max(Next.Generation, situation.Membership.Generation) };
+        if (Next.RunsBy is null && situation.Definition is not null && _effects.Any(effect => effect is Effect.Answer))
+        {
+            Next = Next with { DefinedBy = situation.Configuration.Digest };
+        }
+
         ImmutableArray<ServiceName> concerned =
         [
             .. _seeks ? [Next.Name] : Array.Empty<ServiceName>(),
@@ -319,7 +324,10 @@ internal sealed class Draft(ServiceSituation situation)
             _effects.Add(new Effect.NeedsPlacement(concerned));
         }
 
-        if (_sweeps || (situation.Definition is { Uses: not null } && situation.Service.Owner is { } left && left != Next.Owner))
+        bool mayBeAwaited = situation.Definition is { Uses: not null }
+            || (situation.Configuration.HasCompetition
+                && situation.Service is { StoppedFor: null, Journey: { Intent: Intent.Stop or Intent.Failback, RequestIds: [] } });
+        if (_sweeps || (mayBeAwaited && situation.Service.Owner is { } left && left != Next.Owner))
         {
             _effects.Add(new Effect.NeedsSweep());
         }

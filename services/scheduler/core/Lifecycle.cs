@@ -71,7 +71,7 @@ public static class Lifecycle
             _ => ApplyNothing(draft, plan),
         };
         if (!decision.IsChanged && NodeBans.Lift(
-            draft, ban => ban.Until <= situation.Now || situation.Definition is null || situation.Configuration.FindNode(ban.Node) is null))
+            draft, ban => ban.Until <= situation.Now || draft.Next.IsRemoved || situation.Configuration.FindNode(ban.Node) is null))
         {
             return draft.Done("a ban has ended");
         }

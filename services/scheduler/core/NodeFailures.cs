@@ -15,7 +15,8 @@ internal static class NodeFailures
     public static void Note(Draft draft)
     {
         ImmutableList<NodeFailure> known = draft.Next.FailedOn ?? [];
-        if (draft.Situation.Definition is not (null or { Hosts.IsEmpty: true, MoveWhere: null })
+        if ((draft.Situation.Definition is not (null or { Hosts.IsEmpty: true, MoveWhere: null })
+                || draft is { Next.Journey.Intent: Intent.Failback, Situation.Configuration.HasCompetition: true })
             && draft.Next is { Owner: { } node, OwnerIncarnation: { } incarnation }
             && !(draft.Next.StartFailures > 0 && known is [.., var last] && (last.Node, last.Incarnation) == (node, incarnation)))
         {

@@ -37,6 +37,11 @@ public sealed record ServiceChange(ServiceChangeKind Kind, ImmutableSortedSet<st
     /// <param name="delta">What lies between them.</param>
     public static ServiceChange? Of(ServiceRecord record, ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta)
     {
+        if (record is { RunsBy: null, DefinedBy: not null } && (delta.Find(record.Name)?.Rename?.NewName ?? record.Name) == record.Name)
+        {
+            return null;
+        }
+
         ServiceChange? change = Between(before, after, delta, record.Name)
             // What has stopped for one configuration is still to start when the next one is as the first was.
             ?? (record.PrunedFor is null

@@ -126,6 +126,14 @@ public sealed record ServiceRecord
     /// </summary>
     public string? RunsBy { get; init; }
 
+    /// <summary>Without <see cref="RunsBy"/>: the digest of the configuration at its last command or rename.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? DefinedBy { get; init; }
+
+    /// <summary>The digest of the configuration from which its <see cref="ServiceChange"/> is derived.</summary>
+    internal string? ComparedBy => RunsBy ?? DefinedBy;
+
     /// <summary>The version of the newest configuration whose resources it was allowed to start; 0 if that is not known.</summary>
     public int RunsByVersion { get; init; }
 

@@ -70,11 +70,6 @@ internal static class ServiceRename
         {
             Owner = place.Node,
             OwnerIncarnation = place.Incarnation,
-            IsFrozen = old.IsFrozen,
-            PlacedBy = old.PlacedBy,
-            Newcomers = old.Newcomers,
-            Restarts = old.Restarts,
-            RestartTimes = old.RestartTimes,
             RunsBy = draft.Situation.Configuration.Digest,
             Epoch = draft.Next.NextEpoch,
             Pending = draft.PendingOn(NodeAction.Condstart, place.Node, place.Incarnation, 1, deadline)
@@ -96,9 +91,6 @@ internal static class ServiceRename
         Continue(draft, old);
         draft.Next = draft.Next with
         {
-            IsFrozen = old.IsFrozen,
-            UnverifiedTarget = old.UnverifiedTarget,
-            OwedSearch = old.OwedSearch,
             AwaitsOperator = old.AwaitsOperator || stop is { KeepsStopped: true },
             AwaitsTransition = old.AwaitsTransition || stop is { KeepsStopped: false },
             Journey = !isDisabled && stop is null && old.Owner is { } owner ? new(Intent.Start) { Target = owner } : null,
@@ -107,18 +99,23 @@ internal static class ServiceRename
         draft.SeekSweep();
     }
 
-    /// <summary>Epochs continue across the rename, because the NFS client lists on exported file systems are ordered by them.</summary>
-    private static void Continue(Draft draft, ServiceRecord old) => draft.Next = draft.Next with
+    /// <summary>
+    /// The new name gets the whole record of the old one, except for what describes a run or an operation under one of the two names.
+    /// Epochs continue across the rename, because the NFS client lists on exported file systems are ordered by them.
+    /// </summary>
+    private static void Continue(Draft draft, ServiceRecord old)
     {
-        NewestEpoch = Math.Max(draft.Next.NewestEpoch, old.NextEpoch),
-        WasEvaluated = true,
-        IsRemoved = false,
-        AwaitsOperator = false,
-        AwaitsTransition = false,
-        RunsBy = null,
-        RunsByVersion = 0,
-        PrunedFor = null,
-    };
+        ServiceRecord own = draft.Next;
+        draft.Next = old with
+        {
+            Name = own.Name, State = own.State, Since = own.Since, LastOwner = own.LastOwner, RenamedFrom = own.RenamedFrom,
+            Epoch = own.Epoch, NewestEpoch = Math.Max(own.NewestEpoch, old.NextEpoch), ConfirmedStops = own.ConfirmedStops,
+            Owner = null, OwnerIncarnation = null, Hold = null, Receiver = own.Receiver, Pending = null, Journey = null,
+            IsPartial = false, NotStarted = null, FailedMigration = null, IncompleteReason = own.IncompleteReason,
+            RunsBy = null, RunsByVersion = 0, PrunedFor = null, RefusedFor = null, DefinedBy = draft.Situation.Configuration.Digest,
+            WasEvaluated = true, IsRemoved = false,
+        };
+    }
 
     /// <summary>The new epoch outdates inventories that still list the old name as running.</summary>
     private static void Retire(Draft draft, string reason)

@@ -62,8 +62,8 @@ public sealed class When_an_instance_is_promoted
         Dictionary<string, ServicePlan> plans = cluster.Plan(new PlacementEvent.Sweep()).Services.ToDictionary(plan => plan.Service.Value);
 
         Assert.Equal(PlacementAction.Stop, plans[Role].Action);
-        Assert.Equal(isFollowerFirst, plans["service:ip"].Action == PlacementAction.Start);
-        Assert.Equal(isFollowerFirst, plans[Role].DependentsTimeout > TimeSpan.Zero);
+        Assert.Equal(PlacementAction.LeaveAlone, plans["service:ip"].Action);
+        Assert.Equal(TimeSpan.Zero, plans[Role].DependentsTimeout);
     }
 
     [Fact]

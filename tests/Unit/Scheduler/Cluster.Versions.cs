@@ -50,7 +50,7 @@ internal sealed partial class Cluster
     });
 
     private ServiceChange? ChangeOf(ServiceRecord record) =>
-        record.RunsBy is { } digest && digest != Configuration.Digest && _versions.TryGetValue(digest, out ClusterConfiguration? before)
+        record.ComparedBy is { } digest && digest != Configuration.Digest && _versions.TryGetValue(digest, out ClusterConfiguration? before)
             ? ServiceChange.Of(record, before, Configuration, ConfigurationDelta.Between(before, Configuration))
             : null;
 }

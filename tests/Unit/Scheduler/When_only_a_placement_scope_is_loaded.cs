@@ -42,7 +42,7 @@ public sealed class When_only_a_placement_scope_is_loaded
         for (int index = 0; index < 9; index++)
         {
             string name = $"s{index}";
-            cluster.Service(name, exclusive: Math.Max(0, random.Next(-8, 3))).At(name, ServiceState.Stopped);
+            cluster.Service(name, exclusive: Math.Max(0, random.Next(-24, 3))).At(name, ServiceState.Stopped);
             if (index > 0 && random.Next(5) > 0)
             {
                 cluster.Running(name, Nodes[random.Next(Nodes.Length)]);

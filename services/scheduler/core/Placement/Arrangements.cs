@@ -21,10 +21,13 @@ internal sealed class Arrangements
     private const int BehindCost = 10_000;
 
     private readonly Dictionary<ServiceName, NodeName?> _places = [];
-    private readonly Dictionary<ServiceName, string> _notes = [];
+    private Dictionary<ServiceName, string> _notes = [];
 
     /// <summary>The services that run and have to move, so that others can run.</summary>
     public List<ServiceRecord> Movers { get; } = [];
+
+    /// <summary>True if a running service breaks a constraint where it is.</summary>
+    public bool MendsConstraint { get; private init; }
 
     /// <summary>Where a service shall be; false for one that no arrangement speaks of.</summary>
     public bool TryGet(ServiceName service, out NodeName? node) => _places.TryGetValue(service, out node);
@@ -32,13 +35,16 @@ internal sealed class Arrangements
     /// <summary>Why it has no place, or not certainly the best; "" where there is nothing to say.</summary>
     public string NoteOf(ServiceName service) => _notes.GetValueOrDefault(service, "");
 
+    /// <summary>For a plan whose nodes are chosen otherwise.</summary>
+    public Arrangements OnlyNotes() => new() { _notes = _notes };
+
     /// <summary>Arranges the groups of those that look for a place.</summary>
     /// <param name="board">Who runs where.</param>
     /// <param name="seekers">Those that look for a place, and those that run where they must not.</param>
     /// <param name="caseOf">Everything about one service.</param>
     public static Arrangements For(Board board, IReadOnlyCollection<ServiceRecord> seekers, Func<ServiceRecord, Case?> caseOf)
     {
-        Arrangements all = new();
+        Arrangements all = new() { MendsConstraint = seekers.Any(record => record.State == ServiceState.Started && board.MayRun(record)) };
         HashSet<ServiceName> wanted = [.. seekers.Select(record => record.Name)];
         HashSet<ServiceName> seen = [];
         foreach (ServiceRecord seeker in seekers.Where(record => board.BondsOf(record.Name).Count > 0))

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Placement.Layouts;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -9,56 +10,41 @@ namespace Quorate.Scheduler.Core.Placement;
 /// </summary>
 internal sealed class Board
 {
-    private readonly Dictionary<NodeName, int> _indexes;
-    private readonly Dictionary<ServiceName, ServiceRecord> _records;
     private readonly int[] _services;
     private readonly int[] _exclusives;
     private readonly Dictionary<ServiceName, IReadOnlyList<Bond>> _bonds = [];
     private readonly Dictionary<ServiceName, NodeName?> _planned = [];
 
     public Board(PlacementSituation situation)
+        : this(new Census(situation), null)
     {
-        Situation = situation;
+    }
+
+    private Board(Census census, LayoutPlanner? layout)
+    {
+        (Census, Situation, Layout) = (census, census.Situation, layout);
         Held = new(this);
         Renames = new(this);
-        Nodes = situation.Configuration.Nodes;
-        _indexes = new(Nodes.Length);
-        for (int index = 0; index < Nodes.Length; index++)
-        {
-            _indexes[Nodes[index].Name] = index;
-        }
-
+        Nodes = Situation.Configuration.Nodes;
         _services = new int[Nodes.Length];
         _exclusives = new int[Nodes.Length];
-        foreach (NodeLoad load in situation.OtherLoad)
+        census.OtherLoad.ForEach(load => _services[load.Node] += load.Services);
+        Room = Situation.Configuration.UsesCapacity ? new(this) : null;
+        Eviction = Room is null ? null : new(this, Room);
+        foreach ((_, ServiceDefinition? definition, int node) in census.Occupants)
         {
-            if (load.Incarnation is not { } incarnation || situation.Membership.Of(load.Node, incarnation) != OwnerStanding.Ended)
+            // The members of a clone are not counted as load.
+            _services[node] += definition?.InClone is null ? 1 : 0;
+            _exclusives[node] += definition?.Exclusive > 0 ? 1 : 0;
+            if (definition?.Uses is not null)
             {
-                Count(load.Node, isExclusive: false, load.Services);
+                Room?.Table.Take(definition, node);
             }
         }
 
-        Room = situation.Configuration.UsesCapacity ? new(this) : null;
-        Eviction = Room is null ? null : new(this, Room);
-        _records = new(situation.Services.Length);
-        foreach (ServiceRecord record in situation.Services)
+        foreach (ServiceRecord record in Situation.Parked.Select(Find).OfType<ServiceRecord>())
         {
-            _records[record.Name] = record;
-            (ServiceDefinition? definition, int node) = (situation.Configuration.FindService(record.Name), IndexOf(PlaceOf(record)));
-
-            // The members of a clone are not counted as load.
-            if (node >= 0 && definition?.InClone is null)
-            {
-                _services[node]++;
-                _exclusives[node] += definition?.Exclusive > 0 ? 1 : 0;
-            }
-
-            if (definition?.Uses is not null)
-            {
-                Room?.Count(definition, record, node);
-            }
-
-            if (IsParked(record.Name) && WillBe(record) is { } receiver && receiver != PlaceOf(record))
+            if (WillBe(record) is { } receiver && receiver != PlaceOf(record))
             {
                 // Nobody knows how far its migration came.
                 Count(receiver, IsExclusive(record.Name), 1);
@@ -67,6 +53,14 @@ internal sealed class Board
 
         Room?.ReserveTargets();
     }
+
+    public Census Census { get; }
+
+    /// <summary>Set for the second plan, if the <see cref="Lookahead"/> has corrected the first.</summary>
+    public LayoutPlanner? Layout { get; }
+
+    /// <summary>A board for the same situation, on which nothing is planned yet.</summary>
+    public Board Following(Layout layout) => new(Census, new(layout));
 
     public PlacementSituation Situation { get; }
 
@@ -77,7 +71,7 @@ internal sealed class Board
     public Eviction? Eviction { get; }
 
     /// <summary>-1 for no node, or one that is not configured.</summary>
-    public int IndexOf(NodeName? node) => node is { } name && _indexes.TryGetValue(name, out int index) ? index : -1;
+    public int IndexOf(NodeName? node) => Census.IndexOf(node);
 
     public ImmutableArray<ClusterNode> Nodes { get; }
 
@@ -85,7 +79,7 @@ internal sealed class Board
 
     public RenamePlanner Renames { get; }
 
-    public ServiceRecord? Find(ServiceName name) => _records.GetValueOrDefault(name);
+    public ServiceRecord? Find(ServiceName name) => Census.Records.GetValueOrDefault(name);
 
     public string? Attribute(NodeName node, string name) =>
         name == Model.Clones.NodeRule.NodeNameAttribute ? node.Value : Situation.Attributes?.ValueOf(node, name, Situation.Membership);
@@ -120,7 +114,7 @@ internal sealed class Board
         for (int index = 0; index < Nodes.Length; index++)
         {
             if (@case.Scores[index].Score > best && _services[index] == 1
-                && _records.Values.FirstOrDefault(record => MustGiveWay(record, Nodes[index].Name, @case)) is { } victim)
+                && Census.Exclusives.FirstOrDefault(record => MustGiveWay(record, Nodes[index].Name, @case)) is { } victim)
             {
                 (found, best) = (victim, @case.Scores[index].Score);
             }
@@ -143,6 +137,9 @@ internal sealed class Board
         _planned.TryGetValue(record.Name, out NodeName? planned) ? planned
         : IsParked(record.Name) ? LiveNodeOf(record, record.Receiver) ?? PlaceOf(record)
         : record.Journey is { Intent: Intent.Stop or Intent.Disable } ? null
+        : Layout is not null && record is not { Owner: null, Journey: null } && Layout.TryGetNode(record.Name, out NodeName? node)
+            && (node is not null || record is not { State: ServiceState.Started, Owner: { } owner }
+                || Situation.Membership.IsDrained(owner)) ? node
         : record.Journey is { Target: { } target } journey && !journey.HasTried(target) ? target
         : PlaceOf(record);
 
@@ -181,7 +178,7 @@ internal sealed class Board
         && Find(bond.Other) is { } other && arrangements.TryGet(bond.Other, out NodeName? arranged) && arranged is { } target && target != other.Owner
         && BondsOf(bond.Other).Any(back => back.Other == service && Broken(back, target) is not null));
 
-    private string? Broken(Bond bond, NodeName node)
+    public string? Broken(Bond bond, NodeName node)
     {
         if (Find(bond.Other) is not { } other)
         {
@@ -218,7 +215,8 @@ internal sealed class Board
     /// <summary>Counts a service away that is being stopped.</summary>
     public void Remove(ServiceDefinition definition, ServiceRecord record)
     {
-        if (PlaceOf(record) is { } old && definition.InClone is null)
+        // A layout can hand a node to or from an exclusive service, which must wait for the stop.
+        if (PlaceOf(record) is { } old && definition.InClone is null && Layout is null)
         {
             Count(old, definition.Exclusive > 0, -1);
         }
@@ -227,12 +225,7 @@ internal sealed class Board
     }
 
     /// <summary>Where a service runs or may run: its owner, or where a stop was never proven. Ended incarnations run nothing.</summary>
-    public NodeName? PlaceOf(ServiceRecord record) => record switch
-    {
-        { Owner: { } owner, OwnerIncarnation: { } incarnation } =>
-            Situation.Membership.Of(owner, incarnation, record.Generation) == OwnerStanding.Ended ? null : owner,
-        _ => LiveNodeOf(record, record.Hold),
-    };
+    public NodeName? PlaceOf(ServiceRecord record) => Census.PlaceOf(record);
 
     private NodeName? LiveNodeOf(ServiceRecord record, Hold? there) => there is { } hold && !IsVoid(record, hold) ? hold.Node : null;
 
@@ -240,7 +233,7 @@ internal sealed class Board
 
     private void Count(NodeName node, bool isExclusive, int change)
     {
-        if (_indexes.TryGetValue(node, out int index))
+        if (IndexOf(node) is >= 0 and int index)
         {
             _services[index] += change;
             _exclusives[index] += isExclusive ? change : 0;

@@ -5,7 +5,7 @@ using Quorate.Scheduler.Core.Attributes;
 namespace Quorate.Scheduler.Core.Placement;
 
 /// <summary>One named amount, by the index of the node. Less than nothing is free on a node that is overcommitted.</summary>
-internal sealed record Supply(string Name, long[] Offered, long[] Free);
+internal sealed record Supply(int Index, string Name, long[] Offered, long[] Free);
 
 internal readonly record struct Demand(Supply Supply, long Value);
 
@@ -23,7 +23,8 @@ internal sealed class CapacityTable
         {
             foreach ((string name, long value) in configuration.Nodes[node].Capacity?.Pairs ?? [])
             {
-                Supply supply = _supplies.GetValueOrDefault(name) ?? (_supplies[name] = new(name, new long[count], new long[count]));
+                Supply supply = _supplies.GetValueOrDefault(name)
+                    ?? (_supplies[name] = new(_supplies.Count, name, new long[count], new long[count]));
                 supply.Offered[node] = supply.Free[node] = value;
             }
         }
@@ -56,7 +57,7 @@ internal sealed class CapacityTable
     public bool Fits(ServiceDefinition service, int node, IEnumerable<ServiceDefinition> coming, IEnumerable<ServiceDefinition> leaving) =>
         DemandsOf(service).All(own => own.Value + Sum(coming, own.Supply) <= own.Supply.Free[node] + Sum(leaving, own.Supply));
 
-    private long Sum(IEnumerable<ServiceDefinition> services, Supply supply) =>
+    public long Sum(IEnumerable<ServiceDefinition> services, Supply supply) =>
         services.SelectMany(DemandsOf).Where(demand => demand.Supply == supply).Sum(demand => demand.Value);
 
     private Demand[] Resolve(Amounts uses) =>

@@ -104,7 +104,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public bool CanReturnTo(NodeName origin)
     {
         int index = Scores.Select(score => score.Node).ToList().IndexOf(origin);
-        return index >= 0 && Membership.CanStartOn(origin)
+        return index >= 0 && Membership.CanStartOn(origin) && Board.Layout?.ObjectionsTo(Record.Name)?.Invoke(index) is null
             && NodeFilters.ForReturn.Objection(new(Board, Record, Definition, index)) is null;
     }
 
@@ -132,6 +132,29 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public ServiceName? WaitsFor() =>
         Definition.Needs.Cast<ServiceName?>().FirstOrDefault(needed => Board.Find(needed!.Value) is { } other && (other.State != ServiceState.Started || (Board.IsParked(other.Name) && !Board.MayRun(other))));
 
+    /// <summary>True if a dependency that does not run has a lower priority, and may get a node only for this service's sake.</summary>
+    public bool LendsPriority => HardDependencies
+        .Reach(Record.Name, name => Board.Situation.Configuration.FindService(name)?.Needs ?? [], passes: null)
+        .Any(needed => Board.Find(needed) is { State: not ServiceState.Started }
+            && Board.Situation.Configuration.FindService(needed)?.Priority > Definition.Priority);
+
+    /// <summary>Its node in the layout that corrects the first choice; null if it has none there, or if that choice stands.</summary>
+    public NodeName? LayoutNode => Board.Layout is { } layout && layout.TryGetNode(Record.Name, out NodeName? node) ? node : null;
+
+    /// <summary>The plan to wait for a node that other services are going to leave; null if there is no such node.</summary>
+    public ServicePlan? AwaitRoom(Func<string, ServicePlan> wait)
+    {
+        if ((Board.Layout?.TryGetNode(Record.Name, out _) == true ? LayoutNode : Board.Eviction?.MakeRoom(this)) is not { } node)
+        {
+            return null;
+        }
+
+        string? objection = Scores[Board.IndexOf(node)].Objection;
+        string reason = Room.IsLacking(objection)
+            ? $"it waits until other services have left {node} to make room" : $"waiting to start on {node}: {objection}";
+        return wait(reason) with { AwaitedNode = node };
+    }
+
     public (ResultCode Result, string Reason) WhyNobody()
     {
         bool anyLegal = Scores.Any(score => score.Score > Score.Illegal);
@@ -153,7 +176,9 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
         if (!anyLegal)
         {
             return (ResultCode.Domain, domain is { IsRestricted: true }
-                ? "restricted domain unavailable: no node that may run it is online"
+                ? domain.Members.Any(member => Membership.IsOnline(member.Node))
+                    ? "restricted domain unavailable: its online nodes are drained or shutting down"
+                    : "restricted domain unavailable: no node that may run it is online"
                 : Scores.Any(score => Membership.IsDrained(score.Node)) ? "all online nodes are drained or shutting down"
                 : "no node is online");
         }
@@ -219,6 +244,7 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
     public ServicePlan PutOn(NodeName node, PlacementAction action, string reason)
     {
         Board.Place(node, Definition, Record);
+        reason = Standing == OwnerStanding.Online ? reason : Board.Layout?.ReasonToStart(Record.Name, node) ?? reason;
         ServicePlan plan = With(action, node, reason) with { StopsFirst = Record.Hold is not null && Change is { Down.IsEmpty: false } };
         return Record.Journey switch
         {

@@ -12,6 +12,8 @@ namespace Quorate.Scheduler.Core.Placement;
 /// </remarks>
 internal sealed class ChainedStarts
 {
+    private const int FullRoundsMax = 10;
+
     private readonly PlacementSituation _situation;
     private readonly IReadOnlyDictionary<ServiceName, ServiceRecord> _records;
     private readonly Dictionary<NodeName, int> _load;
@@ -28,6 +30,9 @@ internal sealed class ChainedStarts
     }
 
     private ClusterConfiguration Configuration => _situation.Configuration;
+
+    /// <summary>Where services compete, only a full plan keeps nodes for the later links, so short chains are planned in full.</summary>
+    public static bool IsDue(ClusterConfiguration configuration, int round) => !configuration.HasCompetition || round >= FullRoundsMax;
 
     /// <summary>The starts that follow those of these services; empty if there are none, or if they need a full plan.</summary>
     public ImmutableArray<ServicePlan> After(IReadOnlyCollection<ServiceName> started)
@@ -72,6 +77,7 @@ internal sealed class ChainedStarts
     {
         ImmutableHashSet<ServiceName> neighbors = [.. ready
             .SelectMany(name => Bond.Of(Configuration, name).Select(bond => bond.Other).Concat(Configuration.Holdings.RivalsOf(name)))
+            .Concat(ready.SelectMany(name => Configuration.ServicesByName[name].Preferences.Select(preference => preference.Target)))
             .Concat(_exclusive).Except(ready).Where(_records.ContainsKey)];
         PlacementSituation near = _situation with
         {

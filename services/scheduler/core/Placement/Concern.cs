@@ -39,6 +39,7 @@ internal static class Concern
         {
             ServiceRecord? other = board.Find(dependency.Target);
             if (dependency.Require == Requirement.Always && other is not null && !board.Renames.RunsUnderOldName(other)
+                && board.Situation.Earlier.GetValueOrDefault(other.Name) is not { GivesNode: true }
                 && other is { Journey: null, State: ServiceState.Stopped or ServiceState.Disabled or ServiceState.Failed or ServiceState.Uninitialized })
             {
                 return $"dependency missing: {dependency.Target} does not run";

@@ -59,7 +59,10 @@ internal sealed class Course
                 return true;
             }
 
-            StartChains();
+            if (ChainedStarts.IsDue(_inquiry.Situation.Configuration, round))
+            {
+                StartChains();
+            }
         }
 
         return false;

@@ -22,7 +22,8 @@ internal sealed class Eviction(Board board, Room room)
         select (definition, record)).ToLookup(user => board.PlaceOf(user.record));
 
     /// <summary>A service that is being searched for may turn out to run on another node than the one that is kept for it.</summary>
-    private bool IsSearching => _isSearching ??= Users.SelectMany(users => users).Any(user => user.Record.Pending is { Search: not null });
+    public bool IsSearching =>
+        _isSearching ??= board.Census.Unsettled.Exists(record => record.Pending is { Search: not null } && UsesRoom(record.Name));
 
     /// <summary>Adds all that wait for room, so that a less important service does not take it just because it asks first.</summary>
     public IEnumerable<ServiceRecord> Widen(IEnumerable<ServiceRecord> concerned, PlacementEvent cause) =>
@@ -33,8 +34,8 @@ internal sealed class Eviction(Board board, Room room)
                 record => record.Name)
             : concerned;
 
-    /// <summary>Reserves the room, and returns what the service waits for; null if no node can get enough.</summary>
-    public string? MakeRoom(Case @case)
+    /// <summary>Reserves the room, and returns its node; null if no node can get enough.</summary>
+    public NodeName? MakeRoom(Case @case)
     {
         // A service that cannot start would otherwise interrupt the others with each retry.
         if (@case.Record is { StartFailures: > 0, Journey: null or { RequestIds.IsEmpty: true } } || @case.Membership.IsMaintenance)
@@ -63,7 +64,7 @@ internal sealed class Eviction(Board board, Room room)
             Evicted[victim.Name] = @case.Record.Name;
         }
 
-        return $"it waits until other services have left {node} to make room";
+        return node;
     }
 
     /// <summary>The plan for a service that must leave.</summary>

@@ -19,11 +19,13 @@ internal static class Foresight
         }
 
         // Anything but a start or giving up: others make room first, so the planner has found a way.
-        bool leadsBack = plan.Action == PlacementAction.GiveUp || (plan.Action == PlacementAction.Start && plan.Node == service.Owner);
+        bool leadsBack = plan.Action == PlacementAction.GiveUp || (plan.Action == PlacementAction.Start && plan.Node == service.Owner)
+            || plan.AwaitedNode == service.Owner;
         return target is { } wanted && plan.Node != wanted && ObjectionOf(plan, wanted) is { } objection
             && (NodeFilters.IsAboutExclusivity(objection) ? $"{wanted} {objection}"
                 : situation.Definition is { } definition
-                    && (NodeRequirements.AppliesTo(definition) || Rankings.Applies(definition) || Room.IsLacking(objection))
+                    && (NodeRequirements.AppliesTo(definition) || Rankings.Applies(definition) || Room.IsLacking(objection)
+                        || plan.IsDiverted)
                     ? $"{wanted} cannot take it: {objection}"
                 : null) is { } refusal
             ? (ResultCode.Depend, $"{refusal}; it stays on {service.Owner}")

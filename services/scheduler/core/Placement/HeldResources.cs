@@ -32,6 +32,10 @@ internal sealed class HeldResources(Board board)
     public string? ObjectionTo(ServiceRecord record, NodeName node) =>
         board.NodeOf(record) == node ? null : RivalOf(record, node, static _ => true);
 
+    /// <summary>The configured services that have one of its devices, addresses or guests.</summary>
+    public IEnumerable<(ServiceName Rival, bool MayShareNode)> RivalsOf(ServiceRecord record) => Situation.Configuration.Holdings
+        .SharedBy(record.Name).Where(shared => shared.IsExclusive).Select(shared => (shared.Service, MayShareNode(record, shared)));
+
     /// <summary>Has status show the reason of a plan to wait, if <see cref="WaitOf"/> gave it.</summary>
     public ServicePlan MarkWait(ServicePlan plan) =>
         plan is { Action: PlacementAction.LeaveAlone, Node: null } && _waits.GetValueOrDefault(plan.Service) == plan.Reason

@@ -42,6 +42,23 @@ internal static class NodeFilters
     /// <summary>For the node that a service has left, if no other node could start it.</summary>
     public static ImmutableArray<NodeFilter> ForReturn { get; } = All.Remove(BeingLeft).Remove(Banned);
 
+    /// <summary>The filters that no move or stop of another service may change.</summary>
+    public static ImmutableArray<NodeFilter> OfServiceAlone { get; } =
+        ForReturn.RemoveRange([Exclusivity, Constraints, Capacity]).Replace(Requirements, RequirementsOfNode).Add(Banned);
+
+    /// <summary>The filters for which <see cref="SmallestChange"/> has no advice.</summary>
+    public static ImmutableArray<NodeFilter> WithoutRemedy { get; } = All.RemoveRange([Banned, Exclusivity, Constraints, Capacity]);
+
+    private static ImmutableArray<NodeFilter> OnlyCapacity { get; } = [Capacity];
+
+    private static ImmutableArray<NodeFilter> OnlyLoad { get; } = [Exclusivity, Capacity];
+
+    /// <summary>The same objections as <see cref="All"/>. Most services have no rule of their own, and need fewer checks.</summary>
+    public static ImmutableArray<NodeFilter> For(Board board, ServiceRecord record, ServiceDefinition definition) =>
+        record is not { Journey: null, Bans: null, Hold: null } || NodeRequirements.AppliesTo(definition)
+        || board.BondsOf(record.Name).Count > 0 || board.Situation.Configuration.Holdings.SharedBy(record.Name).Any() ? All
+        : board.Census.Exclusives.Count > 0 ? OnlyLoad : OnlyCapacity;
+
     public static string? Objection(this ImmutableArray<NodeFilter> filters, Candidate candidate)
     {
         foreach (NodeFilter filter in filters)
@@ -88,6 +105,9 @@ internal static class NodeFilters
 
     private static string? Requirements(Candidate candidate) =>
         NodeRequirements.ObjectionToStart(candidate.Board, candidate.Definition, candidate.Node);
+
+    private static string? RequirementsOfNode(Candidate candidate) => Requirements(
+        candidate.Definition.Hosts.IsEmpty ? candidate : candidate with { Definition = candidate.Definition with { Hosts = [] } });
 
     private static string? Constraints(Candidate candidate) => candidate.Board.BrokenBond(candidate.Record.Name, candidate.Node);
 

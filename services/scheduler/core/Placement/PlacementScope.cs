@@ -20,10 +20,12 @@ public sealed class PlacementScope(ClusterConfiguration configuration)
     private ImmutableArray<ServiceName> CloneMembers { get; } =
         [.. configuration.Services.Where(service => service.InClone is not null).Select(service => service.Name)];
 
+    private ImmutableSortedSet<ServiceName> All => field ??= [.. configuration.Services.Select(service => service.Name)];
+
     /// <summary>The given services, all exclusive services, and every service that their constraints and preferences reach.</summary>
-    /// <remarks>If one of these uses capacity, all that do are added.</remarks>
-    public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services) =>
-        Tied(services) is var tied && tied.Overlaps(_usingCapacity) ? Tied(tied.Union(_usingCapacity)) : tied;
+    /// <remarks>If one of these uses capacity, all that do are added. Any service can compete with an exclusive one.</remarks>
+    public ImmutableSortedSet<ServiceName> Around(IEnumerable<ServiceName> services) => HasExclusiveServices ? All.Union(services)
+        : Tied(services) is var tied && tied.Overlaps(_usingCapacity) ? Tied(tied.Union(_usingCapacity)) : tied;
 
     internal ImmutableSortedSet<ServiceName> Tied(IEnumerable<ServiceName> services)
     {

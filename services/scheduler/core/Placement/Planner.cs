@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Placement.Layouts;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -18,12 +19,28 @@ public static class Planner
     public static PlacementPlan Plan(PlacementSituation situation, PlacementEvent cause)
     {
         Board board = new(situation);
-        StopOrderPlanner stops = new(board);
         IEnumerable<ServiceRecord> asked = Concern.Of(situation, cause, board);
-        List<ServiceRecord> concerned = [.. stops.Widen(board.Held.WithRivals(board.Eviction?.Widen(asked, cause) ?? asked), cause)];
+        List<ServiceRecord> concerned =
+            [.. new StopOrderPlanner(board).Widen(board.Held.WithRivals(board.Eviction?.Widen(asked, cause) ?? asked), cause)];
         Arrangements arrangements = Arrange(board, concerned, cause);
+        List<ServicePlan> plans = PlanAll(board, concerned, cause, arrangements);
+        Layout? layout = Lookahead.Find(board, plans, cause, arrangements);
+        if (layout is not null && Lookahead.Corrects(layout, plans))
+        {
+            board = board.Following(layout);
+            plans = PlanAll(board, concerned, cause, arrangements.OnlyNotes());
+        }
+
+        return new PlacementPlan([.. plans.Select(new WaitReasons(board, layout).Complete).OrderBy(plan => plan.Service)]);
+    }
+
+    /// <summary>Plans one service after the other. Each counts for the next.</summary>
+    private static List<ServicePlan> PlanAll(Board board, List<ServiceRecord> concerned, PlacementEvent cause, Arrangements arrangements)
+    {
+        (PlacementSituation situation, StopOrderPlanner stops) = (board.Situation, new(board));
         HashSet<ServiceName> named = [.. concerned.Select(record => record.Name)];
-        IEnumerable<ServiceRecord> inOrder = concerned.Concat(arrangements.Movers.Where(record => named.Add(record.Name)))
+        IEnumerable<ServiceRecord> inOrder = concerned
+            .Concat((board.Layout?.Leaving ?? arrangements.Movers).Where(record => named.Add(record.Name)))
             .OrderBy(record => situation.Configuration.FindService(record.Name) is { Exclusive: > 0 and var rank } ? rank : int.MaxValue)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.InClone?.Node is null)
             .ThenBy(record => board.Room is null ? 0 : Followers.PriorityOf(board, record.Name))
@@ -36,7 +53,7 @@ public static class Planner
             .Select(board.Held.MarkWait)];
         plans.AddRange(board.Displaced.Where(pair => named.Add(pair.Key.Name)).Select(pair => Displaced(board, pair.Key, pair.Value, cause)));
         Evict(board, plans, cause);
-        return new PlacementPlan([.. plans.Select(stops.WithTimeout).OrderBy(plan => plan.Service)]);
+        return plans.ConvertAll(stops.WithTimeout);
     }
 
     /// <summary>Replaces the plans that would leave a service where another needs its room.</summary>
@@ -198,13 +215,15 @@ public static class Planner
 
     private static ImmutableArray<NodeScore> Scores(Board board, ServiceRecord record, ServiceDefinition definition)
     {
-        PlacementSituation situation = board.Situation;
-        ImmutableArray<Score> scores = FailoverDomainScore.OfAll(definition, situation.Configuration, situation.Membership, record);
+        ImmutableArray<Score> scores = board.Census.DomainScoresOf(definition, record);
+        ImmutableArray<NodeFilter> filters = NodeFilters.For(board, record, definition);
+        Func<int, string?>? kept = board.Layout?.ObjectionsTo(record.Name);
         ImmutableArray<NodeScore>.Builder all = ImmutableArray.CreateBuilder<NodeScore>(scores.Length);
         for (int index = 0; index < scores.Length; index++)
         {
             NodeName node = board.Nodes[index].Name;
-            string? objection = scores[index] == Score.Illegal ? null : NodeFilters.All.Objection(new(board, record, definition, index));
+            string? objection = scores[index] == Score.Illegal ? null
+                : filters.Objection(new(board, record, definition, index)) ?? kept?.Invoke(index);
             all.Add(new NodeScore(node, scores[index], objection));
         }
 

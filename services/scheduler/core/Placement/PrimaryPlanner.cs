@@ -89,6 +89,7 @@ internal static class PrimaryPlanner
                     ? null : "no more followers can run there"))
             .Choose(Score.Illegal, isLastResort: false) is { } successor
             ? @case.Moved(successor, $"its follower {string.Join(", ", barred)} cannot run on {owner}; moving to {successor}")
+                with { MustLeave = false }
             : null;
     }
 

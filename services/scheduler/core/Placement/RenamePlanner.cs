@@ -88,7 +88,7 @@ internal sealed class RenamePlanner(Board board)
     };
 
     /// <summary>The record of the old name, for a new name that has not been evaluated yet.</summary>
-    private ServiceRecord? OldRecordOf(ServiceRecord record)
+    public ServiceRecord? OldRecordOf(ServiceRecord record)
     {
         if (!ServiceRename.IsNew(record) || board.IsParked(record.Name))
         {

@@ -45,7 +45,11 @@ internal static class RestingServicePlanner
         && (journey.Intent != Intent.Recover || Promotion.WhyBehind(@case.Board, @case.Definition, target) is null) ? target : null;
 
     public static ServicePlan Placed(Case @case, PlacementAction action) =>
-        Promotion.Annotate(@case, Choose(@case, action)) with { IsChangedSinceLastRun = @case.Change is { Up.IsEmpty: false } };
+        Promotion.Annotate(@case, Choose(@case, action)) with
+        {
+            IsChangedSinceLastRun = @case.Change is { Up.IsEmpty: false },
+            IsDiverted = @case.Board.Layout?.IsDiverted(@case.Record.Name) == true,
+        };
 
     private static ServicePlan Choose(Case @case, PlacementAction action)
     {
@@ -54,7 +58,9 @@ internal static class RestingServicePlanner
         if (@case.WaitsFor() is { } needed)
         {
             string missing = $"it needs {needed}, which is not started{@case.Board.Aside(needed)}";
-            return journey is null ? @case.LeaveAlone(missing, null) : @case.GaveUp(ResultCode.Depend, missing);
+            return journey is null || (@case.LayoutNode is not null && (journey.Intent != Intent.Start || @case.LendsPriority))
+                ? @case.LeaveAlone(missing, null) with { AwaitedService = needed }
+                : @case.GaveUp(ResultCode.Depend, missing);
         }
 
         if (@case.Board.StillHeld(@case.Record, @case.Definition) is { } held)
@@ -90,20 +96,28 @@ internal static class RestingServicePlanner
             return @case.PutOn(origin, PlacementAction.Start, $"no other node could run it; starting on {origin} again");
         }
 
-        if (@case.Board.FindDisplaceable(@case) is { } victim)
+        return WithoutNode(@case);
+    }
+
+    private static ServicePlan WithoutNode(Case @case)
+    {
+        ServiceRecord record = @case.Record;
+        if (@case.Board.Layout is null && @case.Board.FindDisplaceable(@case) is { } victim)
         {
             @case.Board.Displaced[victim] = record.Name;
-            return @case.LeaveAlone($"it is exclusive and waits until {victim.Name}, of a lower priority, has left {victim.Owner}", null);
+            return @case.LeaveAlone($"it is exclusive and waits until {victim.Name}, of a lower priority, has left {victim.Owner}", null)
+                with { AwaitedNode = victim.Owner };
         }
 
-        if (@case.Board.Eviction?.MakeRoom(@case) is { } waiting)
+        if (@case.AwaitRoom(reason => @case.LeaveAlone(reason, null)) is { } waiting)
         {
-            return @case.LeaveAlone(waiting, null) with { IsReasonShown = true, IsDormant = false };
+            return waiting with { IsReasonShown = true, IsDormant = false };
         }
 
         (ResultCode result, string reason) = @case.WhyNobody();
-        return journey is not null ? @case.GaveUp(result, reason) : @case.LeaveAlone(reason, null) with
+        return record.Journey is not null ? @case.GaveUp(result, reason) with { HasNoNode = true } : @case.LeaveAlone(reason, null) with
         {
+            HasNoNode = true,
             IsReasonShown = (NodeRequirements.AppliesTo(@case.Definition) || @case.LacksRoom || record.Bans is not null)
                 && record.StartFailures == 0,
             IsDormant = ClonePlanner.IsDormant(@case),
@@ -122,6 +136,7 @@ internal static class RestingServicePlanner
         return @case.CanTake(node)
             ? @case.PutOn(node, action, $"starting on {node} ({Planner.Text(@case.ScoreOf(node))}) to satisfy placement constraints{note}")
             // Others have to leave or arrive first; each that has done so asks for this again.
-            : @case.LeaveAlone($"waiting to start on {node}: {@case.Scores.First(score => score.Node == node).Objection}{note}", null);
+            : @case.LeaveAlone($"waiting to start on {node}: {@case.Scores.First(score => score.Node == node).Objection}{note}", null)
+                with { AwaitedNode = node };
     }
 }

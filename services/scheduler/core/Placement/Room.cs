@@ -15,7 +15,7 @@ internal sealed class Room(Board board)
     private const int Full = 1000;
 
     private readonly Dictionary<ServiceName, NodeName> _reserved = [];
-    private readonly List<(ServiceDefinition Definition, ServiceRecord Record)> _moving = [];
+    private readonly Dictionary<(int Supply, long Value, long Free, long Offered), string> _objections = [];
 
     /// <summary>The planner asks about all nodes for one service, and then about the next service.</summary>
     private (ServiceRecord? Record, Demand[] Demands, int Present, int Next) _asked;
@@ -24,30 +24,24 @@ internal sealed class Room(Board board)
 
     public static bool IsLacking(string? objection) => objection?.StartsWith(Lacks, StringComparison.Ordinal) == true;
 
-    /// <summary>Counts a service where it may run. Call <see cref="ReserveTargets"/> after the last.</summary>
-    public void Count(ServiceDefinition definition, ServiceRecord record, int node)
-    {
-        if (node >= 0)
-        {
-            Table.Take(definition, node);
-        }
-
-        if (record is not { Journey: null, Receiver: null, UnverifiedTarget: null } || board.Situation.Earlier.ContainsKey(record.Name))
-        {
-            _moving.Add((definition, record));
-        }
-    }
-
     /// <summary>A node that was only asked for is reserved if there is room, and first for a service that restarts there.</summary>
     public void ReserveTargets()
     {
-        foreach ((ServiceDefinition definition, ServiceRecord record) in _moving)
+        List<(ServiceDefinition Definition, ServiceRecord Record)> moving =
+        [
+            .. from record in board.Census.Unsettled.Where(each => each is not { Journey: null, Receiver: null, UnverifiedTarget: null })
+                   .UnionBy(board.Situation.Earlier.Keys.Select(board.Find).OfType<ServiceRecord>(), each => each.Name)
+               let definition = board.Situation.Configuration.FindService(record.Name)
+               where definition?.Uses is not null
+               select (definition, record),
+        ];
+        foreach ((ServiceDefinition definition, ServiceRecord record) in moving)
         {
             Take(definition, record, record.Receiver is { } hold && !board.IsVoid(record, hold)
                 ? hold.Node : record.UnverifiedTarget ?? board.Situation.Earlier.GetValueOrDefault(record.Name)?.Node);
         }
 
-        foreach ((ServiceDefinition definition, ServiceRecord record) in _moving
+        foreach ((ServiceDefinition definition, ServiceRecord record) in moving
             .OrderBy(each => !CloneTransitions.IsRestart(each.Record.Journey)).ThenBy(each => each.Definition.Priority)
             .ThenBy(each => each.Record.Name))
         {
@@ -71,7 +65,8 @@ internal sealed class Room(Board board)
         {
             if (supply.Free[node] < value && !IsCounted(node))
             {
-                return Describe(supply, value, node);
+                var key = (supply.Index, value, supply.Free[node], supply.Offered[node]);
+                return _objections.TryGetValue(key, out string? known) ? known : _objections[key] = Describe(supply, value, node);
             }
         }
 

@@ -23,8 +23,8 @@ internal static class RunningServicePlanner
             return @case.LeaveBusy($"an operation is in progress on {record.Owner}");
         }
 
-        ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? PrimaryPlanner.Plan(@case, owner) ?? Evacuation.Plan(@case, owner)
-            ?? Stays(@case, owner);
+        ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? PrimaryPlanner.Plan(@case, owner)
+            ?? @case.Board.Layout?.PlanRunning(@case, owner) ?? Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
         return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
             ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
             : plan with { IsJudged = true };
@@ -87,7 +87,7 @@ internal static class RunningServicePlanner
         {
             return @case.Choose(above: Score.Illegal) is { } refuge
                 ? @case.Moved(refuge, $"{owner} {@case.Membership.WhyDrained(owner)}; moving to {refuge} ({Planner.Text(@case.ScoreOf(refuge))})")
-                : @case.Board.Eviction?.MakeRoom(@case) is { } waiting ? @case.LeaveBusy(waiting)
+                : @case.AwaitRoom(@case.LeaveBusy) is { } waiting ? waiting
                 : @case.Stopped($"{owner} {@case.Membership.WhyDrained(owner)}, and no other node can take it: {@case.WhyNobody().Reason}");
         }
 

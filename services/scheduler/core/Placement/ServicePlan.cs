@@ -22,6 +22,30 @@ public sealed record ServicePlan
     /// <summary>True if <see cref="Reason"/> becomes the service's reason although nothing else changes.</summary>
     internal bool IsReasonShown { get; init; }
 
+    /// <summary>True if the service is ready to start, and no node can take it.</summary>
+    internal bool HasNoNode { get; init; }
+
+    /// <summary>True for a start on another node than the first choice, which would have left another service down.</summary>
+    internal bool IsDiverted { get; init; }
+
+    /// <summary>The node that the service gets when others have left or arrived.</summary>
+    internal NodeName? AwaitedNode { get; init; }
+
+    /// <summary>The dependency without which the service cannot start.</summary>
+    internal ServiceName? AwaitedService { get; init; }
+
+    /// <summary>True if <see cref="ServiceRecord.StoppedFor"/> is no longer why the service is down.</summary>
+    internal bool EndsDependencyStop { get; init; }
+
+    /// <summary>True sets <see cref="DependencyStop.HasReleasedRoom"/>.</summary>
+    internal bool ReleasesRoom { get; init; }
+
+    internal bool GivesNode =>
+        Action is PlacementAction.Start or PlacementAction.TakeOver or PlacementAction.Relocate or PlacementAction.Migrate;
+
+    /// <summary>True if a running service is to leave its node.</summary>
+    internal bool Interrupts => Action is PlacementAction.Stop or PlacementAction.Relocate or PlacementAction.Migrate;
+
     /// <summary>The next <see cref="ServiceRecord.IsDormant"/>; null keeps it.</summary>
     internal bool? IsDormant { get; init; }
 
@@ -86,6 +110,12 @@ public sealed record ServicePlan
             record = record with { NoSuccessor = NoSuccessor, OutrankedSince = OutrankedSince };
         }
 
+        if (ReleasesRoom && record.StoppedFor is { HasReleasedRoom: false } stop)
+        {
+            record = record with { StoppedFor = stop with { HasReleasedRoom = true } };
+        }
+
+        record = EndsDependencyStop && record.StoppedFor is not null ? record with { StoppedFor = null } : record;
         record = IsDormant is { } isDormant && isDormant != record.IsDormant ? record with { IsDormant = isDormant } : record;
         return PlacedBy is null || PlacedBy == record.PlacedBy ? record : record with { PlacedBy = PlacedBy };
     }

@@ -11,7 +11,9 @@ namespace Quorate.Scheduler.Core.Placement;
 internal static class SettledWhatIf
 {
     public static bool IsNeededFor(ClusterConfiguration configuration) =>
-        configuration.UsesCapacity || configuration.Services.Any(service =>
+        configuration.UsesCapacity
+        || (configuration.HasCompetition && configuration.Services.DistinctBy(service => service.Priority).Skip(1).Any())
+        || configuration.Services.Any(service =>
         NodeRequirements.AppliesTo(service) || service is not { PreferWhere: null, MoveWhere: null } || !service.Preferences.IsEmpty);
 
     /// <summary>Adds the instances and other hosts without which the running services could not be where they are.</summary>

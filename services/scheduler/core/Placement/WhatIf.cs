@@ -56,7 +56,8 @@ public static class WhatIf
         // are at most as many rounds as services.
         for (int round = 0; round < configuration.Services.Length && plans.Values.Any(IsReady); round++)
         {
-            if (last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
+            if (ChainedStarts.IsDue(configuration, round)
+                && last.All(plan => plan.Action is not (PlacementAction.Relocate or PlacementAction.Migrate)))
             {
                 ChainedStarts chain = new(Situation(), records);
                 while ((last = chain.After([.. last.Where(IsPlaced).Select(plan => plan.Service)])) is [_, ..])

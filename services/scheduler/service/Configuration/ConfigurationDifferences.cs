@@ -42,14 +42,16 @@ internal sealed class ConfigurationDifferences(ILogger<ConfigurationDifferences>
     {
         Begin(current);
         Dictionary<string, (ClusterConfiguration Before, ConfigurationDelta Delta)> compared = [];
-        foreach (string digest in services.Select(record => record.RunsBy).OfType<string>().Where(digest => digest != current.Digest).Distinct())
+        foreach (string digest in services.Select(record => record.ComparedBy).OfType<string>()
+            .Where(digest => digest != current.Digest).Distinct())
         {
             if (await CompareAsync(work, digest, current, ct) is { } known)
             {
                 compared[digest] = known;
             }
         }
-        return record => record.RunsBy is { } digest && compared.TryGetValue(digest, out (ClusterConfiguration Before, ConfigurationDelta Delta) known)
+        return record => record.ComparedBy is { } digest
+            && compared.TryGetValue(digest, out (ClusterConfiguration Before, ConfigurationDelta Delta) known)
             ? ServiceChange.Of(record, known.Before, current, known.Delta)
             : null;
     }

@@ -1,0 +1,225 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using static Quorate.Scheduler.Core.Placement.Layouts.LayoutEntry;
+
+namespace Quorate.Scheduler.Core.Placement.Layouts;
+
+/// <summary>Builds the layout to which the first choice leads. A service whose first choice cannot come true gets no node.</summary>
+internal sealed class LayoutReader(Board board, EntryStates states, Dictionary<ServiceName, ServicePlan> plans)
+{
+    private readonly Layout _layout = new(board);
+
+    private ClusterConfiguration Configuration => board.Situation.Configuration;
+
+    private OrderedDictionary<ServiceName, LayoutEntry> Entries => _layout.Entries;
+
+    /// <param name="unsettled">The services that are down or are changing their nodes.</param>
+    public Layout Read(IEnumerable<ServiceRecord> unsettled)
+    {
+        AddWithTies(unsettled.Concat(board.Census.Exclusives));
+        RankExclusives();
+        int best = Entries.Values.Where(entry => !entry.IsFixed).Min(entry => (int?)entry.Priority) ?? int.MaxValue;
+        AddWithTies(board.Census.Occupants.Where(each => each.Definition?.Priority > best).Select(each => each.Record));
+        CountOthers();
+        foreach (IGrouping<LayoutEntry, LayoutEntry> dependents in Entries.Values.Where(entry => entry.IsTied)
+            .SelectMany(entry => entry.Needs.Select(need => need.Entry).Union(entry.Hosts.SelectMany(hosts => hosts)), ValueTuple.Create)
+            .ToLookup(pair => pair.Item2, pair => pair.Item1))
+        {
+            dependents.Key.Dependents = [.. dependents];
+        }
+
+        WeakenDisplaced();
+        PlaceFirstChoices();
+        return _layout;
+    }
+
+    private void AddWithTies(IEnumerable<ServiceRecord> records)
+    {
+        int next = Entries.Count;
+        foreach (ServiceRecord record in records)
+        {
+            Add(record.Name);
+        }
+
+        for (; next < Entries.Count; next++)
+        {
+            LayoutEntry entry = Entries.GetAt(next).Value;
+            if (entry.Definition is not { Dependencies: [], Hosts: [] } || !Configuration.TiedTo(entry.Record.Name).IsEmpty
+                || Configuration.Holdings.SharedBy(entry.Record.Name).Any())
+            {
+                Tie(entry);
+            }
+        }
+    }
+
+    /// <summary>Null for a service that is not configured, or whose record was not loaded.</summary>
+    private LayoutEntry? Add(ServiceName name)
+    {
+        if (!Entries.TryGetValue(name, out LayoutEntry? entry)
+            && Configuration.FindService(name) is { } definition && board.Find(name) is { } record)
+        {
+            entry = new(definition, record, board.Room?.Table.DemandsOf(definition) ?? []) { Plan = plans.GetValueOrDefault(name) };
+            states.Read(Entries[name] = entry);
+        }
+
+        return entry;
+    }
+
+    private void Tie(LayoutEntry entry)
+    {
+        ServiceName name = entry.Record.Name;
+        List<(LayoutEntry, Relation)> relations = [];
+        foreach (Bond bond in board.BondsOf(name))
+        {
+            Relate(bond.Other, bond.ExcludesOther ? Relation.NotBoth : bond.Colocate == Colocation.Always ? Relation.SameNode
+                : bond.Colocate == Colocation.Never ? Relation.DifferentNodes : null);
+        }
+
+        foreach (ServiceDefinition follower in Configuration.FollowersOf(name))
+        {
+            Relate(follower.Name, follower.Hosts.Any(host => host.Except == name) ? Relation.DifferentNodes : null);
+        }
+
+        foreach (ServiceName role in entry.Definition.Hosts.Select(host => host.Except).OfType<ServiceName>())
+        {
+            Relate(role, Relation.DifferentNodes);
+        }
+
+        foreach ((ServiceName rival, bool mayShareNode) in board.Held.RivalsOf(entry.Record))
+        {
+            Relate(rival, mayShareNode ? Relation.SameNode : Relation.NotBoth);
+        }
+
+        entry.Relations = [.. relations];
+        entry.Hosts = [.. entry.Definition.Hosts.Select(host => host.Hosts.Select(Add).OfType<LayoutEntry>().ToArray())];
+
+        // A dependent keeps running while a recovery is delayed.
+        entry.Needs = [.. entry.Definition.Needs.Select(Add).OfType<LayoutEntry>().Select(needed => (needed, IsHard:
+            needed is not { IsOff: true, Record.State: ServiceState.Recovering }
+            && entry.Definition.Dependencies.Any(each => each.Target == needed.Record.Name && each.Require == Requirement.Always)))
+            .Where(need => need.IsHard || !MovesWithout(entry, need.needed))];
+
+        void Relate(ServiceName other, Relation? relation)
+        {
+            if (Add(other) is { } related && relation is { } kind)
+            {
+                relations.Add((related, kind));
+            }
+        }
+    }
+
+    /// <summary>A migration is no start. A soft dependent leaves a drained node first, while its dependency still runs there.</summary>
+    private bool MovesWithout(LayoutEntry dependent, LayoutEntry soft) => !soft.IsRunning
+        && ((board.MayRun(dependent.Record) && Lifecycle.IsMigratory(dependent.Definition))
+            || (dependent is { IsRunning: false, First: not Nowhere } && soft.Record is { State: ServiceState.Started, Owner: { } owner }
+                && owner == (dependent.Record.Owner ?? dependent.Record.LastOwner) && board.MayRun(soft.Record)));
+
+    /// <summary>An exclusive service displaces those with a higher number. With a lower priority, they would take turns forever.</summary>
+    private void RankExclusives()
+    {
+        int best = int.MaxValue;
+        foreach (IGrouping<int, LayoutEntry> equals in Entries.Values.Where(entry => entry.Definition.Exclusive > 0)
+            .GroupBy(entry => entry.Definition.Exclusive).OrderByDescending(group => group.Key))
+        {
+            equals.ToList().ForEach(entry => entry.Priority = Math.Min(entry.Priority, best));
+            best = equals.Min(entry => entry.Priority);
+        }
+    }
+
+    /// <summary>A displaced exclusive service and its dependents must not win the node back just because they ran.</summary>
+    private void WeakenDisplaced()
+    {
+        LayoutEntry[] exclusives = [.. board.Census.Exclusives.Select(record => Entries[record.Name])];
+        int? waiting = exclusives.Where(entry => entry is { IsOff: false, IsRunning: false, Plan: null or { AwaitedService: null } })
+            .Min(entry => (int?)entry.Definition.Exclusive);
+        foreach (LayoutEntry displaced in exclusives.Where(entry => (board.Displaced.ContainsKey(entry.Record) && entry.IsGivingWay)
+            || (entry is { Claim: > Claim.Returning, Record.State: not ServiceState.Uninitialized }
+                && entry.Definition.Exclusive > waiting)))
+        {
+            displaced.Claim = Claim.Waiting;
+            foreach (ServiceName name in HardDependencies.Reach(
+                displaced.Record.Name, each => Entries[each].Dependents.Select(dependent => dependent.Record.Name), passes: null))
+            {
+                Entries[name].Claim = displaced.IsRunning || !Entries[name].IsRunning ? Claim.Waiting : Entries[name].Claim;
+            }
+        }
+    }
+
+    private void CountOthers()
+    {
+        foreach ((_, ServiceDefinition? definition, int node) in board.Census.Occupants)
+        {
+            _layout.Count(node, definition, definition is null ? [] : board.Room?.Table.DemandsOf(definition) ?? [], 1);
+        }
+
+        foreach ((int node, int services) in board.Census.OtherLoad)
+        {
+            _layout.Count(node, null, [], services);
+        }
+
+        // A service that cannot be managed may remain on its present node, also if it is on its way to another.
+        foreach (LayoutEntry entry in Entries.Values)
+        {
+            if (board.IndexOf(board.PlaceOf(entry.Record)) is not Nowhere and int node
+                && (node == entry.Home || !board.IsParked(entry.Record.Name)))
+            {
+                _layout.Count(node, entry.Definition, entry.Demands, -1);
+            }
+
+            if (entry.IsFixed && board.IndexOf(entry.Record.UnverifiedTarget) is not Nowhere and int target && target != entry.Home)
+            {
+                _layout.Count(target, entry.Definition, entry.Demands, 1);
+            }
+        }
+    }
+
+    private void PlaceFirstChoices()
+    {
+        // The plan for an earlier cause cannot be taken back, so the hosts of a follower that it starts have to stay.
+        foreach (LayoutEntry host in Entries.Values.Where(entry => entry is { IsFixed: true, Plan.GivesNode: true, Hosts.Length: > 0 })
+            .SelectMany(AllHostsOf).Where(host => host.IsRunning))
+        {
+            host.First = host.Home;
+        }
+
+        // These may overcommit a node or break a rule that an edit has added. That alone stops nothing.
+        foreach (LayoutEntry entry in Entries.Values.Where(entry => entry.IsRunning && entry.First == entry.Home))
+        {
+            _layout.Put(entry, LeavesWithHost(entry) ? Nowhere : entry.Home);
+        }
+
+        List<LayoutEntry> chosen = [.. Entries.Values.Where(entry => entry.First != Nowhere && entry.First != entry.Home)
+            .OrderBy(entry => entry.Plan is not { GivesNode: true } && entry.Claim > Claim.Returning).ThenBy(entry => entry.Rank)
+            .ThenBy(entry => Configuration.PositionOf(entry.Record.Name))];
+        foreach (LayoutEntry entry in chosen.Where(entry => (entry.Claim != Claim.Waiting || entry.IsRunning)
+            && _layout.Fits(entry, entry.First)
+            && (entry.Plan is { GivesNode: true } || EligibleNodes.Of(_layout, entry).Contains(entry.First))))
+        {
+            _layout.Put(entry, entry.First);
+        }
+
+        Queue<LayoutEntry> next = new(chosen);
+        while (next.TryDequeue(out LayoutEntry? entry))
+        {
+            if (entry is { IsPlaced: true, IsAtHome: false } && !_layout.Supports(entry, entry.Node))
+            {
+                _layout.Put(entry, Nowhere);
+                Array.ForEach(entry.Dependents, next.Enqueue);
+            }
+        }
+
+        chosen.FindAll(entry => entry is { IsPlaced: false, Claim: Claim.Chosen, Plan: not { GivesNode: true } })
+            .ForEach(entry => (entry.Claim, entry.First) = (Claim.Waiting, entry.IsRequested ? entry.First : Nowhere));
+    }
+
+    /// <summary>True for a follower whose host leaves the node, and for one that needs a replica where a primary is coming.</summary>
+    private bool LeavesWithHost(LayoutEntry entry) => entry is { IsFixed: false, Hosts.Length: > 0 }
+        && (AllHostsOf(entry).Any(host => host.First != entry.Home && (board.MayRun(host.Record) || host.Claim == Claim.Returning))
+            || entry.Definition.Hosts.Any(host => host.Except is { } role && Entries.GetValueOrDefault(role)?.First == entry.Home));
+
+    private IEnumerable<LayoutEntry> AllHostsOf(LayoutEntry follower) =>
+        HardDependencies.Reach(follower.Record.Name, name => HostsOn(name, follower.Home), passes: null).Select(name => Entries[name]);
+
+    private IEnumerable<ServiceName> HostsOn(ServiceName follower, int node) =>
+        Entries[follower].Hosts.Select(hosts => _layout.HostFor(hosts, node)?.Record.Name).OfType<ServiceName>();
+}

@@ -1,0 +1,202 @@
+using Quorate.Contracts;
+using static Quorate.Scheduler.Core.Placement.Layouts.LayoutEntry;
+
+namespace Quorate.Scheduler.Core.Placement.Layouts;
+
+/// <summary>Adds the services that a layout lacks, the most important first, each at the least cost to the others.</summary>
+/// <remarks>A service brings along all that it needs, which thereby has its rank, but only if the service itself can run.</remarks>
+internal sealed class LayoutRepair(Layout layout)
+{
+    /// <summary>The most steps of one search.</summary>
+    private const int SearchStepsMax = 50_000;
+
+    /// <summary>The most steps of all searches for one plan, beside <see cref="StepsPerCandidate"/>.</summary>
+    private const int PlanStepsMax = 200_000;
+
+    /// <summary>Further steps for each node and each service that does not run.</summary>
+    private const int StepsPerCandidate = 4;
+
+    /// <summary>The most steps of the first search for each service, which displaces nothing and is never skipped.</summary>
+    private const int FitStepsMax = 5_000;
+
+    private const int Unlimited = int.MaxValue;
+
+    private readonly List<LayoutEntry> _entries = [.. layout.Entries.Values.Where(entry => !entry.IsFixed)];
+
+    /// <summary>Services without ties for which nothing was found in the present layout.</summary>
+    private readonly List<LayoutEntry> _failed = [];
+
+    private readonly int _usableNodes = layout.Board.Nodes.Count(node => layout.Board.Situation.Membership.CanStartOn(node.Name));
+    private long[] _ranks = [];
+    private long _stepsLeft;
+
+    public void Run()
+    {
+        _stepsLeft = PlanStepsMax + ((long)StepsPerCandidate * layout.Board.Nodes.Length * _entries.Count(entry => !entry.IsRunning));
+        _ranks = [.. _entries.Select(entry => entry.Rank).Distinct().OrderDescending()];
+        HashSet<LayoutEntry> hopeless = Hopeless();
+        _entries.FindAll(hopeless.Contains).ForEach(Abandon);
+        MarkUnsupported();
+        foreach (IGrouping<long, LayoutEntry> equals in _entries.GroupBy(entry => entry.Rank).OrderBy(group => group.Key))
+        {
+            List<LayoutEntry> missing = [.. equals.Where(IsMissing)
+                .OrderBy(entry => entry.StartsAhead)
+                .ThenBy(entry => entry.Definition.Exclusive is > 0 and int number ? number : Unlimited)
+                .ThenBy(entry => layout.Board.Situation.Configuration.PreferenceDepthOf(entry.Record.Name) ?? 0)
+                .ThenBy(entry => layout.Board.Situation.Configuration.PositionOf(entry.Record.Name))];
+            ILookup<bool, LayoutEntry> byPlaced = missing.Where(entry => !hopeless.Contains(entry)).ToLookup(entry => entry.IsPlaced);
+            AdmitAll([.. byPlaced[true]]);
+            AdmitAll([.. byPlaced[false]]);
+        }
+
+        _entries.Where(entry => entry is { IsRunning: true, IsAtHome: false }).OrderBy(entry => entry.Rank).ToList().ForEach(Spare);
+    }
+
+    private static bool IsMissing(LayoutEntry entry) => !entry.IsPlaced || entry.LacksSupport;
+
+    /// <summary>The services that have no node whatever the others do, or need such a service, or need each other.</summary>
+    private HashSet<LayoutEntry> Hopeless()
+    {
+        HashSet<LayoutEntry> hopeless = [.. layout.Entries.Values.Where(entry => entry.IsOff || entry is { IsTied: true, IsFixed: false })];
+        Queue<LayoutEntry> next = new(_entries.Where(hopeless.Contains));
+        while (next.TryDequeue(out LayoutEntry? entry))
+        {
+            if (!entry.IsOff && entry.Needs.All(need => !hopeless.Contains(need.Entry) || (entry.IsRunning && !need.IsHard))
+                && entry.Hosts.All(hosts => !hosts.All(hopeless.Contains))
+                && (entry.IsPlaced || EligibleNodes.Of(layout, entry).Length > 0) && hopeless.Remove(entry))
+            {
+                entry.StartsAhead = entry.Needs.Select(need => StartsUntil(need.Entry))
+                    .Concat(entry.Hosts.Select(hosts => hosts.Min(StartsUntil))).DefaultIfEmpty().Max();
+                Array.ForEach(entry.Dependents, next.Enqueue);
+            }
+        }
+
+        return hopeless;
+
+        static int StartsUntil(LayoutEntry needed) =>
+            needed is { IsRunning: true, Record.State: ServiceState.Started } ? 0 : needed.StartsAhead + 1;
+    }
+
+    /// <summary>Marks the placed services for which a dependency, or a dependency of that, has no node yet.</summary>
+    private void MarkUnsupported()
+    {
+        Queue<LayoutEntry> next = new(_entries.Where(entry => entry.IsPlaced && !layout.Supports(entry, entry.Node)));
+        while (next.TryDequeue(out LayoutEntry? entry))
+        {
+            if (entry is { LacksSupport: false, IsFixed: false })
+            {
+                entry.LacksSupport = true;
+                Array.ForEach(entry.Dependents, next.Enqueue);
+            }
+        }
+    }
+
+    /// <summary>A service whose dependency stays down is going to stop, so others may count on its node.</summary>
+    private void Abandon(LayoutEntry entry)
+    {
+        layout.Put(entry, Nowhere);
+        _failed.Clear();
+    }
+
+    private void AdmitAll(List<LayoutEntry> missing)
+    {
+        // Those that fit as things stand go first, so that a first choice is changed only if that lets one more service run.
+        missing.RemoveAll(entry => new LayoutSearch(layout, entry, new(Depth: 0, MayReturn: false), FitStepsMax).Run());
+        missing.RemoveAll(entry => entry.IsTied && Deepen(entry, new(Unlimited, MayReturn: false, KeepsPlans: true), keepsResult: true));
+        missing.RemoveAll(Admit);
+        while (missing.FindLast(entry => entry is { IsPlaced: true, IsUnproven: false }) is { } unsupported)
+        {
+            Abandon(unsupported);
+            missing.RemoveAll(Admit);
+        }
+    }
+
+    private bool Admit(LayoutEntry entry)
+    {
+        if (!IsMissing(entry))
+        {
+            return true;
+        }
+
+        if (!entry.IsTied && _failed.Find(failed => IsNoEasier(entry, failed)) is { } same)
+        {
+            entry.IsUnproven = same.IsUnproven;
+            return false;
+        }
+
+        // Most services that wait cannot run at all, which one search with every freedom shows.
+        SearchLimits widest = new(Unlimited, entry.Rank + 1, entry.MayDisturb ? Unlimited : 0, MayStop: true);
+        bool isAdded = (Deepen(entry, widest, keepsResult: false) || (entry.IsUnproven && _stepsLeft > 0 && _ranks[0] > entry.Rank))
+            && (Escalation(entry).Any(limits => Deepen(entry, limits, keepsResult: true)) || Deepen(entry, widest, keepsResult: true));
+        if (isAdded)
+        {
+            _failed.Clear();
+        }
+        else if (!entry.IsTied)
+        {
+            _failed.Add(entry);
+        }
+
+        return isAdded;
+    }
+
+    private bool IsNoEasier(LayoutEntry entry, LayoutEntry failed) =>
+        failed is { MayDisturb: true, IsRunning: false } && failed.Eligible?.Length == _usableNodes
+        && entry is { IsRunning: false, Definition.InClone: null } && (entry.Definition.Exclusive > 0 || failed.Definition.Exclusive == 0)
+        && failed.Demands.All(own => entry.Demands.Any(other => other.Supply.Index == own.Supply.Index && other.Value >= own.Value));
+
+    /// <summary>Other nodes for services that start anyway come first. Then the least important wait, move, and finally stop.</summary>
+    private IEnumerable<SearchLimits> Escalation(LayoutEntry entry)
+    {
+        yield return new(Unlimited, MayReturn: false);
+        long[] lower = [.. _ranks.TakeWhile(rank => rank > entry.Rank)];
+        foreach (long rank in lower)
+        {
+            yield return new(Unlimited, rank, MayReturn: false);
+        }
+
+        yield return new(Unlimited, entry.Rank + 1);
+        foreach (long rank in lower.Where(rank => entry.MayDisturb && _entries.Exists(other => other.IsRunning && other.Rank == rank)))
+        {
+            foreach (bool mayStop in (bool[])[false, true])
+            {
+                foreach (int disturbances in (int[])[1, 2, Unlimited])
+                {
+                    yield return new(Unlimited, rank, disturbances, mayStop);
+                }
+            }
+        }
+    }
+
+    private bool Deepen(LayoutEntry entry, SearchLimits limits, bool keepsResult)
+    {
+        if (_stepsLeft <= 0)
+        {
+            entry.IsUnproven = true;
+            return false;
+        }
+
+        foreach (int depth in (ReadOnlySpan<int>)[1, 2, Unlimited])
+        {
+            LayoutSearch search = new(layout, entry, limits with { Depth = depth }, (int)Math.Min(SearchStepsMax, _stepsLeft));
+            bool isFound = search.Run(keepsResult);
+            (_stepsLeft, entry.IsUnproven) = (_stepsLeft - search.Steps, search.IsCutShort);
+            if (isFound || search.IsCutShort || !search.ReachedDepth)
+            {
+                return isFound;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Leaves a service where it runs if, in the end, no other needs that node.</summary>
+    private void Spare(LayoutEntry entry)
+    {
+        if ((entry.IsGivingWay || entry.Node != entry.First || !entry.IsPlaced) && layout.Fits(entry, entry.Home)
+            && layout.Supports(entry, entry.Home) && !entry.Dependents.Any(other => other.IsPlaced && other.Follows(entry)))
+        {
+            layout.Put(entry, entry.Home);
+        }
+    }
+}

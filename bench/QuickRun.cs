@@ -21,12 +21,9 @@ internal static class QuickRun
             Measure($"planner {services}x{nodes}, all start", Repetitions, () => Planner.Plan(stopped, new PlacementEvent.QuorumFormed()).Services.Length);
         }
 
-        foreach (bool hasCapacity in (bool[])[false, true])
+        foreach ((string title, int repetitions, Func<int> plan) in LargePlans.All())
         {
-            PlacementSituation lost = LargeCluster.OneNodeLost(10_000, 100, hasCapacity), stopped = LargeCluster.AllStopped(lost);
-            string title = hasCapacity ? "with capacities" : "planner 10000x100";
-            Measure($"{title}, one node lost", 10 * Repetitions, () => Planner.Plan(lost, LargeCluster.Loss(lost)).Services.Length);
-            Measure($"{title}, all start", Repetitions, () => Planner.Plan(stopped, new PlacementEvent.QuorumFormed()).Services.Length);
+            Measure(title, repetitions, plan);
         }
 
         string text = LargeCluster.Text(2000, 32);

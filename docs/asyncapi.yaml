@@ -1112,6 +1112,7 @@ components:
             fenceDevices:
             - device: device in words
               switchedAt: 2026-01-31T12:00:00+00:00
+              drilledAt: 2026-01-31T12:00:00+00:00
               refutedAt: 2026-01-31T12:00:00+00:00
               misreportsStatus: true
           services:
@@ -1582,6 +1583,7 @@ components:
               fenceDevices:
               - device: device in words
                 switchedAt: 2026-01-31T12:00:00+00:00
+                drilledAt: 2026-01-31T12:00:00+00:00
                 refutedAt: 2026-01-31T12:00:00+00:00
                 misreportsStatus: true
     MessageRaisedEvent:
@@ -1991,7 +1993,7 @@ components:
           type:
           - boolean
           - "null"
-          description: True if the node is drained and runs no service, so that a refuted device can be tested without risk. The HTTP API sets it by itself. It has no effect on a node that is not drained.
+          description: True to test the node's devices, also a refuted one. The sender must have seen that the node runs no service. It has no effect on a node that is not drained.
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2584,6 +2586,12 @@ components:
                       - "null"
                       format: date-time
                       description: The last power-off with the present options that a new boot followed; null if there was none.
+                    drilledAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: The last of these that was a drill. After any other, the node may have booted for another reason.
                     refutedAt:
                       type:
                       - string
@@ -4148,6 +4156,12 @@ components:
                       - "null"
                       format: date-time
                       description: The last power-off with the present options that a new boot followed; null if there was none.
+                    drilledAt:
+                      type:
+                      - string
+                      - "null"
+                      format: date-time
+                      description: The last of these that was a drill. After any other, the node may have booted for another reason.
                     refutedAt:
                       type:
                       - string

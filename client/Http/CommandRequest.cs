@@ -18,6 +18,9 @@ internal sealed record CommandRequest
     /// <summary>For a fence: true to fence even if the database or the quorum depends on the node.</summary>
     public bool? IsForced { get; init; }
 
+    /// <summary>For a fence: true if it tests the devices of an empty node.</summary>
+    public bool? IsDrill { get; init; }
+
     /// <summary>For a ban: how long it lasts.</summary>
     public int? Seconds { get; init; }
 

@@ -41,7 +41,10 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
             DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart }),
             UndrainNode undrain => Of(undrain.Node, "undrain", request),
             FenceNode fence =>
-                Of(fence.Node, "fence", request with { Incarnation = fence.Incarnation?.Value, IsForced = fence.IsForced }),
+                Of(fence.Node, "fence", request with
+                {
+                    Incarnation = fence.Incarnation?.Value, IsForced = fence.IsForced, IsDrill = fence.IsDrill,
+                }),
             AcknowledgeFence fenced => Of(fenced.Node, "acknowledge-fence", request with { Incarnation = fenced.Incarnation?.Value }),
             SetMaintenance maintenance => OfSwitch("maintenance", maintenance.IsOn, request),
             LockServices => OfSwitch("lock", isOn: true, request),

@@ -442,6 +442,9 @@ public enum CatalogueMessage
     /// <summary>A node is running although its fence device reported it as off.</summary>
     FenceRefuted = 1124,
 
+    /// <summary>A node is running although an operator confirmed that it was off.</summary>
+    AcknowledgementRefuted = 1125,
+
     /// <summary>#1130: The database went back.</summary>
     ArbiterWentBack = 1130,
 

@@ -4,7 +4,7 @@ using static Quorate.Contracts.Catalogue.MessageSeverity;
 
 namespace Quorate.Contracts.Catalogue;
 
-/// <summary>#1080, #1081 and #1120 to #1124: fence settings and the results of fencing. Our own.</summary>
+/// <summary>#1080, #1081 and #1120 to #1125: fence settings and the results of fencing. Our own.</summary>
 internal static class FencingMessages
 {
     public static ImmutableArray<MessageDefinition> All { get; } =
@@ -52,5 +52,10 @@ internal static class FencingMessages
             + "used for this node. If the report was part of a fence, the node's services may have run twice until now.",
             "Check the data of the node's services, and whether another machine lost power. Correct the device's address, port or "
             + "cabling, then run `quorate drill --fence NODE`."),
+
+        new(CatalogueMessage.AcknowledgementRefuted, Alert, Quorum,
+            "Node <name> is running although an operator confirmed that it was off: <text>", ["Node", "What"],
+            "The fence was acknowledged while the node could still ride through, and the node was then heard from the same boot.",
+            "Unless you had stopped the node's services yourself, check their data."),
     ];
 }

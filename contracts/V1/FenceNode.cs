@@ -26,8 +26,8 @@ public sealed record FenceNode : ICommand
     public bool? IsForced { get; init; }
 
     /// <summary>
-    /// True if the node is drained and runs no service, so that a refuted device can be tested without risk. The HTTP API sets it by
-    /// itself. It has no effect on a node that is not drained.
+    /// True to test the node's devices, also a refuted one. The sender must have seen that the node runs no service. It has no effect
+    /// on a node that is not drained.
     /// </summary>
     public bool? IsDrill { get; init; }
 }

@@ -33,6 +33,11 @@ internal static partial class SharedOutlets
             };
     }
 
+    /// <summary>The options without those that only set times or logging, which cannot change what the device switches.</summary>
+    public static IEnumerable<KeyValuePair<string, string>> WithoutTuning(FenceDevice device) => device.Options.Where(option =>
+        option.Key is not ("delay" or "power_wait" or "retry_on" or "stonith_status_sleep" or "verbose" or "verbose_level" or "debug_file")
+        && !option.Key.EndsWith("_timeout", StringComparison.Ordinal));
+
     /// <summary>A warning for each outlet that several nodes name, where <see cref="Mark"/> allows that.</summary>
     public static IEnumerable<string> InLaterMethods(ImmutableArray<ClusterNode> nodes) =>
         from node in nodes
@@ -64,7 +69,7 @@ internal static partial class SharedOutlets
 
     private static string? OptionsOf(FenceDevice device) =>
         FenceClassifier.MayCutPower(device.Agent) && (Selectors.Any(device.Options.ContainsKey) || ManagementBoard().IsMatch(device.Agent))
-            ? $"{device.Agent}\n{string.Join('\n', device.Options.Remove("delay"))}" : null;
+            ? $"{device.Agent}\n{string.Join('\n', WithoutTuning(device))}" : null;
 
     [GeneratedRegex("^fence_(amt|drac|idrac|ilo|imm|ipmilan|redfish)", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex ManagementBoard();

@@ -96,8 +96,8 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
         DrillException.ThrowIf(
             DrainCommands.HeldOn(await api.GetStatusAsync(token), node).Count > 0, "a service may still run there; see quorate status");
         long? failure = await LastFailureAsync();
-        DrillStep.Require(
-            await api.FenceAsync(node, DrillStep.Request() with { Incarnation = _target?.Incarnation?.Value }, DrillStep.TimeMax, token));
+        DrillStep.Require(await api.FenceAsync(
+            node, DrillStep.Request() with { Incarnation = _target?.Incarnation?.Value, IsDrill = true }, DrillStep.TimeMax, token));
         return await DrillStep.UntilAsync(
             async () => await LastFailureAsync() != failure
                 ? throw new DrillException(string.Concat((await api.GetFencingAsync(node.Value, token)).TakeLast(1).Select(FenceLog.Line)))

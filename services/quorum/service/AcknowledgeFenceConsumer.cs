@@ -1,6 +1,8 @@
 using Quorate.Contracts.V1;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
+using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Orders;
 using Quorate.Quorum.Service.Store;
 
@@ -22,8 +24,13 @@ internal sealed class AcknowledgeFenceConsumer(
                 && await leases.ChangeStateAsync(current, accept.Row))
             {
                 MemberNode? member = view.Membership?.Nodes.FirstOrDefault(each => each.Name == message.Node);
-                decision = AcknowledgementRisk.Of(member, time.GetUtcNow()) is { } risk
-                    ? accept with { Reason = $"{accept.Reason}. Warning: {risk}" } : accept;
+                if (AcknowledgementRisk.Of(member, time.GetUtcNow()) is { } risk)
+                {
+                    decision = accept with { Reason = $"{accept.Reason}. Warning: {risk}" };
+                    await OffReportReview.OpenAsync(
+                        work, new(message.Node, 0, 0), current, [""], OffOccasion.Acknowledgement, time.GetUtcNow());
+                }
+
                 view.Kick();
             }
 

@@ -90,6 +90,10 @@ internal static partial class Log
         Level = LogLevel.Critical, Message = "#1124: Node {Node} is running although its fence device reported it as off: {What}")]
     public static partial void FenceRefuted(this ILogger logger, string node, string what);
 
+    [LoggerMessage(EventId = (int)CatalogueMessage.AcknowledgementRefuted, EventName = nameof(CatalogueMessage.AcknowledgementRefuted),
+        Level = LogLevel.Critical, Message = "#1125: Node {Node} is running although an operator confirmed that it was off: {What}")]
+    public static partial void AcknowledgementRefuted(this ILogger logger, string node, string what);
+
     [LoggerMessage(EventId = 1160, Level = LogLevel.Warning, Message = "Fence device {Device} of node {Node}: {Problem}")]
     public static partial void FenceDeviceCheckFailed(this ILogger logger, string device, string node, string problem);
 

@@ -19,6 +19,7 @@ public sealed class When_a_script_breaks_while_its_resource_runs
         [
             "#!/bin/sh\necho checking\nfi", "#!/bin/bash\necho checking\nif true; then", "#!/usr/bin/python3\ndef",
             "#!/usr/bin/python3\nimport quorate_absent", "#!/bin/sh\n. /quorate-absent", "#!/bin/bash\nquorate-absent || exit 3",
+            "#!/bin/bash\nset -e\n. /quorate-absent", "#!/usr/bin/python3\nopen('/quorate-absent')",
             $"#!/bin/sh\nXDG_RUNTIME_DIR={node.Root} exec systemctl --user is-active app",
         ];
 
@@ -49,6 +50,10 @@ public sealed class When_a_script_breaks_while_its_resource_runs
         await service.SucceedAsync(NodeAction.Stop);
 
         AgentFile.Write($"{node.Root}/tool", "#!/bin/sh\n[ $1 = start ] || kill -0 99999999");
+        await service.SucceedAsync(NodeAction.Start);
+        await service.SucceedAsync(NodeAction.Stop);
+
+        AgentFile.Write($"{node.Root}/tool", $"#!/bin/bash\n[ $1 = start ] || read -r daemon <{node.Root}/app.pid");
         await service.SucceedAsync(NodeAction.Start);
         await service.SucceedAsync(NodeAction.Stop);
 

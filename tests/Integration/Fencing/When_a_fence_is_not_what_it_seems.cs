@@ -21,6 +21,7 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
     private MemberNode? Node => _view.Membership?.Nodes[2];
 
     [Fact]
+    [Trait("Message", "1125")]
     public async Task A_syntax_error_fences_nothing_and_the_operator_learns_of_the_ride_through()
     {
         AgentFile.Write($"{_sandbox.Root}/fence_a", "#!/bin/sh\nif then\n");
@@ -36,6 +37,7 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
         string risk = $"keeps its services running until {lost?.RidesThroughUntil:u}";
         Assert.Contains(risk, failed.Text, StringComparison.Ordinal);
         Assert.Contains(risk, string.Concat(replica.Heard<CommandAnswered>()[0].Reasons), StringComparison.Ordinal);
+        await replica.PassUntilHeardAsync<MessageRaised>(message => message.Number == 1125, [.. Others, ("n3", "c")]);
     }
 
     [Fact]
@@ -63,16 +65,16 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
         MessageRaised refuted = await replica.PassUntilHeardAsync<MessageRaised>(message => message.Number == 1124, all);
         Assert.Contains("device a will not be used", refuted.Text, StringComparison.Ordinal);
 
-        await SendAsync(replica, new FenceNode { RequestId = "not drained", Node = new("n3"), IsDrill = true });
-        MessageRaised failed = await replica.PassUntilHeardAsync<MessageRaised>(message => message.Number == 1122, all);
-        Assert.Contains("quorate drill --fence n3", failed.Text, StringComparison.Ordinal);
+        await replica.PassUntilAsync(() => Node?.FenceDevices is [{ RefutedAt: not null }], all);
+        await SendAsync(replica, new FenceNode { RequestId = "not drained", Node = new("n3"), IsDrill = true }, ResultCode.Invalid);
         Assert.Equal(["a off", "a status", "a on"], _sandbox.Calls);
 
         await SendAsync(replica, new DrainNode { RequestId = "drain", Node = new("n3") });
+        await SendAsync(replica, new FenceNode { RequestId = "no drill", Node = new("n3"), IsForced = true }, ResultCode.Invalid);
         await SendAsync(replica, new FenceNode { RequestId = "drill", Node = new("n3"), IsDrill = true });
         await UntilFencedAsync(replica, Others);
         Assert.NotNull(Assert.Single(Node?.FenceDevices ?? []).RefutedAt);
-        await replica.PassUntilAsync(() => Node?.FenceDevices is [{ RefutedAt: null, SwitchedAt: not null }], [.. Others, ("n3", "new")]);
+        await replica.PassUntilAsync(() => Node?.FenceDevices is [{ RefutedAt: null, DrilledAt: not null }], [.. Others, ("n3", "new")]);
     }
 
     [Fact]
@@ -81,31 +83,33 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
         (string, string)[] all = [.. Others, ("n3", "c")];
         _sandbox.Mock("a", FenceSandbox.Power);
         _sandbox.Set("a.off");
-        await using QuorumReplica replica = await StartAsync(monitorSeconds: 5);
+        await using QuorumReplica replica = await StartAsync(monitorSeconds: 5, secondPort: """<device name="a" port="2"/>""");
 
         await replica.PassUntilAsync(() => Node?.FenceDevices is [{ MisreportsStatus: true }], all);
         _sandbox.Clear("a.off");
         await replica.PassUntilAsync(() => Node is { FenceDevices: null }, all);
 
-        Assert.Contains("until the status is correct", Assert.Single(replica.Heard<MessageRaised>()).Text, StringComparison.Ordinal);
+        MessageRaised raised = await replica.HeardAsync<MessageRaised>(message => message.Number == 1124);
+        Assert.Contains("until the status is correct", raised.Text, StringComparison.Ordinal);
     }
 
     public void Dispose() => _sandbox.Dispose();
 
-    private static async Task SendAsync<T>(QuorumReplica replica, T command) where T : class, ICommand
+    private static async Task SendAsync<T>(QuorumReplica replica, T command, ResultCode result = ResultCode.Success)
+        where T : class, ICommand
     {
         await replica.Bus.TrySendAsync(command, QuorumHost.Queue);
-        Assert.Equal(ResultCode.Success, (await replica.HeardAsync<CommandAnswered>(each => each.RequestId == command.RequestId)).Result);
+        Assert.Equal(result, (await replica.HeardAsync<CommandAnswered>(each => each.RequestId == command.RequestId)).Result);
     }
 
     private Task UntilFencedAsync(QuorumReplica replica, (string, string)[] alive) =>
         replica.PassUntilAsync(() => Node?.State == NodeState.Fenced && _view.Fencing.Nodes.IsEmpty, alive);
 
-    private async Task<QuorumReplica> StartAsync(int monitorSeconds = 0)
+    private async Task<QuorumReplica> StartAsync(int monitorSeconds = 0, string secondPort = "")
     {
         QuorateOptions options = new() { Replica = "quorum1", FenceMonitorIntervalSeconds = monitorSeconds };
         QuorumReplica replica = await QuorumReplica.StartAsync(
-            """<fence><method><device name="a"/></method></fence>""",
+            $"""<fence><method><device name="a"/>{secondPort}</method></fence>""",
             """
             <fence_daemon post_join_delay="0" ride_through="600"/>
             <fencedevices><fencedevice name="a" agent="fence_a" power_timeout="3600"/></fencedevices>

@@ -65,7 +65,9 @@ internal sealed class AvailabilityJudge(Site site)
         Require(!ExcusesNothing, $"{machine.Name} stops {service} instead of riding through");
         bool keeps = (site.Pair is not null && machine.Lease is not { State: LeaseState.Lost })
             || InMaintenance.Contains(machine.Postgres.Machine);
-        bool mayLoseLease = IsRecent(_of[machine].AbsentAt) || IsRecent(_withoutMajorityAt);
+        bool mayLoseLease = IsRecent(_of[machine].AbsentAt) || IsRecent(_withoutMajorityAt)
+            // A node that could not be fenced learns of its loss only when it reaches a database again.
+            || (machine.Lease is { State: LeaseState.Lost } && _of[machine] is { AbsentAt: not Never, DeviceFailedAt: not Never });
         Require(
             _restarted.Remove(service) || IsRecent(_of[machine].EvacuatedAt) || IsRecent(_distrustedAt) || (mayLoseLease && !keeps),
             $"{machine.Name} stops {service} needlessly{(InMaintenance.Count > 0 ? " in maintenance" : "")}");

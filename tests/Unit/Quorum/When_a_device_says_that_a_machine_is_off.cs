@@ -86,10 +86,22 @@ public sealed class When_a_device_says_that_a_machine_is_off
         OffReport discarded = Report with { Occasion = OffOccasion.DiscardedFence };
         DeviceEvidence refuted = new DeviceEvidence("pdu", "").With(discarded).With(BootVerdict.SameBoot);
 
-        DeviceEvidence drilled = refuted.With(Report).With(discarded).With(BootVerdict.NewBoot);
+        DeviceEvidence drilled = refuted.With(Report with { Occasion = OffOccasion.Drill }).With(discarded).With(BootVerdict.NewBoot);
 
-        Assert.NotNull(refuted.RefutedAt);
+        Assert.NotNull(refuted.With(Report).With(BootVerdict.NewBoot).RefutedAt);
         Assert.Null(drilled.RefutedAt);
+    }
+
+    [Fact]
+    public void A_refutation_follows_the_outlet_back_to_an_earlier_name()
+    {
+        FenceDevice rack = Device("rack", "2");
+        ClusterNode renamed = NodeWith(rack with { Options = rack.Options.Add("login_timeout", "9") });
+        OffReport later = Report with { Incarnation = new("later") };
+
+        FenceEvidence evidence = After(BootVerdict.NewBoot).Change(renamed, ["rack"], each => each.With(later).With(BootVerdict.SameBoot));
+
+        Assert.NotNull(Assert.Single(evidence.HistoryOf(Node)).RefutedAt);
     }
 
     [Fact]

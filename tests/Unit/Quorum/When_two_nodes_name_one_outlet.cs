@@ -20,6 +20,7 @@ public sealed class When_two_nodes_name_one_outlet
     [InlineData("fence_ipmilan", "ip='192.0.2.1' ipport='6230'", "ip='192.0.2.1' ipport='6231'", false)]
     [InlineData("fence_ipmilan", "ip='192.0.2.1' target='0x82'", "ip='192.0.2.1' target='0x84'", false)]
     [InlineData("fence_redfish", "ip='192.0.2.1' systems_uri='/1'", "ip='192.0.2.1' systems_uri='/2'", false)]
+    [InlineData("fence_apc", "port='1' login_timeout='9'", "port='1'", true)]
     [InlineData("fence_by_name", "ip='192.0.2.1'", "ip='192.0.2.1'", false)]
     public void The_file_gets_a_warning_and_no_fence_uses_it(string agent, string first, string second, bool isShared)
     {

@@ -16,7 +16,10 @@ internal sealed record DeviceEvidence(string Device, string Settings)
     /// <summary>The last power-off that a new boot followed.</summary>
     public DateTimeOffset? SwitchedAt { get; init; }
 
-    /// <summary>A power-off that the machine survived. Only a later one that a new boot follows clears it.</summary>
+    /// <summary>The last of these that was a drill.</summary>
+    public DateTimeOffset? DrilledAt { get; init; }
+
+    /// <summary>A power-off that the machine survived. Only a drill that a new boot follows clears it.</summary>
     public DateTimeOffset? RefutedAt { get; init; }
 
     /// <summary>A check reported the running machine as off. A check that reports it as on clears this, and so does an edit.</summary>
@@ -24,7 +27,9 @@ internal sealed record DeviceEvidence(string Device, string Settings)
 
     public DeviceEvidence With(OffReport report) => report.Occasion switch
     {
-        OffOccasion.Fence when report.Incarnation != LastFenced => this with { Open = report, LastFenced = report.Incarnation },
+        OffOccasion.Acknowledgement => this with { Open = report },
+        OffOccasion.Fence or OffOccasion.Drill when report.Incarnation != LastFenced =>
+            this with { Open = report, LastFenced = report.Incarnation },
         OffOccasion.DiscardedFence when RefutedAt is null => this with { Open = Open ?? report },
         OffOccasion.Check when !MisreportsStatus => this with { Open = Open ?? report },
         _ => this,
@@ -34,8 +39,9 @@ internal sealed record DeviceEvidence(string Device, string Settings)
     {
         ({ Occasion: OffOccasion.Check }, BootVerdict.SameBoot) => this with { MisreportsStatus = true },
         ({ } report, BootVerdict.SameBoot) => this with { RefutedAt = report.At },
-        ({ Occasion: OffOccasion.Fence } report, BootVerdict.NewBoot) =>
-            this with { SwitchedAt = report.At, RefutedAt = null, MisreportsStatus = false },
+        ({ Occasion: OffOccasion.Fence } report, BootVerdict.NewBoot) => this with { SwitchedAt = report.At },
+        ({ Occasion: OffOccasion.Drill } report, BootVerdict.NewBoot) =>
+            this with { SwitchedAt = report.At, DrilledAt = report.At, RefutedAt = null, MisreportsStatus = false },
         _ => this,
     }) with { Open = null };
 }

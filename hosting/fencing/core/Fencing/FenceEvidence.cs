@@ -25,8 +25,8 @@ internal sealed record FenceEvidence(ImmutableArray<DeviceEvidence> Devices)
     public string ToJson() => JsonSerializer.Serialize([.. Devices], FenceEvidenceJson.Default.DeviceEvidenceArray);
 
     public FenceEvidence Change(ClusterNode node, IReadOnlyCollection<string> devices, Func<DeviceEvidence, DeviceEvidence> change) => new(
-        [.. Devices.Where(known => !devices.Contains(known.Device)).Concat(devices.Select(name => change(Of(node, name))))
-            .TakeLast(DevicesMax)]);
+        [.. Devices.Where(known => !devices.Contains(known.Device) || known.Settings != SettingsOf(node, known.Device))
+            .Concat(devices.Select(name => change(Of(node, name)))).TakeLast(DevicesMax)]);
 
     public FenceEvidence Settle(OffReport report, BootVerdict verdict) =>
         new([.. Devices.Select(device => device.Open == report ? device.With(verdict) : device)]);
@@ -38,7 +38,8 @@ internal sealed record FenceEvidence(ImmutableArray<DeviceEvidence> Devices)
         where known is not { SwitchedAt: null, RefutedAt: null, MisreportsStatus: false }
         select new FenceDeviceHistory
         {
-            Device = name, SwitchedAt = known.SwitchedAt, RefutedAt = known.RefutedAt, MisreportsStatus = known.MisreportsStatus,
+            Device = name, SwitchedAt = known.SwitchedAt, DrilledAt = known.DrilledAt, RefutedAt = known.RefutedAt,
+            MisreportsStatus = known.MisreportsStatus,
         };
 
     /// <summary>Marks the devices that a fence must not use. Their outlets may belong to another machine.</summary>
@@ -63,10 +64,9 @@ internal sealed record FenceEvidence(ImmutableArray<DeviceEvidence> Devices)
     private DeviceEvidence Of(ClusterNode node, string name)
     {
         string settings = SettingsOf(node, name);
-        DeviceEvidence? known =
-            Devices.FirstOrDefault(each => each.Device == name) ?? Devices.LastOrDefault(each => each.Settings == settings);
-        return known?.Settings == settings ? known with { Device = name }
-            : new(name, settings) { RefutedAt = known?.RefutedAt, LastFenced = known?.LastFenced };
+        DeviceEvidence same = Devices.LastOrDefault(each => each.Settings == settings) ?? new(name, settings);
+        DeviceEvidence? newest = Devices.LastOrDefault(each => each.Settings == settings || each.Device == name);
+        return same with { Device = name, RefutedAt = same.RefutedAt ?? newest?.RefutedAt };
     }
 
     private static string SettingsOf(ClusterNode node, string name)
@@ -74,7 +74,8 @@ internal sealed record FenceEvidence(ImmutableArray<DeviceEvidence> Devices)
         IEnumerable<string> uses =
             from device in node.FenceMethods.SelectMany(method => method.Devices)
             where device.Name == name
-            let options = device.Options.Where(option => option.Key != "delay" && !SecretText.Of(option.Key, option.Value).Any())
+            let options = SharedOutlets.WithoutTuning(device)
+                .Where(option => option.Key is not ("login" or "username") && !SecretText.Of(option.Key, option.Value).Any())
             select $"{device.Agent}\n{string.Join('\n', options.Select(option => $"{option.Key}={option.Value}"))}";
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', uses.Distinct()))));
     }

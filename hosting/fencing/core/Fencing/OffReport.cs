@@ -13,6 +13,12 @@ internal enum OffOccasion
 
     /// <summary>A fence by a server of a pair whose peer continued too. A later boot says nothing for such a device.</summary>
     DiscardedFence = 2,
+
+    /// <summary>The fence of a healthy node, which has no other reason to boot.</summary>
+    Drill = 3,
+
+    /// <summary>An operator said so, while the node could still ride through. The device's name is empty.</summary>
+    Acknowledgement = 4,
 }
 
 /// <summary>What the next sign of life shows about an <see cref="OffReport"/>.</summary>

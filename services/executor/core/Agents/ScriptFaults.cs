@@ -38,6 +38,7 @@ internal static partial class ScriptFaults
         _ when UnreachableManager().IsMatch(status.Errors) => "the script cannot reach systemd, libvirt or the container engine",
         _ when hasStopped => null,
         _ when !hasStorage && MissingPart().IsMatch(status.Errors) => "the script lacks a program, a library or a variable",
+        1 or ShellError when !hasStorage && UnreadableFile().IsMatch(status.Errors) => "the script cannot read one of its files",
         1 or ShellError when isEdited => "the script has changed since it last worked, and no stop has succeeded",
         _ => null,
     };
@@ -50,6 +51,11 @@ internal static partial class ScriptFaults
     private static partial Regex UnreachableManager();
 
     [GeneratedRegex(@": \d+: \S+: not found|: command not found|: \.: cannot open |: unbound variable|: parameter not set"
-        + @"|error while loading shared libraries|\n(Import|ModuleNotFound|Name)Error: |Can't locate \S+ in @INC")]
+        + @"|error while loading shared libraries|\n(Import|ModuleNotFound|Name|Attribute)Error: |Can't locate \S+ in @INC")]
     private static partial Regex MissingPart();
+
+    /// <summary>In the words of bash and Python. A file that exists only while the daemon runs is rightly missing after a crash.</summary>
+    [GeneratedRegex(@"(line \d+: |\n(FileNotFound|Permission)Error: )(?!.*(pid|\block|\.sock|/run/|/proc/))"
+        + ".*(No such file or directory|Permission denied)")]
+    private static partial Regex UnreadableFile();
 }

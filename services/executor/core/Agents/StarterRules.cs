@@ -6,7 +6,11 @@ namespace Quorate.Executor.Core.Agents;
 /// <summary>Says where an operating system can be configured to start each kind of resource.</summary>
 internal static class StarterRules
 {
-    private static readonly string[] Jobs = ["/etc/rc.local", "/etc/crontab", "/etc/cron.d", "/var/spool/cron", "/etc/monit/conf.d"];
+    private static readonly string[] Jobs =
+    [
+        "/etc/rc.local", "/etc/crontab", "/etc/anacrontab", "/etc/cron.d", "/etc/cron.hourly", "/etc/cron.daily", "/etc/cron.weekly",
+        "/etc/cron.monthly", "/var/spool/cron", "/etc/monit/conf.d", "/etc/monit/conf-enabled", "/etc/monit.d",
+    ];
 
     private static readonly string[] Networks =
     [
@@ -48,7 +52,7 @@ internal static class StarterRules
     };
 
     private static FileSearch Job(string name) => new(
-        Jobs, $@"^[^#]*(systemctl\s+(-\S+\s+)*(re)?start\s+([\w@.-]+\s+)*{Regex.Escape(name)}(\.service)?(?![\w@.-])"
+        Jobs, $@"^[^#]*(systemctl\s+(-\S+\s+)*(re|reload-or-re)?start\s+([\w@.-]+\s+)*{Regex.Escape(name)}(\.service)?(?![\w@.-])"
             + $@"|(?<![\w@.-]){Regex.Escape(name)}\s+(re)?start\b)",
         "has a command that starts it", "Remove that command.");
 

@@ -6,6 +6,9 @@ namespace Quorate.Executor.Guard.Verification;
 /// <param name="directory">Holds the lists of stopped units. It survives a restart of the guard, and is emptied after a boot.</param>
 internal sealed class UnitActivators(string directory)
 {
+    /// <summary>Follows the name of a unit that was enabled when it was stopped.</summary>
+    private const string Enabled = " enabled";
+
     /// <summary>Bounds the work that precedes the unit's own start or stop.</summary>
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
 
@@ -22,7 +25,8 @@ internal sealed class UnitActivators(string directory)
             await context.TryAsync([SystemdUnit.Program, "stop", "--no-ask-password", "--no-block", "--", .. names]);
 
             // An upholding unit is not restored, because it could also start units that belong on another node.
-            IEnumerable<string> triggers = activators.Where(unit => unit.IsTrigger).Select(unit => unit.Name);
+            IEnumerable<string> triggers = activators.Where(unit => unit.IsTrigger)
+                .Select(unit => unit.IsEnabled ? unit.Name + Enabled : unit.Name);
 
             // A state disk that hangs must not use up the time for the stop.
             Task write = Task.Run(() => File.WriteAllLines(PathOf(stop), [.. Recorded(stop).Union(triggers)]));
@@ -34,9 +38,20 @@ internal sealed class UnitActivators(string directory)
     /// <exception cref="IOException">A unit did not start, or the list cannot be read.</exception>
     public async Task RestoreAsync(CheckContext start)
     {
-        if (Recorded(start) is [_, ..] names)
+        CheckContext context = start.Half(TimeMax);
+        string[] lines = Recorded(start);
+        foreach (string line in lines)
         {
-            await start.Half(TimeMax).ExecuteAsync([SystemdUnit.Program, "start", "--no-ask-password", "--", .. names]);
+            // An operator may have disabled it since.
+            string name = line.Split(' ')[0];
+            if (name == line || (await new UnitGraph(context).ReadAsync(name)).IsEnabled)
+            {
+                await context.ExecuteAsync([SystemdUnit.Program, "start", "--no-ask-password", "--", name]);
+            }
+        }
+
+        if (lines.Length > 0)
+        {
             File.Delete(PathOf(start));
         }
     }

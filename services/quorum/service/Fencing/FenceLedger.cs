@@ -38,7 +38,8 @@ internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transacti
                     return false;
                 }
 
-                await OffReportReview.OpenAsync(work, node, known, round.PowerDevicesOf(proof), OffOccasion.Fence, time.GetUtcNow());
+                OffOccasion occasion = row.IsDrill ? OffOccasion.Drill : OffOccasion.Fence;
+                await OffReportReview.OpenAsync(work, node, known, round.PowerDevicesOf(proof), occasion, time.GetUtcNow());
                 if (known is not { HasEnded: false } lease)
                 {
                     return true;

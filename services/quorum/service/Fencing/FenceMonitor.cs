@@ -136,6 +136,7 @@ internal sealed class FenceMonitor(
     private async Task<Finding> CheckAsync(IEnumerable<Use> ports, CancellationToken cancellation)
     {
         Finding finding = new(null, null);
+        List<string> offPorts = [];
         foreach ((NodeName node, FenceDevice configured, FenceDevice device) in ports)
         {
             if (device.Conflict is { } shared)
@@ -149,8 +150,12 @@ internal sealed class FenceMonitor(
                 cancellation.ThrowIfCancellationRequested();
                 if (FenceCheck.FailureOf(device, action, outcome, detail) is { } failure)
                 {
-                    // With several ports, the machine may have power from one that was not asked.
-                    return new Finding(false, failure, IsOff: ports.Count() == 1 && FenceCheck.ReportsOff(outcome, detail));
+                    if (!FenceCheck.ReportsOff(outcome, detail))
+                    {
+                        return new Finding(false, failure);
+                    }
+
+                    offPorts.Add(failure);
                 }
 
                 finding = finding with { IsUp = true };
@@ -159,7 +164,7 @@ internal sealed class FenceMonitor(
             finding = finding with { Warning = finding.Warning ?? FenceCheck.AssumptionAbout(configured, device) };
         }
 
-        return finding;
+        return offPorts is [var first, ..] ? new Finding(false, first, IsOff: offPorts.Count == ports.Count()) : finding;
     }
 
     /// <returns>True if the warning changed. Digits are ignored, because agents print timestamps.</returns>

@@ -30,6 +30,11 @@ internal sealed class FenceNodeConsumer(
         {
             FenceOrderDecision decision = FenceOrder.Decide(
                 message, configuration.Current.FindNode(message.Node), await leases.FindCurrentAsync(message.Node), state);
+            if (decision.IsAccepted && FindDistrust(message, state.Drained.Contains(message.Node)) is { } distrust)
+            {
+                decision = new(ResultCode.Invalid, null, $"node '{message.Node}' cannot be fenced: {distrust}");
+            }
+
             if (decision is { IsAccepted: true, Incarnation: { } incarnation }
                 && await TryRequestAsync(work, message, fence, incarnation) is { } obstacle)
             {
@@ -41,6 +46,13 @@ internal sealed class FenceNodeConsumer(
             return (decision.Result, decision.Reason);
         });
     }
+
+    /// <summary>Why no method could run. A scheduler's command is accepted all the same, so that its failure raises an alert.</summary>
+    private string? FindDistrust(FenceNode message, bool isDrained) =>
+        !message.RequestId.StartsWith(FailedStopPrefix, StringComparison.Ordinal)
+        && configuration.Current.FindNode(message.Node) is { } node && view.FenceEvidence.GetValueOrDefault(node.Name) is { } evidence
+        && FenceProcedure.Next(evidence.Restrict(node, node.FenceMethods, message.IsDrill == true && isDrained), [], [], hasEnded: false)
+            is FenceStep.GiveUp unusable ? unusable.Reason : null;
 
     /// <summary>Returns the obstacle, if any. The command is then not kept, or it could hit a healthy node hours later.</summary>
     private async Task<string?> TryRequestAsync(IQuorumTransaction work, FenceNode message, FenceCase fence, Incarnation incarnation)

@@ -53,7 +53,14 @@ internal sealed class OffReportReview(IQuorumStore store, ReplicaView view, ILog
             // If another replica was first, the report is no longer open, and that replica has raised the message.
             FenceEvidence before = await work.Fences.ChangeEvidenceAsync(node, known => known.Settle(report, verdict));
             string[] devices = [.. before.Devices.Where(device => device.Open == report).Select(device => device.Device)];
-            if (verdict == BootVerdict.SameBoot && devices.Length > 0)
+            bool isRefuted = verdict == BootVerdict.SameBoot && devices.Length > 0;
+            if (isRefuted && report.Occasion == OffOccasion.Acknowledgement)
+            {
+                string text = $"any service that it had at {report.At:u} may have run twice since";
+                await work.RaiseAsync(CatalogueMessage.AcknowledgementRefuted, node, node.Value, text);
+                work.OnCommitted(() => logger.AcknowledgementRefuted(node.Value, text));
+            }
+            else if (isRefuted)
             {
                 string text = $"device {string.Join(" and device ", devices)} will not be used for it until "
                     + (report.Occasion == OffOccasion.Check ? "the status is correct; no fence has relied on the report"

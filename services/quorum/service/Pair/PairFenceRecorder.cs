@@ -67,9 +67,12 @@ internal sealed class PairFenceRecorder(
         LeaseRow? lease = await work.Leases.FindAsync(fence.Node, fence.Incarnation);
         if (fence.IsDiscarded || lease is { HasEnded: false })
         {
+            bool isDrill = (await work.Fences.ReadOpenAsync())
+                .Any(row => row.IsDrill && (row.Node, row.Incarnation) == (fence.Node, fence.Incarnation));
             await OffReportReview.OpenAsync(
                 work, configuration.Current.FindNode(fence.Node), lease, fence.PowerDevices ?? [],
-                fence.IsDiscarded ? OffOccasion.DiscardedFence : OffOccasion.Fence, fence.At ?? time.GetUtcNow());
+                fence.IsDiscarded ? OffOccasion.DiscardedFence : isDrill ? OffOccasion.Drill : OffOccasion.Fence,
+                fence.At ?? time.GetUtcNow());
         }
 
         if (fence.IsDiscarded || lease is not { HasEnded: false })

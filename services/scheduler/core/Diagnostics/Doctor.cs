@@ -35,7 +35,7 @@ public static class Doctor
             .. nodes.SelectMany(StarterFindings.Of),
             .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
             .. OutageFindings.Of(configuration, nodes),
-            .. FenceFindings.Of(configuration, cluster),
+            .. FenceFindings.Of(configuration, cluster.Nodes.Select(node => FenceFindings.AfterCheck(node, devices))),
         ];
         findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];
         return new DoctorView { Status = findings is [{ Severity: not Note } worst, ..] ? worst.Severity : Ok, Findings = findings };
@@ -50,7 +50,7 @@ public static class Doctor
             ? [.. OfDevices(configured, devices)]
             : [OfSelfFencing(node)];
         bool lacksTrust = configuration.FindNode(name)?.FenceMethods is [_, ..] methods && methods.All(method => method.Devices.Any(
-            device => FenceFindings.IsDistrusted(node.Node, device.Name)
+            device => FenceFindings.IsDistrusted(FenceFindings.AfterCheck(node.Node, devices), device.Name)
                 || (devices ?? []).Any(status => (status.Node, status.Device, status.IsUp) == (name, device.Name, false))));
         IEnumerable<Finding> loss = ControlPlaneLoss.Of(name, cluster) is var (effect, remedy)
             ? [new Finding(Critical, $"If {name} fails, {effect}.", remedy)]

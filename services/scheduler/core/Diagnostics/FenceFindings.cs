@@ -12,6 +12,14 @@ internal static class FenceFindings
 
     public static bool IsDistrusted(NodeView node, string device) => DeviceDistrust.Of(node.Name, HistoryOf(node, device)) is not null;
 
+    /// <summary>A check that has just passed has corrected a false status, although the membership does not show that yet.</summary>
+    public static NodeView AfterCheck(NodeView node, IReadOnlyList<FenceDeviceStatus>? checks) => node with
+    {
+        FenceDevices = node.FenceDevices?.Select(history =>
+            (checks ?? []).Any(check => (check.Node, check.Device, check.IsUp) == (node.Name, history.Device, true))
+                ? history with { MisreportsStatus = false } : history).ToArray(),
+    };
+
     public static IEnumerable<WarningView> WarningsOf(ClusterView cluster) =>
         from node in cluster.Nodes
         from history in node.FenceDevices ?? []
@@ -22,8 +30,8 @@ internal static class FenceFindings
             Kind = WarningKind, Subject = history.Device, Text = $"Fence device {history.Device} of node {node.Name}: {distrust}",
         };
 
-    public static IEnumerable<FindingView> Of(ClusterConfiguration configuration, ClusterView cluster) =>
-        from node in cluster.Nodes
+    public static IEnumerable<FindingView> Of(ClusterConfiguration configuration, IEnumerable<NodeView> nodes) =>
+        from node in nodes
         from device in (configuration.FindNode(node.Name)?.FenceMethods ?? []).SelectMany(method => method.Devices)
             .DistinctBy(device => device.Name)
         where HistoryOf(node, device.Name) is not null || (node.Boot is not null && RideThrough.MayCutPower(device))
@@ -39,6 +47,9 @@ internal static class FenceFindings
 
     private static (string Severity, string Text, string? Remedy) Describe(NodeView node, FenceDeviceHistory? history) =>
         DeviceDistrust.Of(node.Name, history) is { } distrust ? ("critical", $": {distrust.Reason}", distrust.Remedy)
-        : history?.SwitchedAt is { } at ? ("ok", $" last switched it off at {at:u}, and a new boot followed", null)
-        : ("note", " has never been seen to switch it with the present options", $"Run: quorate drill --fence {ShellWord.Of(node.Name)}");
+        : history is { SwitchedAt: { } at, DrilledAt: { } drill }
+            ? ("ok", $" last switched it off at {at:u}, and a new boot followed{(drill == at ? "" : $"; last drill: {drill:u}")}", null)
+        : ("note", history?.SwitchedAt is { } fence
+            ? $" last fenced it at {fence:u}, and a new boot followed, but no drill has shown that the device causes that"
+            : " has never been seen to switch it with the present options", $"Run: quorate drill --fence {ShellWord.Of(node.Name)}");
 }

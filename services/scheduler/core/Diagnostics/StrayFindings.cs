@@ -37,7 +37,7 @@ internal static class StrayFindings
         foreach (NodeEvidence node in nodes.Where(node => node.Inspection is { UncheckedServices: > 0 }))
         {
             string text = $"{node.Node.Name} cannot tell whether it runs a stray copy of {node.Inspection?.UncheckedServices} service(s).";
-            yield return Finding("warning", node.Node.Name, null, text, "Check that their status actions end in time on that node.");
+            yield return Finding("warning", node.Node.Name, null, text, "Run their status actions there: one fails or does not end.");
         }
     }
 

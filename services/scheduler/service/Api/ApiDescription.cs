@@ -25,6 +25,7 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["command"] = "The service command, such as enable or relocate.",
         ["domain"] = "Only services of this failover domain.",
         ["health"] = "Only services with this health: ok, degraded, down, unknown or off. May be repeated or comma-separated.",
+        ["isDrill"] = "True to test the fence devices, also a refuted one. It applies only to a drained node that runs nothing.",
         ["isForced"] = "For a configuration, true skips the check of added and changed resources on the nodes. "
             + "For a fence, true proceeds even if the database or the quorum depends on the node.",
         ["last"] = "The number of most recent entries to return. Values above 1000 are reduced to 1000.",

@@ -90,6 +90,7 @@ internal static class ApiInput
             Incarnation = query.Text("incarnation", body.Incarnation),
             AllowsRestart = query.Flag("allowsRestart", body.AllowsRestart),
             IsForced = query.Flag("isForced", body.IsForced),
+            IsDrill = query.Flag("isDrill", body.IsDrill),
             Seconds = query.Number("seconds", body.Seconds),
             Resource = query.Text("resource", body.Resource),
         };

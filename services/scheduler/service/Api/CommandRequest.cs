@@ -15,6 +15,9 @@ public sealed record CommandRequest(
     /// <summary>Only for fence: true to fence even if the database or the quorum depends on the node.</summary>
     public bool? IsForced { get; init; }
 
+    /// <summary>Only for fence: true to test the devices of a drained node that runs nothing.</summary>
+    public bool? IsDrill { get; init; }
+
     /// <summary>Only for ban: how long it lasts. Without it, the ban lasts until it is lifted.</summary>
     public int? Seconds { get; init; }
 

@@ -21,7 +21,7 @@ internal static class NodesApi
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation"));
         api.MapPost("/nodes/{name}/fence", PostFenceAsync)
             .WithSummary("Fence a node with its fence devices. Success means that fencing was accepted, not that it has completed.")
-            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation isForced"));
+            .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand("incarnation isForced isDrill"));
         api.MapPost("/maintenance/{state}", PostMaintenanceAsync)
             .WithSummary("Turn maintenance mode on or off. Completes when every online node has confirmed the change.")
             .AnswersCommand().HasBody<CommandRequest>("Optional.").Uses(RequestFields.OfCommand());
@@ -141,7 +141,7 @@ internal static class NodesApi
         }
         string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
         bool allowsRestart = command == OrderName.Fence ? body.IsForced == true : command == OrderName.Drain && body.AllowsRestart == true;
-        bool isDrill = command == OrderName.Fence && member is { State: NodeState.Online, IsDrained: true }
+        bool isDrill = command == OrderName.Fence && body.IsDrill == true && member is { State: NodeState.Online, IsDrained: true }
             && RunsNothing(node, await queries.ClusterAsync(ct));
         if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, isDrill, ct) is not { } stored)
         {

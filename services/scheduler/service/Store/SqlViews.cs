@@ -142,6 +142,11 @@ internal static class SqlViews
                 AND stored.incarnation IS NOT NULL AND member ->> 'incarnation' IS NOT NULL
                 AND (member ->> 'incarnation' <> stored.incarnation OR member ->> 'state' IN ('fenced', 'left')))
         """,
+        Nodes(more: ", COALESCE((member ->> 'isHandingOver')::boolean, FALSE) AS is_handing_over"
+            + ", COALESCE(NULLIF(member -> 'problems', 'null'::jsonb), '[]'::jsonb) AS problems" + Freshness
+            + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
+            + ", (member ->> 'ridesThroughUntil')::timestamptz AS rides_through_until"
+            + ", NULLIF(member -> 'fenceDevices', 'null'::jsonb) AS fence_devices"),
     ];
 
     /// <summary>One row for each node.</summary>

@@ -26,6 +26,7 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
 
     [ReleaseFact("0.3.0")]
+    [Trait("Run", "long")]
     public Task From_0_3_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
         UpgradeAsync("0.3.0", addsClone: false, hasClone: true);
 

@@ -1,11 +1,12 @@
 """Incidents in which a fence agent, a device or an operator says that a running machine is off."""
 
+import re
 import shlex
 
 import fencing
 import network
 from faults import Fault
-from layout import PAIR
+from layout import MOVED_SERVICE, PAIR, TOGGLED_SERVICE
 from machine import Machine
 from scene import Scene
 from shell import Failure, say
@@ -118,7 +119,10 @@ def _drill(scene: Scene, console: Machine, victim: Machine, must_pass: bool) -> 
         result = console.attempt(f"quorate drill --yes --fence {victim.name} 2>&1", seconds=DRILL_SECONDS)
     scene.judge.client.relocation_targets = ()
     say(result.stdout.rstrip())
-    if (result.returncode == 0) != must_pass or f"{'OK' if must_pass else 'FAILED'}: check that {victim.name} lost" not in result.stdout:
+    # The test's client keeps sending commands for two services, so the drill may be unable to put those back.
+    failed = re.findall(rf"^FAILED: (?!restore service:(?:{MOVED_SERVICE}|{TOGGLED_SERVICE}) )([^:]*)", result.stdout, re.MULTILINE)
+    step = f"check that {victim.name} lost power"
+    if not (f"OK: {step}" in result.stdout and not failed if must_pass else failed == [step] and result.returncode == 1):
         raise Failure(f"the drill must {'pass' if must_pass else 'find that the machine kept running'}; it exits with {result.returncode}")
 
 

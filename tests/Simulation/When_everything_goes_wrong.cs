@@ -31,6 +31,9 @@ public sealed class When_everything_goes_wrong
     public void No_rule_is_violated_with_clones() => Play(Schedule.FirstCloneSeed, 20);
 
     [Fact]
+    public void Nor_while_no_instance_has_a_score() => Play(1_500_041, 1, "its agent has set no promotion score");
+
+    [Fact]
     [Trait("Rule", "S6")]
     public void No_incident_of_whole_machines_is_made_worse() => Play(Schedule.FirstSiteSeed, 20);
 
@@ -64,7 +67,7 @@ public sealed class When_everything_goes_wrong
         "failsafe permits no start", "replaced by a replica with a new ID", "alone reaches the database")]
     [InlineData(
         Schedule.FirstCloneSeed, 60, "primary:db demoted", "primary:db crashed", "the promotion lingers", "the demotion fails",
-        "its agent has set no promotion score", "its promotion score is -1", "waiting for service:address to stop first",
+        "its promotion score is -1", "waiting for service:address to stop first",
         "service:reader runs", "service:site runs", "its lease expired")]
     [InlineData(
         Schedule.FirstFailoverSeed, 300, "Deleted its leader key", "not every standby is synchronous", "deleted less than", "is promoted",

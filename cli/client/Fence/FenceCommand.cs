@@ -112,7 +112,7 @@ internal static class FenceCommand
             TimeSpan? wait = waiting.Wait(parsed);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = confirm is not null && !await confirm(parsed, api, names, cancellation)
-                ? SurvivorStart.Reply(ResultCode.Abort, "not confirmed; nothing was changed")
+                ? SurvivorStart.Reply(ResultCode.Fail, "not confirmed; nothing was changed")
                 : await ProgressLine.WhileAsync(order(parsed, api, names, request, wait, cancellation), $"fencing {name}");
             return Outcome.Of($"{words} {name}", reply, wait).Print(waiting.IsJson(parsed));
         });

@@ -16,11 +16,12 @@ internal sealed class OffReportReview(IQuorumStore store, ReplicaView view, ILog
     /// <summary>Stores that these devices have reported the machine of this lease as off.</summary>
     public static async Task OpenAsync(
         IQuorumTransaction work, ClusterNode? node, LeaseRow? lease, IReadOnlyCollection<string> devices, OffOccasion occasion,
-        DateTimeOffset now)
+        DateTimeOffset now, ArbiterSight highest = default)
     {
         if (node is not null && lease is not null && devices.Count > 0)
         {
-            ArbiterState state = (await work.Leases.ReadStateAsync()).State;
+            // If the database has lost commits, heartbeats from before the report can name positions that are ahead of it.
+            ArbiterSight state = ArbiterSight.Of((await work.Leases.ReadStateAsync()).State).With(highest);
             OffReport report = new(occasion, lease.Incarnation, lease.Boot, now, state.Era, state.Sequence);
             await work.Fences.ChangeEvidenceAsync(node.Name, known => known.Change(node, devices, device => device.With(report)));
         }

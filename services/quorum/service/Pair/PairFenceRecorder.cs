@@ -72,7 +72,7 @@ internal sealed class PairFenceRecorder(
             await OffReportReview.OpenAsync(
                 work, configuration.Current.FindNode(fence.Node), lease, fence.PowerDevices ?? [],
                 fence.IsDiscarded ? OffOccasion.DiscardedFence : isDrill ? OffOccasion.Drill : OffOccasion.Fence,
-                fence.At ?? time.GetUtcNow());
+                fence.At ?? time.GetUtcNow(), view.Highest);
         }
 
         if (fence.IsDiscarded || lease is not { HasEnded: false })

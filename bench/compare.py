@@ -14,7 +14,7 @@ from functools import partial
 from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, print_medians, run_main
 from harness.installed import INSTALLED_LAYOUTS, Installed, installed
 from harness.pacemaker import Pacemaker
-from harness.processes import HARNESS, memory_mb, run
+from harness.processes import memory_mb
 from harness.quorate import Quorate
 from harness.usage import Cluster, Meter, memory_totals, print_programs
 from harness.workload import CHECK_SECONDS, MOVED, workload
@@ -105,7 +105,6 @@ def start_cluster(name: str, stack: ExitStack, options: argparse.Namespace, role
         lab = Quorate(stack, work, options.programs)
         lab.prepare_loss(role)
         return lab
-    run(HARNESS / "install")
     peer = Pacemaker(stack, work)
     peer.prepare_loss(PACEMAKER_ROLES[role])
     return peer

@@ -1,27 +1,29 @@
 # shellcheck shell=bash
-# Runs the parts of ./test and counts their results. Sourced after test-servers.sh. FILTER is the user's filter or empty; LEVEL is 1, 2,
-# or empty for both.
+# Runs the parts of ./test and counts their results. Sourced after test-servers.sh. FILTER is the user's filter or empty; LEVEL is 1,
+# or empty for both levels.
 
 PART_SECONDS_MAX=2400 # twice what the longest takes on two slow cores
 readonly HANG_SECONDS=600 # without the start or end of any test
 # The scheduler suites run in memory, and with --long on real servers too. Tests that only real servers can run are marked "always".
 readonly SHORT_RUN='(Run!=long|Run=always)'
-readonly RESULTS="$ROOT/TestResults"
+readonly RESULTS=${QUORATE_TEST_RESULTS:-$ROOT/TestResults}
 readonly SHARED=$ROOT/../shared # has the conformance cases, where there are any
 readonly SIMULATION_HEAP=0x4000000 # its objects live briefly; in a larger first generation, most are never examined
-readonly STORM_SEED=1152 # draws nearly every kind of fault; ./test --storm without a seed looks for more
 
-PASSED=0 FAILED=0 SKIPPED=0 BROKEN=0 TIMES=() FAILURES=() SKIPS=() LAUNCHER=()
+LAUNCHER=()
+
+# Results go to files, because parts run side by side.
+note() { printf '%s\n' "$2" >>"$SCRATCH/$1"; } # times|problems|counts LINE
 
 suite_of() { echo "$ROOT/tests/$1/bin/Release/net10.0/Quorate.Tests.$1.dll"; } # PART
 
 timed() { # NAME COMMAND...
   local began=$SECONDS
   "${@:2}"
-  TIMES+=("$1: $((SECONDS - began)) s")
+  note times "$1: $((SECONDS - began)) s${IS_IDLE:+, in idle time}"
 }
 
-skip() { SKIPPED=$((SKIPPED + 1)) SKIPS+=("$1"); } # NAME_AND_REASON
+skip() { note counts "0 0 1"; note problems "Skipped: $1"; } # NAME_AND_REASON
 
 # Runs a command within the time limit of a part, and sets STATUS.
 run_bounded() { # NAME COMMAND...
@@ -34,7 +36,7 @@ run_bounded() { # NAME COMMAND...
 # Runs a program that counts as one test.
 run_check() { # NAME COMMAND...
   timed "$1" run_bounded "$@"
-  if ((STATUS)); then FAILED=$((FAILED + 1)) FAILURES+=("$1"); else PASSED=$((PASSED + 1)); fi
+  if ((STATUS)); then note counts "0 1 0"; note problems "Failed: $1"; else note counts "1 0 0"; fi
 }
 
 # The number of tests with an outcome, from a result file.
@@ -42,7 +44,7 @@ counter() { # FILE NAME
   sed -n "s/.*<Counters .*\b$2=\"\([0-9]*\)\".*/\1/p" "$1" | head -n 1
 }
 
-# Runs the xUnit tests of a part. With a level, only the tests of that level: those of the second have [Trait("Level", "2")].
+# Runs the xUnit tests of a part. With level 1, it leaves out those that have [Trait("Level", "2")].
 run_suite() { # PART [LEVEL]
   timed "$1${2:+-$2}" execute_suite "$@"
   count_suite "$1${2:+-$2}"
@@ -51,13 +53,10 @@ run_suite() { # PART [LEVEL]
 # Sets STATUS.
 execute_suite() { # PART [LEVEL]
   local name=$1${2:+-$2} filter=$FILTER blame=()
-  # Names the tests that hang. The simulation may get no CPU time for longer.
-  [[ $1 == Simulation || -n ${QUORATE_TEST_LONG:-} ]] || blame=(--blame-hang-timeout "${HANG_SECONDS}s" --blame-hang-dump-type none)
+  # Names the tests that hang. A part that runs in idle time may get no processor for longer.
+  [[ -n ${IS_IDLE:-}${QUORATE_TEST_LONG:-} ]] || blame=(--blame-hang-timeout "${HANG_SECONDS}s" --blame-hang-dump-type none)
   [[ -n $FILTER || -n ${QUORATE_TEST_LONG:-} || $1 == Containers ]] || filter=$SHORT_RUN
-  case ${2:-} in
-    1) filter="${filter:+$filter&}Level!=2" ;;
-    2) filter="${filter:+$filter&}Level=2" ;;
-  esac
+  [[ -z ${2:-} ]] || filter="${filter:+$filter&}Level!=2"
   rm -f "$RESULTS/$name.trx"
   touch "$RUN/begun.$name"
   run_bounded "$name" dotnet test "$(suite_of "$1")" --nologo --logger "console;verbosity=minimal" \
@@ -69,56 +68,43 @@ count_suite() { # NAME
   local file=$RESULTS/$1.trx total passed failed
   if [[ -r $file ]]; then
     total=$(counter "$file" total) passed=$(counter "$file" passed) failed=$(counter "$file" failed)
-    PASSED=$((PASSED + passed)) FAILED=$((FAILED + failed)) SKIPPED=$((SKIPPED + total - passed - failed))
-    mapfile -t -O "${#FAILURES[@]}" FAILURES < <(sed -n '/outcome="Failed"/s/.*<UnitTestResult .*testName="\([^"]*\)".*/\1/p' "$file")
+    note counts "$passed $failed $((total - passed - failed))"
+    sed -n '/outcome="Failed"/s/.*<UnitTestResult .*testName="\([^"]*\)".*/Failed: \1/p' "$file" >>"$SCRATCH/problems"
   fi
-  ((STATUS == 0 || ${failed:-0} > 0)) || BROKEN=1
+  if ((STATUS != 0 && ${failed:-0} == 0)); then
+    note counts "0 1 0"
+    note problems "Failed: $1 exited before running all of its tests"
+  fi
   # Repeated in the summary, because a CI service may keep only the end of the output.
-  mapfile -t -O "${#FAILURES[@]}" FAILURES < <(find "$RESULTS" -name 'Sequence_*.xml' -newer "$RUN/begun.$1" \
-    -exec sed -n '/Completed="False"/s/.*<Test Name="\([^"]*\)".*/\1 did not end/p' {} + | sort -u)
+  find "$RESULTS" -name 'Sequence_*.xml' -newer "$RUN/begun.$1" \
+    -exec sed -n '/Completed="False"/s/.*<Test Name="\([^"]*\)".*/Failed: \1 did not end/p' {} + >>"$SCRATCH/problems"
 }
 
-# Runs the second function in the time that the first leaves idle. Its parts must have no clock, so that a delay cannot change a result.
-run_beside() { # FUNCTION IDLE_FUNCTION
-  local idle passed failed skipped broken
-  run_idly "$2" >"$SCRATCH/idle.log" 2>&1 &
+# Runs the command in the processor time that the function leaves idle.
+run_beside() { # FUNCTION COMMAND...
+  local idle
+  run_idly "${@:2}" >"$SCRATCH/idle.log" 2>&1 &
   idle=$!
   "$1"
-  wait "$idle" || die_with_log "$SCRATCH/idle.log" "$2 ended early"
+  wait "$idle" || die_with_log "$SCRATCH/idle.log" "${*:2} ended early"
   cat "$SCRATCH/idle.log"
-  read -r passed failed skipped broken <"$SCRATCH/idle.counts"
-  PASSED=$((PASSED + passed)) FAILED=$((FAILED + failed)) SKIPPED=$((SKIPPED + skipped)) BROKEN=$((BROKEN | broken))
-  mapfile -t -O "${#TIMES[@]}" TIMES < <(sed '/^$/d; s/$/, in idle time/' "$SCRATCH/idle.times")
-  mapfile -t -O "${#FAILURES[@]}" FAILURES < <(sed '/^$/d' "$SCRATCH/idle.failures")
-  mapfile -t -O "${#SKIPS[@]}" SKIPS < <(sed '/^$/d' "$SCRATCH/idle.skips")
 }
 
-# Gives this subshell, and what it starts with LAUNCHER, only the CPU time that nothing else wants.
-become_idle() {
+run_idly() { # COMMAND...
   chrt --idle --pid 0 "$BASHPID" || true
   # With autogroups, that priority counts only within a session, and the servers have their own.
   [[ ! -w /proc/self/autogroup ]] || LAUNCHER=(setsid --wait sh -c 'echo 19 >/proc/self/autogroup; exec "$@"' sh)
-}
-
-# For a subshell, which passes its results on in files.
-run_idly() { # FUNCTION
-  become_idle
-  PART_SECONDS_MAX=$((2 * PART_SECONDS_MAX)) # it may get no CPU time until the other parts end
-  PASSED=0 FAILED=0 SKIPPED=0 TIMES=() FAILURES=() SKIPS=()
-  "$1"
-  echo "$PASSED $FAILED $SKIPPED $BROKEN" >"$SCRATCH/idle.counts"
-  printf '%s\n' "${TIMES[@]}" >"$SCRATCH/idle.times"
-  printf '%s\n' "${FAILURES[@]}" >"$SCRATCH/idle.failures"
-  printf '%s\n' "${SKIPS[@]}" >"$SCRATCH/idle.skips"
+  IS_IDLE=1 PART_SECONDS_MAX=$((2 * PART_SECONDS_MAX)) # it may get no processor until the other parts end
+  "$@"
 }
 
 run_part() { # PART
-  local layout incidents
   case $1 in
     Lint)
       command -v "$RUFF" >/dev/null || skip "ruff: neither it nor micromamba is installed"
       run_check Lint "$ROOT/scripts/lint" ;;
     Ansible) run_check Ansible "$ROOT/tests/Ansible/run" ;;
+    Bed) run_check Bed env -C "$ROOT/tests/Install" /usr/bin/python3 -m unittest discover --start-directory selftest ;;
     Compatibility)
       if "$ROOT/scripts/build-release" --check "$("$ROOT/scripts/build-release" --list | tail -n 1)"; then
         run_check Compatibility "$ROOT/tests/Compatibility/run"
@@ -131,7 +117,7 @@ run_part() { # PART
       else
         skip "Conformance: the external test cases are not beside this checkout"
       fi ;;
-    Unit) run_suite Unit ;;
+    Unit) run_suite Unit "$LEVEL" ;;
     Simulation) DOTNET_GCgen0size=$SIMULATION_HEAP run_suite Simulation "$LEVEL" ;;
     Integration)
       if has_engine_containers; then say "Testcontainers starts RabbitMQ and PostgreSQL."; else start_servers; fi
@@ -139,26 +125,15 @@ run_part() { # PART
     EndToEnd)
       start_servers
       run_suite EndToEnd "$LEVEL" ;;
-    Storm)
-      [[ $LEVEL == 2 ]] || run_suite Storm
-      [[ $LEVEL == 1 || -n $FILTER ]] ||
-        run_check "One minute of storm" "$ROOT/tests/Storm/bin/Release/net10.0/Quorate.Tests.Storm" --minutes 1 --seed "$STORM_SEED" ;;
+    Storm) run_check "One minute of storm" "$ROOT/test" --storm --seed 1 ;;
     Clones)
-      if ((EUID == 0)); then
-        run_check Clones "$ROOT/tests/Clones/run" --programs "$QUORATE_TEST_PUBLISHED"
-      else
-        skip "Clones: Pacemaker needs root"
-      fi ;;
+      run_check Clones env PYTHONPATH="$ROOT/bench" /usr/bin/python3 "$ROOT/tests/Clones/main.py" --seeds 0 \
+        --programs "$QUORATE_TEST_PUBLISHED" ;;
     Containers)
       if prepare_containers "$SCRATCH"; then run_suite Containers; else skip "Containers: they need root, Docker, compose and images"; fi ;;
     Installed)
       if ((EUID == 0)) && docker image inspect "${BASE_IMAGES[0]}" >/dev/null 2>&1; then
-        for layout in three pair; do
-          incidents=(power-loss)
-          [[ $layout == pair ]] || incidents=(stalled-etcd-12s power-loss)
-          run_check "Installed-$layout" /usr/bin/python3 "$ROOT/tests/Install/main.py" incident "${incidents[@]}" --layout "$layout" \
-            --role primary --seed 1 --packages "$SCRATCH/packages"
-        done
+        run_check Installed /usr/bin/python3 "$ROOT/tests/Install/main.py" ci --role primary --seed 1 --packages "$SCRATCH/packages"
       else
         skip "Installed: it needs root, Docker and the image ${BASE_IMAGES[0]}"
       fi ;;
@@ -167,12 +142,14 @@ run_part() { # PART
 
 # Fails unless a test has passed and none has failed.
 print_summary() {
+  local passed failed skipped
+  note counts "0 0 0"
+  note times "total: $SECONDS s"
+  read -r passed failed skipped < <(awk '{ p += $1; f += $2; s += $3 } END { print p, f, s }' "$SCRATCH/counts")
   echo
-  printf '%s\n' "${TIMES[@]}"
-  ((${#SKIPS[@]} == 0)) || printf 'Skipped: %s\n' "${SKIPS[@]}"
-  ((${#FAILURES[@]} == 0)) || printf 'Failed: %s\n' "${FAILURES[@]}"
-  ((BROKEN == 0)) || echo "A suite exited before running all of its tests; see above."
-  ((PASSED + FAILED > 0)) || echo "No test ran${FILTER:+; the filter is: $FILTER}."
-  echo "$PASSED passed, $FAILED failed, $SKIPPED skipped"
-  ((FAILED == 0 && BROKEN == 0 && PASSED > 0))
+  cat "$SCRATCH/times"
+  [[ ! -e $SCRATCH/problems ]] || sort -ru "$SCRATCH/problems"
+  ((passed + failed > 0)) || echo "No test ran${FILTER:+; the filter is: $FILTER}."
+  echo "$passed passed, $failed failed, $skipped skipped"
+  ((failed == 0 && passed > 0))
 }

@@ -81,9 +81,7 @@ class Installed:
     def lose_victim(self) -> None:
         """Its packets vanish and its processes stop. Its link stays up, so that the others get no reset and no ICMP error."""
         network.drop(self.victim)
-        for pid in self.machines[self.victim].pids():
-            with suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGSTOP)
+        self.machines[self.victim].signal_all(signal.SIGSTOP)
 
     def restore_victim(self, fails_back: bool = True) -> None:
         machine = self.machines[self.victim]
@@ -144,34 +142,19 @@ class Installed:
 @contextmanager
 def installed(options: argparse.Namespace, layout: Layout = THREE, fence_delay: int = 0) -> Iterator[Installed]:
     """A redundant cluster with fence devices and no services yet. Its journals are saved on request and after a failure."""
-    with testbed.lock(), _package(options.programs) as package:
+    with _package(options.programs) as package, testbed.opened(images.machine_image(options.release), layout) as bed:
+        saves_journals = True
         try:
-            testbed.create(images.machine_image(options.release), layout)
-            with _testbed(options.keep) as bed:
-                work = Workload.create(SHARED / "bench", list(layout.nodes), options.services, options.token, fence_delay)
-                bed.on_each(_install_agents)
-                bed.machines[NAMES[0]].run("cat >/root/cluster.conf", stdin=cluster_conf(work, 1, None, has_services=False))
-                installation.form_cluster(bed, package, "--config /root/cluster.conf")
-                yield Installed(bed, work)
+            work = Workload.create(SHARED / "bench", list(layout.nodes), options.services, options.token, fence_delay)
+            bed.on_each(_install_agents)
+            bed.machines[NAMES[0]].run("cat >/root/cluster.conf", stdin=cluster_conf(work, 1, None, has_services=False))
+            installation.form_cluster(bed, package, "--config /root/cluster.conf")
+            yield Installed(bed, work)
+            saves_journals = options.keep
         finally:
-            testbed.remove()
-
-
-@contextmanager
-def _testbed(keep: bool) -> Iterator[Testbed]:
-    bed = Testbed()
-    try:
-        yield bed
-    except BaseException:
-        keep = True
-        raise
-    finally:
-        try:
-            if keep:
+            if saves_journals:
                 with suppress(Failure):
                     bed.save_journals()
-        finally:
-            bed.close()
 
 
 @contextmanager

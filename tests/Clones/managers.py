@@ -17,8 +17,7 @@ INTERVALS = {"Unpromoted": 2, "Promoted": 1}
 
 class OnPacemaker(Pacemaker):
     def prepare(self) -> None:
-        self._create(f"""<primitive id="switch" class="stonith" type="fence_bench"><instance_attributes id="ports">
-            <nvpair id="hosts" name="pcmk_host_list" value="{",".join(self.work.nodes)}"/></instance_attributes></primitive>""")
+        """It has its fence device already."""
 
     def add(self, store: Store) -> None:
         operations = [f'name="{name}" interval="0" timeout="{seconds}s"' for name, seconds in TIMEOUTS.items()]

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from machine import Machine
+from shell import Failure
 from testbed import Testbed
 
 SCHEDULER_PORT, ETCD_PORT, PATRONI_PORT, AMQP_PORT = 8080, 2389, 8018, 5681
@@ -15,7 +16,7 @@ AMQP_DIRECT_PORT = 5682
 REQUEST_SECONDS_MAX = 3
 
 
-class Unavailable(Exception):
+class Unavailable(Failure):
     """There was no usable response."""
 
 

@@ -5,9 +5,12 @@ import itertools
 import threading
 import time
 import uuid
-from collections.abc import Iterator, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from api import SCHEDULER_PORT, Api, Unavailable
+from bus_client import BusClient
 from layout import MOVED_SERVICE, TOGGLED_SERVICE
 from machine import Machine
 from shell import Failure
@@ -18,6 +21,8 @@ HURRIED_PAUSE_SECONDS = 0.05
 WAIT_SECONDS = 3
 FIRST_SUCCESS_SECONDS_MAX = 30
 COMMANDS_PER_RELOCATION = 15
+COMMANDS_PER_PUBLICATION = 5
+PENDING_MAX = 10
 PAGE_ROWS = 1000
 
 
@@ -27,6 +32,7 @@ class Client:
         self.acknowledged: dict[str, int | None] = {}  # the result code by requestId; None if only accepted
         self.last_success_sent_at = 0.0
         self.relocation_targets: Sequence[str] = ()  # empty for all nodes
+        self.bus = BusClient(testbed, self.acknowledged.__setitem__)
         self._testbed = testbed
         self._api = api
         self._hurried_at: Sequence[str] = ()
@@ -40,6 +46,17 @@ class Client:
     def stop(self) -> None:
         self._is_stopped.set()
         self._thread.join()
+        self.bus.stop()
+
+    def submit(self, verb: str, service: str, node: str | None = None, scheduler: Machine | None = None) -> None:
+        """Sends a command without waiting for its result: to a scheduler's API, or else on the bus."""
+        body = {"requestId": uuid.uuid4().hex} | ({"node": node} if node else {})
+        if scheduler is None:
+            self.bus.pending[body["requestId"]] = f"{verb.title()}Service", body | {"service": service}
+            return
+        with contextlib.suppress(Unavailable):
+            if self._api.request(scheduler, SCHEDULER_PORT, f"/api/services/{service}/{verb}?wait=0", body)[0] in (200, 202):
+                self.acknowledged[body["requestId"]] = None
 
     @contextlib.contextmanager
     def hurrying(self, schedulers: Sequence[str]) -> Iterator[list[float]]:
@@ -60,18 +77,20 @@ class Client:
     def paused(self) -> Iterator[None]:
         """Sends nothing, for a time whose commits an operator will discard."""
         with self._turn:
+            self.bus.pending.clear()
             yield
 
-    def audit(self) -> tuple[list[str], list[str]]:
-        """Returns the acknowledged commands that are unknown or have another result, and those with no result yet."""
-        expected = dict(self.acknowledged)
-        stored: dict[str, int | None] = {}
-        cursor = ""
+    def audit(self) -> tuple[list[str], list[str], list[str]]:
+        """Returns what `compare` does. A command on the bus has no result until it is answered or stored with one."""
+        published, expected, rows, cursor = list(self.bus.pending), dict(self.acknowledged), [], ""
         while page := self._api.get(f"/api/operations?last={PAGE_ROWS}{cursor}"):
-            stored |= {row["requestId"]: row.get("code") for row in page}
+            rows += page
             cursor = f"&before={page[-1]['operation']}"
-        lost = [key for key, code in expected.items() if key not in stored or code not in (None, stored[key])]
-        return lost, [key for key in expected if key in stored and stored[key] is None]
+        for row in rows:
+            if row.get("code") is not None:
+                self.bus.pending.pop(row["requestId"], None)
+        lost, repeated, unanswered = compare(expected, rows)
+        return lost, repeated, unanswered + [key for key in published if key in self.bus.pending]
 
     def _schedulers(self) -> Iterator[Machine]:
         while True:
@@ -97,6 +116,8 @@ class Client:
             sent_at = time.monotonic()
             try:
                 with self._turn:
+                    if self.sent % COMMANDS_PER_PUBLICATION == 1 and not hurried_at and len(self.bus.pending) < PENDING_MAX:
+                        self.submit("unfreeze", TOGGLED_SERVICE)  # changes nothing, whenever it arrives
                     status, answer = self._api.request(
                         machine, SCHEDULER_PORT, f"/api/services/{path}?wait={WAIT_SECONDS}", body, WAIT_SECONDS + 2)
             except Unavailable:
@@ -110,3 +131,10 @@ class Client:
                     self._has_hurried.set()
             elif status not in (200, 409):
                 machine = next(schedulers)
+
+
+def compare(expected: Mapping[str, int | None], rows: Sequence[Any]) -> tuple[list[str], list[str], list[str]]:
+    """Returns the acknowledged commands that are unknown or have another result, those stored twice, and those with no result yet."""
+    stored, counts = {row["requestId"]: row.get("code") for row in rows}, Counter(row["requestId"] for row in rows)
+    lost = [key for key, code in expected.items() if key not in stored or code not in (None, stored[key])]
+    return lost, [key for key in expected if counts[key] > 1], [key for key in expected if key in stored and stored[key] is None]

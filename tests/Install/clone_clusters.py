@@ -3,11 +3,11 @@
 import json
 import time
 from collections.abc import Callable
-from xml.etree import ElementTree
 
+import fencing
 import pacemaker
 from clone_setup import SITE, Replicated
-from layout import NAMES
+from layout import NAMES, TOGGLED_SERVICE
 from shell import Failure
 from testbed import Testbed
 
@@ -26,21 +26,17 @@ class Cluster:
         """The node of each service that is started; empty while the status is unavailable."""
         result = self.machines[self.asked].attempt("quorate status --json")
         services = json.loads(result.stdout)["services"] if result.stdout.startswith("{") else []
-        return {service["name"]: service.get("owner") if service["state"] == "started" else None for service in services}
+        return {service["name"]: service.get("owner") if service["state"] == "started" else None
+                for service in services if service["name"] != f"service:{TOGGLED_SERVICE}"}
 
     def report(self) -> str:
         return self.machines[self.asked].attempt("quorate status").stdout
 
     def deploy(self, databases: tuple[Replicated, ...], timeout: int) -> None:
         """Runs just these databases, or without any the clones of nginx and ping."""
-        cluster = ElementTree.fromstring(self.quorate("config show"))
-        for old in cluster.findall("rm"):
-            cluster.remove(old)
         services = "".join(database.elements(timeout) for database in databases) or SITE
-        cluster.append(ElementTree.fromstring(f'<rm status_poll_interval="1">{services}</rm>'))
-        cluster.set("config_version", str(int(cluster.attrib["config_version"]) + 1))
-        self.machines[self.asked].run(
-            "cat >/root/clones.conf; quorate config apply /root/clones.conf", stdin=ElementTree.tostring(cluster, "unicode"))
+        fencing.set_fence_devices(self.machines[self.asked], True)
+        fencing.set_services(self.machines[self.asked], services, status_poll_interval="1")
 
     def await_node(self, node: str) -> None:
         """A node joins even if one of its instances is broken."""
@@ -90,11 +86,8 @@ class PacemakerCluster(Cluster):
 
     def form(self, *parts: tuple[str, str]) -> None:
         members = list(self.machines.values())
-        for machine in members:
-            pacemaker.prepare(machine, members)
-            self.admit(machine.name)
-        self.wait("Pacemaker's nodes are online", lambda: pacemaker.online(members[0]) == set(self.machines))
-        pacemaker.configure(members[0], members, *parts)
+        pacemaker.start(self.machines)
+        pacemaker.configure(members[0], pacemaker.power_switch(members), *parts, defaults=pacemaker.DEFAULTS)
 
     def deploy(self, databases: tuple[Replicated, ...], timeout: int) -> None:
         first = self.machines[self.asked]

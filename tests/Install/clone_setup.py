@@ -19,7 +19,7 @@ SITE = f"""
       <action name="monitor" interval="3s"/>
     </ocf>
   </clone>
-  <service name="mail" where="pingd gt 0"/>"""
+  <service name="relay" where="pingd gt 0"/>"""
 
 
 class Replicated(ABC):

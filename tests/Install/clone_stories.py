@@ -7,17 +7,17 @@ from dataclasses import dataclass
 from functools import partial
 
 import clone_setup
-import fencing
 import network
 from clone_clusters import Cluster, PacemakerCluster
 from clone_setup import DATABASES, LEDGER, Pgsql, Replicated
 from databases import Load
-from layout import ADDRESSES, NAMES
+from layout import ADDRESSES, NAMES, STATE
 from machine import Machine
 from shell import Failure, say
-from testbed import Testbed
+from story import Stage
 
 Fault = Callable[[Cluster, Replicated, str], None]
+DEPLOYED = STATE / "clones"
 
 
 def responds() -> bool:
@@ -40,11 +40,11 @@ def address_follows_nginx(cluster: Cluster) -> None:
 
 
 def service_follows_ping(cluster: Cluster) -> None:
-    old = cluster.machines[cluster.owner("service:mail")]
+    old = cluster.machines[cluster.owner("service:relay")]
     rule = f"to {clone_setup.UPLINK_ADDRESS} ipproto icmp prohibit"
     old.run(f"ip rule add {rule}")
     try:
-        cluster.wait("mail moves", lambda: cluster.owners().get("service:mail") not in (None, old.name))
+        cluster.wait("relay moves", lambda: cluster.owners().get("service:relay") not in (None, old.name))
     finally:
         old.run(f"ip rule delete {rule}")
 
@@ -187,29 +187,24 @@ STORIES = {
 COMPARED = [f"{agent}-{fault}" for agent in ("pgsqlms", "redis") for fault in ("switchover", "kill", "partition")]
 
 
-def play(bed: Testbed, names: list[str], runs: int) -> None:
-    fencing.set_fence_devices(bed.servers[0], True)
-    _play(Cluster(bed), names or list(STORIES), runs)
+def play(name: str, stage: Stage) -> None:
+    with stage.judge.client.paused():  # the pauses are compared with those under Pacemaker, which gets no commands
+        _play(Cluster(stage.bed), STORIES[name], stage.options.runs)
+    stage.judge.expect_recovery()
 
 
-def play_with_pacemaker(bed: Testbed, names: list[str], runs: int) -> None:
-    if others := set(names) - set(COMPARED):
-        raise Failure(f"not played under Pacemaker: {', '.join(sorted(others))}")
-    bed.on_each(Machine.await_boot)
-    _play(PacemakerCluster(bed), names or COMPARED, runs)
+def play_with_pacemaker(name: str, stage: Stage) -> None:
+    _play(PacemakerCluster(stage.bed), STORIES[name], stage.options.runs)
 
 
-def _play(cluster: Cluster, names: list[str], runs: int) -> None:
-    deployed = None
-    for name in names:
-        story = STORIES[name]
-        if (story.databases, story.timeout) != deployed:
-            _prepare(cluster, story.databases)
-            cluster.deploy(*(deployed := (story.databases, story.timeout)))
-            cluster.owner(f"primary:{story.databases[-1].client.clone}" if story.databases else "service:site")
-        cluster.wait_until_complete()
-        say(f"story {name}")
-        if pauses := [pause for _ in range(runs) if (pause := story.play(cluster)) is not None]:
-            say(f"  median {statistics.median(pauses):.1f} s, slowest {max(pauses):.1f} s")
+def _play(cluster: Cluster, story: Story, runs: int) -> None:
+    wanted = f"{[database.agent for database in story.databases]} {story.timeout}"
+    if not DEPLOYED.exists() or DEPLOYED.read_text() != wanted:
+        _prepare(cluster, story.databases)
+        cluster.deploy(story.databases, story.timeout)
+        DEPLOYED.write_text(wanted)
+        cluster.owner(f"primary:{story.databases[-1].client.clone}" if story.databases else "service:site")
+    cluster.wait_until_complete()
+    if pauses := [pause for _ in range(runs) if (pause := story.play(cluster)) is not None]:
+        say(f"  median {statistics.median(pauses):.1f} s, slowest {max(pauses):.1f} s")
     cluster.wait_for_doctor()
-    say(f"{len(names)} stories passed")

@@ -4,14 +4,17 @@ import contextlib
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
+import installation
 import network
 import writers
 from installation import operate
 from machine import Machine
-from shell import say
+from shell import wait
+from story import Stage
 from testbed import Testbed
-from writers import lives, require, wait, writer
+from writers import lives, require, writer
 
 EXIT_SECONDS = 6
 DOCKER, PODMAN = ("box", "shop", "legacy"), ("pod", "store")
@@ -20,8 +23,9 @@ OPTIONS = " ".join(["--network=host", *(f"--volume={volume}" for volume in write
 HEALTH = "--health-cmd='test ! -e /unhealthy' --health-interval=5s --health-retries=1"
 
 
-def deploy(bed: Testbed) -> None:
+def install(bed: Testbed, package: Path) -> None:
     """All services begin on gamma, where two of them already run."""
+    installation.install(bed, package)
     for machine in bed.servers:
         writers.import_image(machine, ("docker", "podman"))
         writers.write_project(machine, "shop", EXIT_SECONDS, port=8000)
@@ -137,15 +141,14 @@ STORIES: dict[str, Callable[[Machine, Machine], None]] = {
 }
 
 
-def play(bed: Testbed, names: Iterable[str]) -> None:
-    alpha, gamma = bed.machines["alpha"], bed.machines["gamma"]
-    for name in names or STORIES:
-        say(f"story {name}")
-        boots = sum(machine.boots for machine in bed.servers) + (STORIES[name] in (reboot, power_loss))
-        relocate(alpha, SERVICES, gamma.name)
-        STORIES[name](alpha, gamma)
-        alpha.run("; ".join(f"quorate wait {service}" for service in SERVICES))
-        time.sleep(2)  # for a copy that an engine would start again
-        require(all(map(lives, SERVICES)), "all services have written")
-        require(sum(machine.boots for machine in bed.servers) == boots, "no needless reboot")
-    writers.await_doctor(alpha)
+def play(name: str, stage: Stage) -> None:
+    alpha, _, gamma = servers = stage.bed.servers
+    boots = sum(machine.boots for machine in servers) + (STORIES[name] in (reboot, power_loss))
+    stage.judge.touch(gamma.name)
+    relocate(alpha, SERVICES, gamma.name)
+    STORIES[name](alpha, gamma)
+    alpha.run("; ".join(f"quorate wait {service}" for service in SERVICES))
+    time.sleep(2)  # for a copy that an engine would start again
+    require(all(map(lives, SERVICES)), "all services have written")
+    require(sum(machine.boots for machine in servers) == boots, "no needless reboot")
+    stage.judge.expect_recovery()

@@ -22,15 +22,18 @@ class DoctorWatch:
         self._redundancy = redundancy
         self._report = report
         self._due = time.monotonic() + GRACE_SECONDS
+        self._is_stopped = threading.Event()
         threading.Thread(target=self._watch, daemon=True).start()
+
+    def stop(self) -> None:
+        self._is_stopped.set()
 
     def note_redundancy(self) -> None:
         # The loss can begin at any time up to the next sample.
         self._due = time.monotonic() + SAMPLE_SECONDS + GRACE_SECONDS
 
     def _watch(self) -> None:
-        while True:
-            time.sleep(SAMPLE_SECONDS)
+        while not self._is_stopped.wait(SAMPLE_SECONDS):
             if not self.is_enabled or self._redundancy.engines() is None:
                 self.note_redundancy()
             elif time.monotonic() > self._due and (machine := next(self._machines)).is_running:

@@ -17,7 +17,7 @@ Responder = Callable[[str, bytes], tuple[int, object]]
 class Webhook:
     def __init__(self) -> None:
         self.alerts: list[dict[str, Any]] = []
-        serve(GATEWAY, WEBHOOK_PORT, self._respond)
+        self.close = serve(GATEWAY, WEBHOOK_PORT, self._respond)
 
     def _respond(self, _: str, body: bytes) -> tuple[int, object]:
         self.alerts.append(json.loads(body))
@@ -35,7 +35,9 @@ class _Server(ThreadingHTTPServer):
             super().handle_error(request, client_address)
 
 
-def serve(address: str, port: int, respond: Responder, context: ssl.SSLContext | None = None) -> None:
+def serve(address: str, port: int, respond: Responder, context: ssl.SSLContext | None = None) -> Callable[[], None]:
+    """Returns a function that stops the server."""
+
     class Handler(BaseHTTPRequestHandler):
         timeout = 30
 
@@ -66,3 +68,9 @@ def serve(address: str, port: int, respond: Responder, context: ssl.SSLContext |
     if context:
         server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
     threading.Thread(target=server.serve_forever, daemon=True).start()
+
+    def close() -> None:
+        server.shutdown()
+        server.server_close()
+
+    return close

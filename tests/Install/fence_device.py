@@ -41,7 +41,7 @@ class FenceDevice:
             "-keyout", certificate, "-out", certificate)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(certificate)
-        serve(FENCE_ADDRESS, FENCE_PORT, self._respond, context)
+        self._stop_serving = serve(FENCE_ADDRESS, FENCE_PORT, self._respond, context)
 
     def reset(self, quality: Quality, random: Random) -> None:
         with self._lock:
@@ -58,6 +58,7 @@ class FenceDevice:
         return f"the fence device is switching {', '.join(names)}" if names else None
 
     def close(self) -> None:
+        self._stop_serving()
         for outlet in self._outlets.values():
             outlet.shutdown()
 

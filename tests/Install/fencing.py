@@ -1,8 +1,8 @@
-"""The fence devices in the cluster's configuration."""
+"""Reads and edits the cluster's configuration: fence devices, the lease time and services."""
 
 from xml.etree import ElementTree
 
-from layout import FENCE_ADDRESS, FENCE_PORT, PAIR, Layout
+from layout import FENCE_ADDRESS, FENCE_PORT, PAIR, TOGGLED_SERVICE, WITNESS_SERVICES, Layout
 from machine import Machine
 from shell import say
 
@@ -38,6 +38,22 @@ def set_delays(machine: Machine, seconds: dict[str, float]) -> None:
         device.attrib.pop("delay", None)
         if delay := seconds.get(device.attrib["plug"]):
             device.set("delay", f"{delay:g}")
+    _apply(machine, cluster)
+
+
+def set_lease(machine: Machine, milliseconds: int) -> None:
+    cluster = _configuration(machine)
+    (cluster.findall("totem") or [ElementTree.SubElement(cluster, "totem")])[0].set("token", str(milliseconds))
+    _apply(machine, cluster)
+
+
+def set_services(machine: Machine, elements: str, **attributes: str) -> None:
+    """Replaces all services but those of the judge. The attributes are those of <rm>."""
+    cluster = _configuration(machine)
+    (manager,) = cluster.findall("rm")
+    kept = [element for element in manager if element.get("name") in (*WITNESS_SERVICES, TOGGLED_SERVICE)]
+    manager[:] = [*kept, *ElementTree.fromstring(f"<rm>{elements}</rm>")]
+    manager.attrib |= attributes
     _apply(machine, cluster)
 
 

@@ -4,6 +4,8 @@ import re
 from collections.abc import Callable
 from pathlib import Path
 
+from shell import say
+
 DOCS = Path(__file__).resolve().parents[2] / "docs"
 
 
@@ -18,9 +20,9 @@ def follow(page: str, values: str, run: Callable[[str, str], str], cut_power: Ca
         else:
             token = "".join(re.findall(r"quorate join (\S{40,})", output)[-1:])
             for name in place.removeprefix("on ").split(" and "):
-                print(f"--- {page}, on {name}:\n{script}", flush=True)
+                say(f"--- {page}, on {name}:\n{script}")
                 # A reader needs longer for the next step than the kernel needs to write the files.
-                print(text := run(name, f"{shell}TOKEN={token}\n{script}sync --file-system /etc /var/lib"), flush=True)
+                say(text := run(name, f"{shell}TOKEN={token}\n{script}sync --file-system /etc /var/lib"))
                 output += text
             shell += "".join(re.findall(r"^\w+\(\) \{.*\n", script, re.MULTILINE))
     return output

@@ -3,17 +3,20 @@
 import http.client
 import re
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
+from pathlib import Path
 
 import fencing
+import images
 import network
 import writers
 from installation import operate
 from layout import SHARED, SHARED_MOUNT, SUBNET
 from machine import Machine
-from shell import ROOT, run, say
+from shell import ROOT, run, say, wait
+from story import Stage
 from testbed import Testbed
-from writers import lives, require, wait, writer
+from writers import lives, require, writer
 
 ADDRESS, PORT = f"{SUBNET}.50", 8000
 CONTAINERS = {f"quorate-{name}" for name in ("machine", "quorum", "scheduler", "node", "rmtab")}
@@ -24,7 +27,9 @@ def documented(start: str, image: str = "") -> str:
     return re.sub(r"quorate-host:\S+", image, line)
 
 
-def deploy(bed: Testbed, image: str) -> None:
+def install(bed: Testbed, package: Path) -> None:
+    image = images.host_image(package)
+
     def prepare(machine: Machine) -> None:
         machine.await_boot()
         operate(machine, f"docker load --input {SHARED_MOUNT}/image.tar; docker tag {image} quorate-host:next")
@@ -120,8 +125,8 @@ def upgrade(bed: Testbed) -> None:
     fences = len(bed.fence_device.switched_off)
     for machine in bed.servers:
         operate(machine, documented("docker run .* upgrade", "quorate-host:next"))
-        images = machine.run("docker ps --filter name=quorate- --format '{{.Image}}'").split()
-        require(images == ["quorate-host:next"] * len(CONTAINERS), f"all containers are replaced: {images}")
+        used = machine.run("docker ps --filter name=quorate- --format '{{.Image}}'").split()
+        require(used == ["quorate-host:next"] * len(CONTAINERS), f"all containers are replaced: {used}")
         wait("the project responds", responder)
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
@@ -131,10 +136,8 @@ STORIES: dict[str, Callable[[Testbed], None]] = {
 }
 
 
-def play(bed: Testbed, names: Iterable[str]) -> None:
-    for name in names or STORIES:
-        say(f"story {name}")
-        STORIES[name](bed)
+def play(name: str, stage: Stage) -> None:
+    STORIES[name](bed := stage.bed)
     writers.await_doctor(bed.servers[0])
     require(lives("shop"), "the project has written")
     for machine in bed.servers:

@@ -1,10 +1,13 @@
 """Builds the machines' image and the package."""
 
+import shutil
 from pathlib import Path
 
-from shell import OUTPUT, ROOT, Failure, attempt, run, say
+from builds import product_id
+from shell import ROOT, Failure, attempt, run, say
 
 BUILD_SECONDS_MAX = 1800
+PACKAGES = ROOT / ".build/packages"
 RELEASES = ("bookworm", "trixie")
 
 
@@ -60,15 +63,35 @@ def _bootstrap(release: str, base: str) -> None:
     run("bash", "-o", "pipefail", "-c", script, "bash", release, sites[0], base, seconds=BUILD_SECONDS_MAX)
 
 
-def package(directory: Path | None) -> Path:
-    """The .deb in a directory, or one built from this checkout."""
+def guest_image(directory: Path | None) -> str:
+    image = (directory or ROOT / ".build/machines").resolve() / "image"
+    say("building the image of the guests")
+    run(ROOT / "tests/Install/guests/image", image, seconds=BUILD_SECONDS_MAX)
+    return str(image)
+
+
+def package(directory: Path | None, formats: tuple[str, ...] = ("deb",)) -> Path:
+    """The .deb in a directory, or one built from this checkout. The other formats are beside it."""
     if directory is None:
-        directory = OUTPUT / "packages"
-        for old in directory.glob("*.deb"):
-            old.unlink()
-        say("building the package")
-        run(ROOT / "scripts/package", directory, "--format", "deb", seconds=BUILD_SECONDS_MAX)
-    found = list(directory.glob("quorate_*.deb"))
+        directory = PACKAGES / product_id()
+        for old in set(PACKAGES.glob("*/")) - {directory}:
+            shutil.rmtree(old)
+        _build_packages(ROOT, directory, formats)
+    found = [directory] if directory.is_file() else list(directory.glob("quorate_*.deb"))
     if len(found) != 1:
         raise Failure(f"{directory} must contain exactly one quorate_*.deb")
     return found[0]
+
+
+def released_package(version: str) -> Path:
+    tree = Path(run(ROOT / "scripts/build-release", version, seconds=BUILD_SECONDS_MAX).strip())
+    _build_packages(tree, tree / ".build/packages", ("deb",))
+    return package(tree / ".build/packages")
+
+
+def _build_packages(tree: Path, directory: Path, formats: tuple[str, ...]) -> None:
+    for name in formats:
+        if not (stamp := directory / f"{name}.built").exists():
+            say(f"building the {name} package of {tree}")
+            run(tree / "scripts/package", directory, "--format", name, seconds=BUILD_SECONDS_MAX)
+            stamp.touch()

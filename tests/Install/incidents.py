@@ -12,6 +12,7 @@ import faults
 import fence_rules
 import network
 import planned
+import process_faults
 import shutdowns
 import split_pair
 import standby_brokers
@@ -23,6 +24,7 @@ from engines import PSQL
 from faults import Fault
 from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
 from overlaps import OVERLAPS
+from process_storm import process_storm
 from scene import Scene
 
 DISK_CHECK_SECONDS = 20  # RabbitMQ checks its disk at least every 10 s
@@ -183,9 +185,10 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
 }
 NEED_FENCE_DEVICES = (
     "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
-    *switch.INCIDENTS, *false_fences.INCIDENTS,
+    "pause-machine", *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
 
+_FAMILIES: tuple[dict[str, Fault], ...] = (*faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm})
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
     "stale-standby": stale_standby,
@@ -207,7 +210,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     **false_fences.INCIDENTS,
     **switch.INCIDENTS,
     **OVERLAPS,
-    **{name: fault for family in faults.FAMILIES for name, fault in family.items()},
+    **{name: fault for family in _FAMILIES for name, fault in family.items()},
 }
 INCIDENTS = {
     name: fault for group in (_COMMON_INCIDENTS, *_OWN_INCIDENTS.values(), *survivors.INCIDENTS.values()) for name, fault in group.items()
@@ -220,4 +223,4 @@ def incidents_of(layout: Layout) -> list[str]:
 
 def families_of(layout: Layout) -> list[list[str]]:
     own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
-    return [list(family) for family in faults.FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced")]
+    return [list(family) for family in _FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced")]

@@ -12,6 +12,7 @@ from api import Api
 from layout import (
     ADDRESSES,
     BINDING,
+    CLIENT,
     ONE_SERVER,
     PAIR,
     SHARED,
@@ -48,13 +49,21 @@ def share(package: Path) -> str:
 
 def install_package(machine: Machine, path: str) -> None:
     operate(machine, f"DEBIAN_FRONTEND=noninteractive apt-get install --yes --reinstall --allow-downgrades {path}")
-    machine.disk.sync()
+    machine.sync()
+
+
+def prepare(testbed: Testbed, package: Path) -> None:
+    path = share(package)
+    testbed.on_each(lambda machine: _prepare(machine, path), [name for name in testbed.machines if name != CLIENT])
+
+
+def install_agent(machine: Machine) -> None:
+    machine.run(f"install -D /dev/stdin {AGENT}", stdin=(ROOT / "examples/agents/quorate/Witness").read_text())
 
 
 def form_cluster(testbed: Testbed, package: Path, init_options: str) -> str:
     """Returns the output of init."""
-    path = share(package)
-    testbed.on_each(lambda machine: _prepare(machine, path))
+    prepare(testbed, package)
     first, *others = testbed.layout.members
     output = operate(testbed.machines[first], f"quorate init {init_options}{_address_option(first)} 2>&1")
     token = re.search(r"quorate join (\S{40,})", output)  # not the advice about --witness
@@ -142,8 +151,7 @@ def _await_engines(testbed: Testbed) -> None:
 
 
 def _prepare(machine: Machine, package: str) -> None:
-    machine.await_boot()
     install_package(machine, package)
-    machine.run(f"install -D /dev/stdin {AGENT}", stdin=(ROOT / "examples/agents/quorate/Witness").read_text())
+    install_agent(machine)
     setting = f"Quorate__Alerts__test__Url={WEBHOOK_URL}\n"
     machine.run("mkdir -p /etc/quorate; cat >>/etc/quorate/environment", stdin=setting)

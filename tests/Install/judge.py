@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 
+import writers
 from api import Api, Unavailable
 from client import Client
 from doctor import DOCTOR_SECONDS_MAX, DoctorWatch
@@ -37,15 +38,47 @@ class Judge:
         self._accepted_at = 0.0
         self._accepted_losses: list[str] = []
         self.times: list[str] = []
-        self.api = Api(testbed)
-        self.redundancy = Redundancy(testbed, self.api)
         self.witness = Witness()
         self.witness.read(NAMES, ())  # what kept machines did earlier
-        self.client = Client(testbed, self.api)
-        self.doctor = DoctorWatch(testbed, self.redundancy, self.report)
+        self._has_workload = False
         self._touched: Collection[str] = NAMES
         self._excused: Collection[str] = ()
         self.overlaps: list[str] | None = None  # collects second owners instead of reporting them, while a story provokes one
+
+    def start_workload(self) -> None:
+        """For a cluster with the services of `installation.install`. Commands are sent and `doctor` is watched until `stop`."""
+        self.api = Api(self.testbed)
+        self.redundancy = Redundancy(self.testbed, self.api)
+        self.client = Client(self.testbed, self.api)
+        self.doctor = DoctorWatch(self.testbed, self.redundancy, self.report)
+        self._has_workload = True
+        self.expect_redundancy()
+        self.expect("the bus", lambda: None if self.client.bus.answered else "no command is answered", self.bounds.takeover_seconds)
+
+    def stop(self) -> None:
+        if self._has_workload:
+            self._has_workload = False
+            self.doctor.stop()
+            self.client.stop()
+
+    def conclude(self, since: float) -> None:
+        """The rules that hold after every story, whether or not it has failed."""
+        self._read_witness()
+        self._search_journals(since)
+        try:
+            for record in writers.DATA.glob("*"):
+                writers.lives(record.name)
+            if self._has_workload and self._unanswered_commands() and not self.violations:
+                self.expect_results()
+        except Failure as failure:
+            self.report(str(failure))
+
+    def spread_services(self) -> None:
+        self.hold(0.5)
+        for service, home in self.testbed.layout.homes.items():
+            if self.witness.node_of(service) != home:
+                with self.excusing(service):
+                    self.testbed.servers[0].run(f"quorate relocate {service} --node {home}")
 
     def report(self, violation: str) -> None:
         if violation not in self.violations:
@@ -112,7 +145,10 @@ class Judge:
         began = time.monotonic()
         self.expect_redundancy()
         self.expect("doctor", self._doctor_findings, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
-        self.expect("results", self._unanswered_commands, self.bounds.repair_seconds, began, COSTLY_POLL_SECONDS)
+        self.expect_results(began)
+
+    def expect_results(self, since: float | None = None) -> None:
+        self.expect("results", self._unanswered_commands, self.bounds.repair_seconds, since, poll=1.5)
 
     def check_first_start(self, lost_at: int, fence_delay: float) -> None:
         bound = self.bounds.first_start_seconds
@@ -137,16 +173,12 @@ class Judge:
         self._accepted_at, self._accepted_losses = time.time(), losses
         self.client.acknowledged.clear()
 
-    def audit_after_failure(self) -> None:
-        self._read_witness()
-        self._unanswered_commands()
-
-    def search_journals(self, since: float) -> None:
+    def _search_journals(self, since: float) -> None:
         """A database that lost data may also have lost the message about it."""
         since = max(since, self._accepted_at)
         for machine in self.testbed.machines.values():
-            search = f"journalctl --merge --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
-            if found := machine.attempt(search).stdout:
+            search = f"{machine.journalctl} --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
+            if machine.is_running and (found := machine.attempt(search).stdout):
                 self.report(f"lost commits: {machine.name} logged {found.splitlines()[0]}")
 
     def _check_time(self, figure: str, seconds: float, bound: float | None) -> None:
@@ -181,9 +213,11 @@ class Judge:
             for message in self.api.get(f"/api/messages?number={LOST_DATA_MESSAGE}"):
                 if message["text"] not in self._accepted_losses:
                     self.report(f"lost commits: {message['text']}")
-            lost, unanswered = self.client.audit()
+            lost, repeated, unanswered = self.client.audit()
         except Unavailable as error:
             return str(error)
+        if repeated:
+            self.report(f"repeated commands: {len(repeated)} were carried out twice, such as {repeated[0]}")
         if lost:
             self.report(f"lost commands: {len(lost)} acknowledged commands are unknown or have another result, such as {lost[0]}")
         return f"{len(unanswered)} accepted commands have no result, such as {unanswered[0]}" if unanswered else None

@@ -5,6 +5,7 @@ import re
 import socket
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Literal
 
 # Clusters with different projects and subnets can run side by side.
 DEFAULT_PROJECT = "quorate-installed-test"
@@ -25,8 +26,12 @@ GATEWAY = f"{PREFIX}1"
 ADDRESSES = {"alpha": f"{PREFIX}11", "beta": f"{PREFIX}12", "gamma": f"{PREFIX}13"}
 SECOND_ADDRESSES = {name: f"{address}0" for name, address in ADDRESSES.items()}
 NAMES = tuple(ADDRESSES)
+CLIENT = "client"  # a guest that is no node
+GUEST_ADDRESSES = {
+    "localhost": "127.0.0.1", "host": GATEWAY, **ADDRESSES, CLIENT: f"{PREFIX}20", "files": f"{PREFIX}100", "shop": f"{PREFIX}101",
+}
 FENCE_ADDRESS = f"{SUBNET}.2"
-FENCE_CLIENT_ADDRESSES = {name: f"{SUBNET}.{number}" for number, name in enumerate(NAMES, 3)}
+FENCE_CLIENT_ADDRESSES = {name: f"{SUBNET}.{number}" for number, name in enumerate((*NAMES, CLIENT), 3)}
 FENCE_PORT = 2376
 WEBHOOK_PORT = 8099
 WEBHOOK_URL = f"http://{f'[{GATEWAY}]' if IS_IPV6 else GATEWAY}:{WEBHOOK_PORT}/"
@@ -44,6 +49,9 @@ WITNESS_SERVICES = (*STEADY_SERVICES, MOVED_SERVICE)
 # If only one standby is synchronous, as in release 0.2.0, it is "standby".
 DATABASE_ROLES = ("primary", "standby", "other")
 WITNESS_ROLE = "witness"
+
+# The package in a container with systemd, a machine that has only Docker, or the package in a QEMU guest.
+Kind = Literal["package", "host", "guest"]
 
 
 @dataclass(frozen=True)
@@ -83,5 +91,6 @@ THREE = Layout("three", NAMES, NAMES)
 PAIR = Layout("pair", NAMES[:2], NAMES[:2])
 WITNESS = Layout("witness", NAMES[:2], NAMES[:2], NAMES[2:])
 ONE_SERVER = Layout("one-server", NAMES[:1], NAMES[:2])
+HOSTED = Layout("hosted", NAMES[2:], (NAMES[2], *NAMES[:2]))  # its server is never a guest, because emulation is slow
 REDUNDANT_LAYOUTS = {layout.name: layout for layout in (THREE, PAIR, WITNESS)}
-LAYOUTS = {**REDUNDANT_LAYOUTS, ONE_SERVER.name: ONE_SERVER}
+LAYOUTS = {**REDUNDANT_LAYOUTS, ONE_SERVER.name: ONE_SERVER, HOSTED.name: HOSTED}

@@ -10,7 +10,6 @@ from installation import WITNESS_ADVICE, operate
 from judge import Judge
 from layout import ONE_SERVER, PAIR, THREE, WITNESS, Layout
 from shell import Failure, say
-from storm import spread_services
 from testbed import Testbed
 
 DOWN_SECONDS_MAX = 15
@@ -65,8 +64,8 @@ def change_layouts(judge: Judge, first: str | None) -> None:
     judge.doctor.is_enabled = False  # during a change, it is not known which layout doctor should expect
     if len(judge.testbed.machines) < len(THREE.members):
         raise Failure("the steps need three machines; run layouts --keep first")
-    if first is None:
-        judge.expect_redundancy()
+    if first:
+        check_start(first, judge.testbed.layout)
     names = list(STEPS)
     for name in names[names.index(first) if first else 0 :]:
         if not judge.violations:
@@ -94,7 +93,7 @@ def _take_step(judge: Judge, name: str, step: Step) -> None:
     _check_undisturbed(judge, name, began)
     say(f"step {name} took {time.time() - began:.0f} s: its commands {command_seconds:.0f} s; then {', '.join(judge.times)}; "
         f"services interrupted: {len(judge.witness.interrupted) - interruptions}")
-    spread_services(judge)
+    judge.spread_services()
 
 
 def _check_undisturbed(judge: Judge, name: str, since: float) -> None:

@@ -7,14 +7,14 @@ import signal
 import subprocess
 import threading
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from disk import Disk
-from layout import ADDRESSES, BINDING, DOMAIN, GATEWAY, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
+from layout import BINDING, DOMAIN, GATEWAY, GUEST_ADDRESSES, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
 from links import Links
-from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say
+from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say, wait
 
-BOOT_SECONDS_MAX = 120
 SHUTDOWN_SECONDS_MAX = 300
 # With SYS_BOOT, reboot(2) ends the container's PID namespace.
 CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
@@ -48,9 +48,13 @@ exec /sbin/init
 class Machine:
     """Runs while its fence device has it switched on and no fault keeps it down."""
 
+    boot_target = "basic.target"
+    boot_seconds = 120
+    journalctl = "journalctl --merge"  # reads the journal of Quorate's units
+
     def __init__(self, name: str) -> None:
         self.name = name
-        self.address = ADDRESSES[name]
+        self.address = GUEST_ADDRESSES[name]
         self.container = f"{PROJECT}-{name}"
         self.disk = Disk(name)
         self.links = Links(name)
@@ -71,6 +75,11 @@ class Machine:
         """The host's id of the machine's first process."""
         return self._pid
 
+    @property
+    def root(self) -> Path:
+        """Its file system, as the host sees it."""
+        return Path(f"/proc/{self._pid}/root")
+
     def pids(self) -> list[int]:
         """The host's ids of all its processes."""
         namespace, members = os.readlink(f"/proc/{self._pid}/ns/pid"), []
@@ -80,14 +89,19 @@ class Machine:
                     members.append(int(pid))
         return members
 
-    def unit_pids(self) -> list[int]:
-        """The host's ids of the processes of all quorate-* units, which include the engines."""
+    def unit_pids(self, units: str = "quorate-[^/]+") -> list[int]:
+        """The host's ids of the processes of the units that match. By default, these include the engines."""
         members = []
         for pid in self.pids():
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-                if re.search(r"^0::.*/quorate-[^/]+\.service", Path(f"/proc/{pid}/cgroup").read_text(), re.MULTILINE):
+                if re.search(rf"^0::.*/({units})\.service", Path(f"/proc/{pid}/cgroup").read_text(), re.MULTILINE):
                     members.append(pid)
         return members
+
+    def signal_all(self, number: int) -> None:
+        for pid in self.pids():
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, number)
 
     def active_broker(self) -> str | None:
         """The server to which its quorate-amqp leads; None if that does not run."""
@@ -96,15 +110,20 @@ class Machine:
         except OSError:
             return None
 
-    def create(self, image: str) -> None:
+    def create(self, image: str, volumes: Sequence[str] = ()) -> None:
         self.disk.create(image)
         run(
             "docker", "create", "--name", self.container, "--hostname", self.name, "--network", PROJECT,
             "--ip6" if IS_IPV6 else "--ip", self.address, f"--env=SECOND={SECOND_ADDRESSES[self.name]}",
             *(f"--cap-add={name}" for name in CAPABILITIES), "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined",
             "--cgroupns=private", "--tmpfs=/run:exec", "--tmpfs=/run/lock", f"--volume={self.disk.directory}:/var/lib",
-            f"--volume={SHARED}:{SHARED_MOUNT}", image, "bash", "-ec", BOOT,
+            f"--volume={SHARED}:{SHARED_MOUNT}", *(f"--volume={volume}" for volume in volumes), image, "bash", "-ec", BOOT,
         )
+
+    def remove(self) -> None:
+        attempt("docker", "rm", "--force", self.container)
+        self.disk.unmount()
+        self.links.disconnect_fence_device()
 
     def attach(self) -> None:
         """Takes over an existing container, and boots it if it is off."""
@@ -119,12 +138,31 @@ class Machine:
     def run(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> str:
         return output_of(self.attempt(script, stdin, seconds))
 
+    def succeeds(self, script: str) -> bool:
+        return self.attempt(script, seconds=30).returncode == 0
+
+    def type(self, command: str, seconds: float = COMMAND_SECONDS_MAX) -> str:
+        """Runs an operator's command, and adds it to the transcript with all its output."""
+        output = self.run(f"exec 2>&1; cd\n{command}", seconds=seconds)
+        say(f"root@{self.name}# {command}\n{output}".rstrip())
+        return output
+
+    def write(self, path: str, text: str) -> None:
+        self.run(f"mkdir -p {Path(path).parent}; cat >{path}", stdin=f"{text}\n")
+        self.sync()
+
+    def sync(self) -> None:
+        self.disk.sync()
+
     def await_boot(self) -> None:
-        deadline = time.monotonic() + BOOT_SECONDS_MAX
-        while self.attempt("systemctl is-active basic.target").returncode != 0:
-            if time.monotonic() > deadline:
-                raise Failure(f"{self.name} did not boot within {BOOT_SECONDS_MAX} s")
-            time.sleep(0.5)
+        if not self.succeeds(is_active := f"systemctl is-active {self.boot_target}"):
+            wait(f"{self.name} has booted", lambda: self.succeeds(is_active), self.boot_seconds)
+
+    def reset_faults(self) -> None:
+        self.set_carrier(True)
+        self.free_disk()
+        self.await_boot()
+        self.attempt("systemctl kill --signal=CONT 'quorate-*'")
 
     def lose_power(self) -> None:
         with self._lock:
@@ -214,3 +252,9 @@ class Machine:
 
     def _find_pid(self) -> int:
         return int(run("docker", "inspect", "--format", "{{.State.Pid}}", self.container))
+
+
+class Host(Machine):
+    """A machine that has only Docker."""
+
+    journalctl = "docker exec quorate-machine journalctl --merge"

@@ -19,11 +19,20 @@ class NameServer:
         self.mode: Mode = "up"
         self._socket = socket.socket(FAMILY, socket.SOCK_DGRAM)
         self._socket.bind((GATEWAY, 53))
-        threading.Thread(target=self._serve, daemon=True).start()
+        self._thread = threading.Thread(target=self._serve, daemon=True)
+        self._thread.start()
+
+    def close(self) -> None:
+        with contextlib.suppress(OSError):  # it fails without a peer, but still ends recvfrom
+            self._socket.shutdown(socket.SHUT_RD)
+        self._thread.join()
+        self._socket.close()
 
     def _serve(self) -> None:
         while True:
             query, sender = self._socket.recvfrom(4096)
+            if sender is None:
+                return
             if self.mode != "silent":
                 with contextlib.suppress(OSError, IndexError, struct.error):
                     self._socket.sendto(_response(query, self.mode == "servfail"), sender)

@@ -27,10 +27,13 @@ def drop_fence_device() -> None:
     _add(f"ip daddr {FENCE_ADDRESS} tcp dport {FENCE_PORT} drop; ")
 
 
+def bridge() -> str:
+    return "br-" + run("docker", "network", "inspect", "--format", "{{.Id}}", PROJECT)[:12]
+
+
 def skip_duplicate_detection() -> None:
     """The name server could not bind to the gateway's address before the bridge has a port."""
-    bridge = "br-" + run("docker", "network", "inspect", "--format", "{{.Id}}", PROJECT)[:12]
-    address = f"{GATEWAY}/{PREFIX_LENGTH} dev {bridge}"
+    address = f"{GATEWAY}/{PREFIX_LENGTH} dev {bridge()}"
     run("ip", "-batch", "-", stdin=f"address delete {address}\naddress add {address} nodad\n")
 
 

@@ -1,11 +1,12 @@
-"""A real Pacemaker cluster on the test's machines, with the resources of the clone stories."""
+"""A real Pacemaker cluster on the test's machines, for the stories, the comparison of clones and the benchmarks."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from xml.etree import ElementTree
 
 from clone_setup import INTERVALS, SITE_ADDRESS, UPLINK_ADDRESS, Replicated
 from layout import FENCE_ADDRESS, FENCE_PORT
 from machine import Machine
+from shell import wait
 
 
 def pairs(kind: str, owner: str, values: dict[str, object]) -> str:
@@ -43,6 +44,8 @@ def replicated(database: Replicated) -> tuple[str, str]:
     )
 
 
+DEFAULTS = f"""<rsc_defaults>{pairs("meta_attributes", "defaults", {"resource-stickiness": 100})}</rsc_defaults>
+    <op_defaults>{pairs("meta_attributes", "operations", {"timeout": "60s"})}</op_defaults>"""
 SITE = (
     '<clone id="uplink">' + primitive("ping", "ocf:pacemaker:ping", {"host_list": UPLINK_ADDRESS, "attempts": 1}) + "</clone>"
     + '<group id="site">' + address("site-ip", SITE_ADDRESS) + primitive("nginx", "ocf:heartbeat:nginx", {}) + "</group>"
@@ -55,13 +58,22 @@ SITE = (
 )
 
 
-def prepare(machine: Machine, members: Sequence[Machine]) -> None:
-    nodes = "".join(f"node {{\nname: {member.name}\nnodeid: {number}\nring0_addr: {member.address}\n}}\n"
-                    for number, member in enumerate(members, 1))
+def start(members: Mapping[str, Machine], token: int = 3000) -> None:
+    """Starts it where it does not run, and waits for all nodes. The keys are the nodes' names, and become their host names."""
+    for name, machine in members.items():
+        machine.await_boot()
+        _prepare(machine, members, token)
+        machine.run(f"hostname {name}; systemctl start pacemaker")
+    wait("Pacemaker's nodes are online", lambda: all(online(machine) == set(members) for machine in members.values()))
+
+
+def _prepare(machine: Machine, members: Mapping[str, Machine], token: int) -> None:
+    nodes = "".join(f"node {{\nname: {name}\nnodeid: {number}\nring0_addr: {member.address}\n}}\n"
+                    for number, (name, member) in enumerate(members.items(), 1))
     machine.run("cat >/etc/corosync/corosync.conf", stdin=f"""totem {{
 version: 2
 cluster_name: shop
-token: 3000
+token: {token}
 }}
 system {{
 move_to_root_cgroup: no
@@ -79,17 +91,18 @@ nodelist {{
                 stdin="[Service]\nExecStartPre=/bin/mount -o remount,size=512m /dev/shm\n")
 
 
-def configure(machine: Machine, members: Sequence[Machine], *parts: tuple[str, str]) -> None:
-    """The load threshold is raised because the load average is that of all machines together."""
-    device = primitive("power", "stonith:fence_docker", {
+def power_switch(members: Sequence[Machine]) -> tuple[str, str]:
+    return primitive("power", "stonith:fence_docker", {
         "ip": FENCE_ADDRESS, "ipport": FENCE_PORT, "ssl_insecure": 1, "pcmk_host_list": ",".join(member.name for member in members),
-    }, [("60s", "")])
+    }, [("60s", "")]), ""
+
+
+def configure(machine: Machine, *parts: tuple[str, str], defaults: str = "") -> None:
+    """Each part has resources and constraints. The load threshold is raised because the load average is that of all machines together."""
     machine.run("cibadmin --modify --scope configuration --allow-create --xml-pipe", stdin=f"""<configuration>
         <crm_config>{pairs("cluster_property_set", "options", {"load-threshold": "10000%"})}</crm_config>
-        <resources>{device}{"".join(part[0] for part in parts)}</resources>
-        <constraints>{"".join(part[1] for part in parts)}</constraints>
-        <rsc_defaults>{pairs("meta_attributes", "defaults", {"resource-stickiness": 100})}</rsc_defaults>
-        <op_defaults>{pairs("meta_attributes", "operations", {"timeout": "60s"})}</op_defaults></configuration>""")
+        <resources>{"".join(part[0] for part in parts)}</resources>
+        <constraints>{"".join(part[1] for part in parts)}</constraints>{defaults}</configuration>""")
 
 
 def status(machine: Machine) -> ElementTree.Element:

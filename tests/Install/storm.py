@@ -8,7 +8,7 @@ from random import Random
 
 from api import Unavailable
 from faults import Fault
-from fence_device import Quality
+from fence_device import IDEAL, UNRELIABLE, Quality
 from fencing import set_fence_devices
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, families_of
 from judge import Judge
@@ -20,7 +20,7 @@ from shell import say
 
 
 class Storm:
-    def __init__(self, judge: Judge, seed: int, forced_role: str | None, device: Quality) -> None:
+    def __init__(self, judge: Judge, seed: int, forced_role: str | None, device: Quality | None) -> None:
         self._judge = judge
         self._seed = seed
         self._forced_role = forced_role
@@ -31,36 +31,40 @@ class Storm:
     def blow(self, minutes: float, has_fence_devices: bool | None, first: Sequence[str] = ()) -> None:
         """Plays the `first` incidents, then random ones. By default, the seed decides which half of the time has fence devices."""
         began = time.monotonic()
-        for number, name in enumerate(itertools.chain(first, _shuffled_kinds(Random(self._seed), self._judge.testbed.layout))):
+        self._counts.clear()
+        for number, name in enumerate(itertools.chain(first, shuffled_kinds(Random(self._seed), self._judge.testbed.layout))):
             progress = (time.monotonic() - began) / (minutes * 60)
             if progress >= 1 or self._judge.violations:
-                return
+                break
             # Fencing would restart a machine that a named incident cuts off.
             is_fenced = name in NEED_FENCE_DEVICES if number < len(first) else (progress < 0.5) == (self._seed % 2 == 0)
-            self.play(name, INCIDENTS[name], is_fenced if has_fence_devices is None else has_fence_devices)
+            try:
+                self.play(name, INCIDENTS[name], is_fenced if has_fence_devices is None else has_fence_devices, UNRELIABLE)
+            except Skipped as reason:
+                say(f"skipping {name}: {reason}")
+        self._summarize()
 
-    def play(self, name: str, fault: Fault, has_fence_devices: bool) -> None:
+    def play(self, name: str, fault: Fault, has_fence_devices: bool, device: Quality = IDEAL) -> None:
         judge = self._judge
         has_fence_devices = has_fence_devices or judge.testbed.layout == PAIR
         if name in NEED_FENCE_DEVICES and not has_fence_devices:
-            say(f"skipping {name}: there are no fence devices")
-            return
+            raise Skipped("there are no fence devices")
         set_fence_devices(self._machine, has_fence_devices)
-        spread_services(judge)
+        judge.spread_services()
         roles = self._await_roles()
         self._counts[name] += 1
         number, interruptions, began = self._counts.total(), len(judge.witness.interrupted), time.monotonic()
         say(f"incident {number}: {name}, {'with' if has_fence_devices else 'without'} fence devices")
         judge.touch()
         judge.times.clear()
-        scene = Scene(judge.testbed, judge, Random(f"{self._seed}/{number}"), roles, self._forced_role)
-        judge.testbed.fence_device.reset(self._device, Random(f"{self._seed}/{number}/device"))
+        seed = f"{self._seed}/{name}/{self._counts[name]}"  # the same whichever stories came before
+        scene = Scene(judge.testbed, judge, Random(seed), roles, self._forced_role)
+        judge.testbed.fence_device.reset(self._device or device, Random(f"{seed}/device"))
         try:
             fault(scene)
-        except Skipped as reason:
-            say(f"skipping {name}: {reason}")
+        except Skipped:
             self._counts -= Counter([name])
-            return
+            raise
         during = ", ".join(judge.times) or "-"
         judge.times.clear()
         judge.expect_recovery()
@@ -70,14 +74,13 @@ class Storm:
         say(f"incident {number}: {name} took {time.monotonic() - began:.0f} s; during the fault: {during}; "
             f"after it: {', '.join(judge.times)}; services interrupted: {len(judge.witness.interrupted) - interruptions}")
 
-    def summarize(self) -> None:
+    def _summarize(self) -> None:
         judge = self._judge
         if counts := ", ".join(f"{count} {name}" for name, count in sorted(self._counts.items())):
             say(f"seed {self._seed}; {self._counts.total()} incidents: {counts}")
         fences = len(judge.testbed.fence_device.switched_off)
-        say(f"{judge.client.sent} commands sent, {len(judge.client.acknowledged)} acknowledged; {fences} "
+        say(f"{len(judge.client.acknowledged)} commands acknowledged, {judge.client.bus.answered} of them on the bus; {fences} "
             f"machines switched off by the fence device; doctor ran {judge.doctor.checks} times while redundancy was lost")
-        say(f"{len(judge.violations)} violations" + "".join(f"\n  {violation}" for violation in judge.violations))
 
     def _await_roles(self) -> dict[str, Machine]:
         roles: dict[str, Machine] = {}
@@ -93,15 +96,7 @@ class Storm:
         return roles
 
 
-def spread_services(judge: Judge) -> None:
-    judge.hold(0.5)
-    for service, home in judge.testbed.layout.homes.items():
-        if judge.witness.node_of(service) != home:
-            with judge.excusing(service):
-                judge.testbed.servers[0].run(f"quorate relocate {service} --node {home}")
-
-
-def _shuffled_kinds(random: Random, layout: Layout) -> Iterator[str]:
+def shuffled_kinds(random: Random, layout: Layout) -> Iterator[str]:
     """Overlapping faults alternate with the other incidents."""
     for kinds in zip(_deal(random, [[name] for name in OVERLAPS]), _deal(random, families_of(layout)), strict=True):
         yield from kinds

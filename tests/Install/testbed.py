@@ -9,19 +9,22 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from pathlib import Path
 
+import images
 import network
 from endpoints import Webhook
 from fence_device import FenceDevice
-from layout import GATEWAY, IS_IPV6, LAYOUTS, NAMES, NETWORK, PROJECT, SHARED, STATE, SUBNET, THREE, Layout
-from machine import Machine
+from guest import Guest
+from layout import CLIENT, GATEWAY, HOSTED, IS_IPV6, LAYOUTS, NAMES, NETWORK, PROJECT, SHARED, STATE, SUBNET, THREE, Kind, Layout
+from machine import Host, Machine
 from name_server import NameServer
-from shell import OUTPUT, ROOT, Failure, attempt, run, say
+from shell import OUTPUT, ROOT, Failure, attempt, parallel, run, say
 
 LAYOUT_FILE = STATE / "layout"
+KIND_FILE = STATE / "kind"
+KINDS: dict[str, type[Machine]] = {"package": Machine, "host": Host, "guest": Guest}
 KEEPER_PID = STATE / "keeper.pid"
 KEEPER_ACTION = "serve-kept-machines"
 KEEPER_END_SECONDS_MAX = 10
@@ -31,11 +34,11 @@ class Testbed:
     def __init__(self) -> None:
         """Attaches to existing machines, and boots those that are off."""
         self.layout = kept_layout()
-        self.machines = {machine.name: machine for machine in map(Machine, NAMES) if machine.disk.directory.exists()}
+        self.machines = kept_machines()
+        self.on_each(lambda machine: machine.attach())
         self.name_server = NameServer()
         self.webhook = Webhook()
         self._is_closed = threading.Event()
-        self.on_each(Machine.attach)
         self.fence_device = FenceDevice(self.machines)  # its address exists once a machine runs
         self._supervisor = threading.Thread(target=self._supervise, daemon=True)
         self._supervisor.start()
@@ -53,31 +56,27 @@ class Testbed:
         LAYOUT_FILE.write_text(layout.name)
 
     def on_each(self, action: Callable[[Machine], object], names: Iterable[str] | None = None) -> None:
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(action, [self.machines[name] for name in (self.machines if names is None else names)]))
+        parallel([self.machines[name] for name in (self.machines if names is None else names)], action)
 
-    def reset_faults(self) -> None:
-        network.heal()
-        self.on_each(lambda machine: machine.set_carrier(True))
-        self.on_each(Machine.free_disk)
-        self.on_each(Machine.await_boot)
-        self.on_each(lambda machine: machine.attempt("systemctl kill --signal=CONT quorate-{etcd,postgresql,rabbitmq}"))
-
-    def save_journals(self) -> None:
-        """Also works for a machine that is off."""
-        OUTPUT.mkdir(parents=True, exist_ok=True)
-        for machine in self.machines.values():
+    def save_journals(self, directory: Path = OUTPUT) -> None:
+        """Boots the machines that are off."""
+        directory.mkdir(parents=True, exist_ok=True)
+        attempt("cp", SHARED / "witness/witness", directory)
+        for machine in sorted(self.machines.values(), key=lambda machine: not machine.is_running):
+            attempt("cp", STATE / machine.name / "console", directory / f"{machine.name}.console")
             if not machine.is_running:
                 machine.restore_power()
                 machine.await_boot()
-            (OUTPUT / f"{machine.name}.journal").write_text(machine.attempt("journalctl --merge --output=short-iso-precise").stdout)
-        attempt("cp", SHARED / "witness/witness", OUTPUT)
-        say(f"the journals are in {OUTPUT}")
+            commands = dict.fromkeys(f"{tool} --output=short-iso-precise" for tool in (Machine.journalctl, machine.journalctl))
+            (directory / f"{machine.name}.journal").write_text(machine.attempt("; ".join(commands)).stdout)
+        say(f"the journals are in {directory}")
 
     def close(self) -> None:
         self._is_closed.set()
         self._supervisor.join()
         self.fence_device.close()
+        self.webhook.close()
+        self.name_server.close()
 
     def _supervise(self) -> None:
         while not self._is_closed.wait(0.25):
@@ -89,13 +88,52 @@ class Testbed:
 
 
 @contextlib.contextmanager
-def lock() -> Iterator[None]:
-    with open(f"/run/lock/{PROJECT}", "w") as file:
+def lock(name: str = "machines") -> Iterator[None]:
+    if os.geteuid() != 0:
+        raise Failure("run this as root")
+    with open(f"/run/lock/{PROJECT}.{name}", "w") as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Failure("another run is using the machines") from None
         yield
+
+
+def require_unused() -> None:
+    with lock():
+        pass
+
+
+@contextlib.contextmanager
+def opened(image: str | None, layout: Layout = THREE, kind: Kind = "package", spares: Sequence[str] = (), keep: bool = False,
+           volumes: Sequence[str] = ()) -> Iterator[Testbed]:
+    """New machines that have booted, or without an image the kept ones."""
+    with lock():
+        bed = None
+        try:
+            end_keeper()
+            network.heal()
+            if image:
+                _create(image, layout, kind, spares, volumes)
+            with contextlib.closing(Testbed()) as bed:
+                bed.on_each(lambda machine: machine.await_boot() if image else machine.reset_faults())
+                yield bed
+        finally:
+            if bed and keep:
+                start_keeper()
+                say(f"the machines are kept: docker exec -it {PROJECT}-{bed.layout.servers[0]} bash")
+            else:
+                remove()
+
+
+def kept_machines() -> dict[str, Machine]:
+    return {name: _machine(name) for name in (*NAMES, CLIENT) if (STATE / name).exists()}
+
+
+def _machine(name: str) -> Machine:
+    if not KIND_FILE.exists() or (kept_layout() == HOSTED and name in HOSTED.servers):
+        return Machine(name)
+    return KINDS[KIND_FILE.read_text()](name)
 
 
 def kept_layout() -> Layout:
@@ -104,26 +142,25 @@ def kept_layout() -> Layout:
     return LAYOUTS[LAYOUT_FILE.read_text()] if LAYOUT_FILE.exists() else THREE
 
 
-def create(image: str, layout: Layout = THREE, spares: Iterable[str] = ()) -> None:
+def _create(image: str, layout: Layout, kind: Kind, spares: Sequence[str], volumes: Sequence[str]) -> None:
     remove()
     (SHARED / "witness").mkdir(parents=True)
     LAYOUT_FILE.write_text(layout.name)
+    KIND_FILE.write_text(kind)
     # Docker filters the IPv4 addresses that it assigns, so they must differ from those of the fence device's links.
     families = ("--ipv6", f"--subnet={SUBNET}.0/24", f"--ip-range={SUBNET}.128/25") if IS_IPV6 else ()
     run("docker", "network", "create", "--internal", *families, "--subnet", NETWORK, "--gateway", GATEWAY, PROJECT)
     if IS_IPV6:
         network.skip_duplicate_detection()
-    for name in (*layout.members, *spares):
-        Machine(name).create(image)
+    for machine in map(_machine, (*layout.members, *spares)):
+        machine.create(image if isinstance(machine, KINDS[kind]) else images.machine_image("bookworm"), volumes)
 
 
 def remove() -> None:
     end_keeper()
     network.heal()
-    for machine in map(Machine, NAMES):
-        attempt("docker", "rm", "--force", machine.container)
-        machine.disk.unmount()
-        machine.links.disconnect_fence_device()
+    for name in (*NAMES, CLIENT):
+        _machine(name).remove()
     attempt("docker", "network", "rm", PROJECT)
     if STATE.exists():
         shutil.rmtree(STATE)

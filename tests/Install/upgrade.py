@@ -33,13 +33,16 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
     judge.hold(HISTORY_SECONDS)
     history = {path: judge.api.get(path) for path in HISTORY}
     path = share(package)
+    is_granted = scene.testbed.servers[0].succeeds(isolation.DOCUMENTED_DUMP)  # before release 0.4.0
     for machine in scene.testbed.machines.values():
         judge.touch(machine.name)
         install_package(machine, path)
         say(operate(machine, "quorate node refresh --restart"))
         judge.expect_redundancy()
     for server in scene.testbed.servers:
-        _revoke_access(server)
+        if is_granted:
+            _revoke_access(server)
+        isolation.check_accounts(server)
     judge.expect_recovery()
     if with_debian:
         _upgrade_debian(scene)
@@ -53,7 +56,6 @@ def _revoke_access(server: Machine) -> None:
     if f"user postgres on {server.name}" not in " ".join(server.attempt("quorate doctor").stdout.split()):
         raise Failure(f"doctor does not warn of the user postgres on {server.name}")
     operate(server, "quorate database revoke")
-    isolation.check_accounts(server)
 
 
 def _upgrade_debian(scene: Scene) -> None:

@@ -2,16 +2,13 @@
 
 import itertools
 import json
-import time
-from collections.abc import Callable
 
 from layout import SHARED, SHARED_MOUNT
 from machine import Machine
-from shell import Failure, say
+from shell import Failure, say, wait
 
 DATA = SHARED / "writers"
 VOLUMES = f"{SHARED_MOUNT}/writers:/data", "/etc/hostname:/node:ro"
-WAIT_SECONDS_MAX = 180
 
 # After SIGTERM it fails its health check, and writes on for longer than the stop deadline.
 PROGRAM = """#!/bin/sh
@@ -58,16 +55,6 @@ def lives(name: str) -> list[str]:
 def writer(name: str) -> str:
     """The node that wrote last."""
     return "".join(lives(name)[-1:]).split("-")[0]
-
-
-def wait(goal: str, is_met: Callable[[], object], interval: float = 1) -> float:
-    began = time.monotonic()
-    while not is_met():
-        if time.monotonic() - began > WAIT_SECONDS_MAX:
-            raise Failure(f"not within {WAIT_SECONDS_MAX} s: {goal}")
-        time.sleep(interval)
-    say(f"  after {time.monotonic() - began:.1f} s: {goal}")
-    return time.monotonic() - began
 
 
 def require(is_true: object, claim: str) -> None:

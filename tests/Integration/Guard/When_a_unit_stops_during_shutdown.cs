@@ -2,7 +2,7 @@ using Quorate.Executor.Guard.Agents;
 
 namespace Quorate.Tests.Integration.Guard;
 
-/// <summary>The story "reboot" of tests/Machines covers this with a real systemd.</summary>
+/// <summary>The story "reboot" of tests/Install/guests covers this with a real systemd.</summary>
 public sealed class When_a_unit_stops_during_shutdown
 {
     [Theory]

@@ -5,7 +5,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
-/// <summary>Mounts and exportfs are real. systemd and nfsd, which runs from the boot, are simulated; tests/Machines has both.</summary>
+/// <summary>Mounts and exportfs are real. systemd and nfsd, which runs from the boot, are simulated; tests/Install has both.</summary>
 [Trait("Level", "2")]
 public sealed class When_an_NFS_server_moves : IDisposable
 {

@@ -1,0 +1,170 @@
+"""The list of all stories and suites, in the order of ./test --release. Stories that share a cluster follow each other."""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from functools import partial
+
+import ansible_stories
+import clone_stories
+import container_stories
+import fencing
+import guide_stories
+import host_stories
+import images
+import installation
+import isolation
+import layout_changes
+import migration
+import process_faults
+import setup_stories
+import upgrade as upgrades
+from guests import nfs, nodes, resources, virtual
+from guests.cluster import Cluster
+from guests.pair import Pair, pair
+from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
+from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, THREE
+from shell import ROOT, run
+from story import Needs, Stage, Story, Suite
+
+SETUP = ("cli", "deploy", "scripts/package", "services/machine")
+ENGINES = ("services/machine", "hosting", "deploy/containers/patroni")
+FENCING = ("services/quorum", "services/machine", "hosting/fencing", "services/executor/guard")
+RESOURCES = ("agents", "model", "services/executor", "services/scheduler")
+DAEMONS = ("services", "hosting", "contracts")
+PRODUCT = (*DAEMONS, "model", "cli", "client", "agents")
+
+CLUSTERS = {name: Needs(name, layout, installation.install) for name, layout in REDUNDANT_LAYOUTS.items()}
+REPLICATED = Needs("replicated", THREE, partial(installation.install, has_replicated_queues=True))
+TRIXIE = replace(CLUSTERS["three"], name="trixie", image=lambda _: images.machine_image("trixie"))
+CLONES = Needs("clones", THREE, installation.install, lambda _: images.clone_image())
+CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: images.engine_image(is_bare=False))
+HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
+GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_image(options.directory), "guest", (CLIENT,), False)
+GUEST_PAIR = replace(GUESTS, name="guest-pair", layout=PAIR, install=Pair.install)
+BLANK = Needs("setup", THREE, None, has_workload=False)
+WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
+
+IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
+NEED_BROKER_CLUSTER = ("broker-loss", "separate-brokers")
+DESTRUCTIVE = ("separate-brokers", "restore", "restore-running")
+# The areas and the usual seconds of the incidents, by the module that defines them.
+INCIDENT_MODULES = {
+    "brokers": (ENGINES, 120), "standby_brokers": (ENGINES, 180), "etcd_stalls": (ENGINES, 45), "upkeep": (SETUP, 150),
+    "false_fences": (FENCING, 120), "fence_rules": (FENCING, 90), "split_pair": (FENCING, 180), "two_servers": (FENCING, 120),
+    "switch": (FENCING, 90), "survivors": (DAEMONS + SETUP[:2], 240), "shutdowns": (DAEMONS + SETUP[:2], 240),
+    "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150),
+}
+
+
+def incident(needs: Needs, title: str) -> Story:
+    fault = INCIDENTS[title]
+    areas, seconds = INCIDENT_MODULES.get(getattr(fault, "func", fault).__module__, (DAEMONS, 75))
+    return Story(
+        needs, title, lambda stage: stage.storm.play(title, fault, bool(stage.options.fence) or title in NEED_FENCE_DEVICES),
+        areas, seconds, "ci" if f"{needs.name}/{title}" in IN_CI else "release", title in DESTRUCTIVE)
+
+
+def storm(needs: Needs, minutes: float = 30) -> Story:
+    def play(stage: Stage) -> None:
+        if stage.options.ttl:
+            fencing.set_lease(stage.bed.servers[0], stage.options.ttl)
+        if stage.options.second_owner:
+            stage.storm.play("second-owner", process_faults.second_owner, False)
+        stage.storm.blow(minutes, stage.options.fence, stage.options.first)
+
+    return Story(needs, "storm", play, DAEMONS, round(60 * minutes))
+
+
+def accounts(needs: Needs) -> Story:
+    is_in_ci = any(name.startswith(f"{needs.name}/") for name in IN_CI)
+    return Story(needs, "accounts", lambda stage: isolation.check_accounts(stage.bed.servers[0]), SETUP, 2, "ci" if is_in_ci else "release")
+
+
+def takeover(needs: Needs) -> Story:
+    def play(stage: Stage) -> None:
+        stage.judge.stop()  # the playbook replaces the judge's services
+        ansible_stories.take_over(stage.bed)
+
+    return Story(needs, "ansible-takeover", play, ("deploy/ansible", "cli"), 180, destroys=True)
+
+
+def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
+    def play(stage: Stage) -> None:
+        stage.storm.play(title, partial(upgrades.upgrade, package=stage.package, with_debian=with_debian), bool(stage.options.fence))
+
+    return Story(needs, title, play, (*PRODUCT, "deploy"), 3600 if with_debian else 400, destroys=True)
+
+
+def _incidents() -> Iterator[Story]:
+    for needs in CLUSTERS.values():
+        incidents = [incident(needs, title) for title in incidents_of(needs.layout) if title not in NEED_BROKER_CLUSTER]
+        yield from sorted([accounts(needs), *incidents, storm(needs)], key=lambda story: story.destroys)
+    yield takeover(CLUSTERS["three"])
+    yield storm(REPLICATED, 15)
+    yield from (incident(REPLICATED, title) for title in NEED_BROKER_CLUSTER)
+    yield from (accounts(TRIXIE), incident(TRIXIE, "leader-loss"), storm(TRIXIE, 15))
+
+
+def _upgrades() -> Iterator[Story]:
+    """Release 0.1.0 had no package, and 0.2.0 had only three servers. suite/e2e upgrades a lab from every release."""
+
+    def released(version: str, layout: str) -> Needs:
+        return replace(CLUSTERS[layout], name=f"upgrade-{version}", package=lambda _: images.released_package(version))
+
+    versions = run(ROOT / "scripts/build-release", "--list").split()[1:]
+    for version in versions:
+        yield from (upgrade(released(version, layout), layout) for layout in CLUSTERS if version != "0.2.0" or layout == "three")
+    yield upgrade(released(versions[-1], "three"), "debian-13", with_debian=True)
+
+
+def _group(needs: Needs, titles: Iterable[str], play: Callable[[str, Stage], None], areas: tuple[str, ...], seconds: int) -> list[Story]:
+    return [Story(needs, title, partial(play, title), areas, seconds, destroys=needs == BLANK) for title in titles]
+
+
+def _guests() -> Iterator[Story]:
+    for areas, seconds, stories in (
+        ((*RESOURCES, *FENCING[:3], "deploy"), 150, (nodes.install, nodes.unit, nodes.reboot, nodes.watchdog, nodes.pause)),
+        ((*RESOURCES, "services/rmtab"), 400, (nfs.nfsserver, nfs.nfsexport)),
+        (RESOURCES, 400, (resources.drbd, resources.drbdclone, nfs.nfsguide, virtual.libvirt, virtual.adoption, virtual.imported)),
+        (FENCING, 400, (resources.scsi,)),
+    ):
+        yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), areas, seconds) for story in stories)
+    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "agents"), 3600)
+
+
+CATALOGUE: list[Story | Suite] = [
+    Suite("lint", "./test --lint --ansible --bed", ("scripts", "agents", "deploy", "bench", "tests", "services/scheduler"), 120, "ci"),
+    Suite("unit", "./test --unit", (*PRODUCT, "tests/Unit"), 60, "ci"),
+    Suite("conformance", "./test --conformance", ("model", "cli", "services/scheduler/core"), 40, "ci"),
+    Suite("api", "./test --api", PRODUCT, 30, "ci"),
+    Suite("simulation", "./test --simulation --long", (*DAEMONS, "model", "tests/Simulation"), 500),
+    Suite("placement", "QUORATE_CLUSTERS=0+100000 ./test --unit --long --filter When_clusters_are_generated",
+          ("services/scheduler/core", "model"), 700),
+    Suite("integration", "./test --integration --long", (*PRODUCT, "tests/Integration"), 1800),
+    Suite("e2e", "./test --e2e --long", (*PRODUCT, "lab", "examples", "tests/EndToEnd"), 2400),
+    Suite("compose", "./test --containers --long", (*DAEMONS, "Dockerfile", "compose.yaml", "deploy/containers", "tests/Containers"), 1500),
+    Suite("clones", "./test --clones --seeds 10", (*RESOURCES, "tests/Clones"), 600),
+    *(Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss --seed 1", SETUP, 240)
+      for family in ("ipv4", "ipv6")),
+    *_incidents(),
+    *_group(BLANK, setup_stories.STORIES, setup_stories.play, SETUP, 400),
+    Story(Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:]), "changes",
+          lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step), SETUP, 900, destroys=True),
+    *_upgrades(),
+    *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
+    *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
+    *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
+    *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
+    Story(replace(WITH_DATABASES, name="guides"), "pair-postgresql",
+          lambda stage: guide_stories.play(stage.bed, None if stage.options.reuse else stage.package), SETUP + RESOURCES, 400,
+          destroys=True),
+    Story(replace(WITH_DATABASES, name="migration"), "from-pacemaker",
+          lambda stage: migration.play(stage.bed, stage.package), SETUP + RESOURCES, 600, destroys=True),
+    Story(replace(BLANK, name="ansible"), "build-and-change",
+          lambda stage: ansible_stories.build_and_change(stage.bed, stage.package), SETUP, 900, destroys=True),
+    *_guests(),
+]
+
+
+def titles_of(needs: str) -> list[str]:
+    return [story.title for story in CATALOGUE if story.name.startswith(f"{needs}/")]

@@ -1,0 +1,1 @@
+"""Stories on QEMU guests: NFS, LVM, DRBD, iSCSI, libvirt, reboots and the watchdog."""

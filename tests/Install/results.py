@@ -1,0 +1,69 @@
+"""The results of the stories on one build. Each attempt has a directory, with its transcript and, once it has ended, its result."""
+
+import json
+import time
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Literal
+
+Outcome = Literal["passed", "FAILED", "skipped"]
+NOT_RUN = "not run"
+REASON_COLUMNS = 160
+
+
+@dataclass(frozen=True)
+class Result:
+    outcome: Outcome
+    seconds: float
+    reason: str = ""
+
+
+class Results:
+    def __init__(self, directory: Path) -> None:
+        """The directories of the other builds are beside this one."""
+        self.directory = directory
+
+    def begin(self, story: str) -> Path:
+        attempt = self.directory / story / f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}.{time.time_ns() % 10**9:09}"
+        attempt.mkdir(parents=True)
+        return attempt
+
+    def record(self, attempt: Path, result: Result) -> None:
+        (attempt / "result.new").write_text(json.dumps(asdict(result)))
+        (attempt / "result.new").replace(attempt / "result.json")
+
+    def outcome(self, story: str) -> str:
+        attempts = self._attempts(story, self.directory.name)
+        return attempts[-1][1].outcome if attempts else NOT_RUN
+
+    def usual_seconds(self, story: str) -> float | None:
+        """Of its last pass on any build."""
+        return next((result.seconds for _, result in reversed(self._attempts(story, "*")) if result.outcome == "passed"), None)
+
+    def table(self, stories: Sequence[str]) -> str:
+        """Failures come last, where a reader sees them first."""
+        outcomes = {story: self.outcome(story) for story in stories}
+        order, width, counts = (NOT_RUN, "passed", "skipped", "FAILED"), max(map(len, stories)), Counter(outcomes.values())
+        rows = [f"{story:{width}}  {outcomes[story]:7}  {self._detail(story)}".rstrip()
+                for story in sorted(stories, key=lambda story: order.index(outcomes[story]))]
+        return "\n".join([*rows, f"{counts['passed']} passed, {counts['FAILED']} failed, {counts[NOT_RUN] + counts['skipped']} not run"])
+
+    def _detail(self, story: str) -> str:
+        if not (attempts := self._attempts(story, self.directory.name)):
+            return "".join(f"{result.outcome.lower()} on {path.parents[2].name}" for path, result in self._attempts(story, "*")[-1:])
+        path, result = attempts[-1]
+        if result.outcome != "passed":
+            return f"{result.seconds:4.0f} s  {' '.join(result.reason.split())[:REASON_COLUMNS]}\n    see {path}"
+        failures = sum(earlier.outcome == "FAILED" for _, earlier in attempts)
+        return f"{result.seconds:4.0f} s" + (f"  but failed in {failures} of {len(attempts)} attempts" if failures else "")
+
+    def _attempts(self, story: str, build: str) -> list[tuple[Path, Result]]:
+        attempts = []
+        for file in sorted(self.directory.parent.glob(f"{build}/{story}/*/result.json"), key=lambda file: file.parent.name):
+            try:
+                attempts.append((file.parent, Result(**json.loads(file.read_text()))))
+            except (ValueError, TypeError):
+                continue  # damaged by a crash of the host, so it counts as interrupted
+        return attempts

@@ -1,1 +1,0 @@
-../Install/guide.py

@@ -20,7 +20,7 @@ internal static class MutationTable
         campaign.Run(first, budget, stopsAtFirst: true);
         return campaign.Failed is not [var failed, ..] ? (null, $"no violation in {budget} schedules")
             : Campaign.Control(failed.Seed, mutation) is not null ? (null, $"seed {failed.Seed} violates a rule without the mutation too")
-            : ($"{failed.Seed - first + 1}", failed.Violations[0]);
+            : ($"{failed.Seed - first + 1}", $"seed {failed.Seed}: {failed.Violations[0]}");
     }
 
     /// <returns>0 if every mutation was detected that no second protection covers.</returns>

@@ -1,7 +1,9 @@
+using Xunit.Abstractions;
+
 namespace Quorate.Tests.Simulation;
 
 [Trait("Level", "2")]
-public sealed class When_a_rule_is_broken
+public sealed class When_a_rule_is_broken(ITestOutputHelper output)
 {
     private const int Schedules = 4_000;
 
@@ -13,6 +15,7 @@ public sealed class When_a_rule_is_broken
     public void The_simulation_detects_it(string mutation)
     {
         (string? detectedBy, string detail) = MutationTable.Detect(Enum.Parse<Mutation>(mutation), Schedules);
+        output.WriteLine(detail);
 
         Assert.True(detectedBy is not null, detail);
     }

@@ -3,13 +3,15 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Diagnostics;
 
 /// <summary>Source: docs/doctor.md and docs/fencing.md.</summary>
+[Collection(FencedLabCollection.Name)]
 [Trait("Level", "2")]
-public sealed class When_an_operator_runs_a_drill
+public sealed class When_an_operator_runs_a_drill(FencedLab shared)
 {
     [Fact]
     public async Task It_finds_a_missing_file_and_a_broken_device_and_leaves_the_service_where_it_was()
     {
-        await using Lab lab = await Lab.UpAsync(null, Lab.TtlMilliseconds, ["--fence"]);
+        await shared.BeginStoryAsync();
+        Lab lab = shared.Lab;
         string app = lab.FileCalled("app");
         await File.WriteAllTextAsync(app, """
             #!/bin/sh
@@ -38,6 +40,7 @@ public sealed class When_an_operator_runs_a_drill
 
         Assert.Matches("(?s)OK: fence n1.*a new boot.*OK: undrain n1", await RunAsync(0, "drill --yes --fence n1"));
         await RunAsync(0, "wait app --node n1 --timeout 0");
+        await RunAsync(0, "service remove app");
         await lab.AssertNeverTwoOwnersAsync();
 
         async Task<string> RunAsync(int code, string command)

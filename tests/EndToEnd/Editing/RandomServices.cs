@@ -25,7 +25,7 @@ internal sealed class RandomServices
         _services.SelectMany(service => service.Resources.Select(resource => (service.Name, resource.Name, resource.Thing)));
 
     public string Text => $"""
-        <cluster name="edits" config_version="1">
+        <cluster name="lab" config_version="1">
           <clusternodes>
             <clusternode name="n1" nodeid="1"/><clusternode name="n2" nodeid="2"/><clusternode name="n3" nodeid="3"/>
           </clusternodes>

@@ -6,6 +6,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary>Mistaken and correct edits of running services. Each script records its starts and stops in a file of its service.</summary>
+[Collection(ReusedLabCollection.Name)]
 [Trait("Level", "2")]
 public sealed class When_a_running_service_is_edited(When_a_running_service_is_edited.Story story)
     : IClassFixture<When_a_running_service_is_edited.Story>
@@ -89,7 +90,7 @@ public sealed class When_a_running_service_is_edited(When_a_running_service_is_e
         async () => (await Lab.ClusterAsync())?.Services.Any(service => service.Name.Name == name && condition(service)) == true,
         LabStory.StepTimeout);
 
-    public sealed class Story : IAsyncLifetime
+    public sealed class Story(ReusedLab reused) : IAsyncLifetime
     {
         private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-edits-");
 
@@ -102,7 +103,7 @@ public sealed class When_a_running_service_is_edited(When_a_running_service_is_e
             Script("export");
             Script("ledger2");
             await File.WriteAllTextAsync(PathOf("cluster.conf"), $"""
-                <cluster name="edits" config_version="1">
+                <cluster name="lab" config_version="1">
                   <clusternodes>
                     <clusternode name="n1" nodeid="1"/><clusternode name="n2" nodeid="2"/><clusternode name="n3" nodeid="3"/>
                   </clusternodes>
@@ -113,12 +114,12 @@ public sealed class When_a_running_service_is_edited(When_a_running_service_is_e
                   </rm>
                 </cluster>
                 """);
-            Lab = await Lab.UpInAsync(new(PathOf("lab")), new Dictionary<string, string?>(), ["--config", PathOf("cluster.conf")]);
+            Lab = await reused.BorrowAsync(PathOf("cluster.conf"));
         }
 
         public async Task DisposeAsync()
         {
-            await (Lab?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await reused.ReturnAsync();
             _directory.Delete(recursive: true);
         }
 

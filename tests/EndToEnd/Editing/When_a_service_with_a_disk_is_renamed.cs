@@ -5,13 +5,13 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary>A service with an ext4 disk runs on n3, where the planner would not put it, and is renamed with all its resources.</summary>
+[Collection(ReusedLabCollection.Name)]
 [Trait("Level", "2")]
-public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
+public sealed class When_a_service_with_a_disk_is_renamed(ReusedLab reused) : IAsyncLifetime
 {
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("quorate-rename-");
     private Lab _lab = null!; // Set by InitializeAsync.
     private string _device = "";
-    private int _version;
 
     private string[] Record => File.ReadAllLines(PathOf("record"));
 
@@ -30,13 +30,12 @@ public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
             esac
             """);
         File.SetUnixFileMode(PathOf("app"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        _lab = await Lab.UpInAsync(
-            new(PathOf("lab")), new Dictionary<string, string?>(), ["--config", Write("web", PathOf("lun")), "--ttl", "4000"]);
+        _lab = await reused.BorrowAsync(Write("web", PathOf("lun")));
     }
 
     public async Task DisposeAsync()
     {
-        await (_lab?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await reused.ReturnAsync();
         await ShellAsync($"losetup --detach {_device}");
         _directory.Delete(recursive: true);
     }
@@ -48,16 +47,16 @@ public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
         await RunAsync("relocate", "web", "--node", "n3");
         string[] before = Record;
 
-        await RunAsync("config", "apply", Write("shop", PathOf("lun")));
+        await RunAsync("config", "apply", "--auto-version", Write("shop", PathOf("lun")));
         await UntilAsync("shop", service => service is { State: ServiceState.Started, Owner.Value: "n3" });
         await RunAsync("freeze", "shop");
-        await RunAsync("config", "apply", Write("store", PathOf("lun")));
+        await RunAsync("config", "apply", "--auto-version", Write("store", PathOf("lun")));
         await UntilAsync(
             "store", service => service is { State: ServiceState.Started, Owner.Value: "n3" } && service.Flags.Contains("frozen"));
         string[] renamed = Record;
 
         // The scheduler cannot know that the link and the device are one disk, so this is a removal and an addition.
-        await RunAsync("config", "apply", Write("market", _device));
+        await RunAsync("config", "apply", "--auto-version", Write("market", _device));
         await UntilAsync(
             "market", service => service.Reason.Contains("until service:store has stopped fs:store", StringComparison.Ordinal));
         await RunAsync("unfreeze", "store");
@@ -86,7 +85,7 @@ public sealed class When_a_service_with_a_disk_is_renamed : IAsyncLifetime
     private string Write(string name, string device)
     {
         File.WriteAllText(PathOf("cluster.conf"), $"""
-            <cluster name="rename" config_version="{++_version}">
+            <cluster name="lab" config_version="1">
               <clusternodes>
                 <clusternode name="n1" nodeid="1"/><clusternode name="n2" nodeid="2"/><clusternode name="n3" nodeid="3"/>
               </clusternodes>

@@ -8,8 +8,9 @@ using Xunit.Abstractions;
 namespace Quorate.Tests.EndToEnd.Editing;
 
 /// <summary><c>QUORATE_FUZZ=N</c> applies N versions, and <c>QUORATE_FUZZ_SEED</c> selects other edits.</summary>
+[Collection(ReusedLabCollection.Name)]
 [Trait("Level", "2")]
-public sealed class When_edits_are_random(ITestOutputHelper output) : IAsyncLifetime, IDisposable
+public sealed class When_edits_are_random(ReusedLab reused, ITestOutputHelper output) : IAsyncLifetime, IDisposable
 {
     private const int StepsPerFailover = 20;
     private const int StepsPerFreeze = 3;
@@ -23,7 +24,7 @@ public sealed class When_edits_are_random(ITestOutputHelper output) : IAsyncLife
     private RandomServices _services = null!; // Set by InitializeAsync, like the next two.
     private RecordedThings _things = null!;
     private Lab _lab = null!;
-    private int _version = 1;
+    private int _version;
 
     public async Task InitializeAsync()
     {
@@ -31,14 +32,14 @@ public sealed class When_edits_are_random(ITestOutputHelper output) : IAsyncLife
         _things = new(_directory.FullName, RandomServices.Things);
         string file = $"{_directory.FullName}/cluster.conf";
         await File.WriteAllTextAsync(file, _services.Text);
-        _lab = await Lab.UpInAsync(
-            new($"{_directory.FullName}/lab"), new Dictionary<string, string?>(), ["--config", file, "--ttl", $"{Lab.TtlMilliseconds}"]);
+        _lab = await reused.BorrowAsync(file);
         _http.BaseAddress = new Uri(_lab.Schedulers[0]);
+        _version = (await _http.GetFromJsonAsync<ConfigurationView>("/api/config"))!.Version;
     }
 
     public async Task DisposeAsync()
     {
-        await (_lab?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await reused.ReturnAsync();
         _directory.Delete(recursive: true);
     }
 

@@ -9,25 +9,25 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// does not answer gives way to the next.
 /// </summary>
 [Trait("Rule", "S6")]
+[Collection(FencedLabCollection.Name)]
 [Trait("Level", "2")]
 public sealed class When_the_owners_machine_hangs(When_the_owners_machine_hangs.Story story) : IClassFixture<When_the_owners_machine_hangs.Story>
 {
-    public sealed class Story : LabStory
+    public sealed class Story(FencedLab shared) : SharedStory(shared)
     {
         public IReadOnlyList<FenceAttempted> Attempts { get; private set; } = [];
 
-        protected override IReadOnlyList<string> Options => ["--fence"];
-
         protected override async Task HappenAsync()
         {
-            await Lab.WaitForServiceAsync("web", "n1", StepTimeout);
+            int earlier = (await Lab.FencingAsync()).Count;
             Lab.Touch("board-is-broken");
             await Lab.RunAsync("freeze", "n1");
             await Lab.WaitForServiceAsync("web", "n2", StepTimeout);
             // The supply switches the machine on again: it comes back as a new incarnation, and takes its service back.
             await Lab.WaitForNodeAsync("n1", NodeState.Online, StepTimeout);
             await Lab.WaitForServiceAsync("web", "n1", StepTimeout);
-            Attempts = await Lab.FencingAsync();
+            Attempts = [.. (await Lab.FencingAsync()).Skip(earlier)];
+            File.Delete(Lab.FileCalled("board-is-broken"));
         }
     }
 
@@ -35,7 +35,7 @@ public sealed class When_the_owners_machine_hangs(When_the_owners_machine_hangs.
     public async Task It_is_cut_off_and_only_then_replaced()
     {
         await story.Lab.AssertNeverTwoOwnersAsync();
-        Assert.Equal(["n1", "n2", "n1"], story.Lab.StartsOf("web").Select(start => start.Node));
+        Assert.Equal(["n2", "n1"], story.Lab.StartsOf("web").Select(start => start.Node));
     }
 
     [Fact]

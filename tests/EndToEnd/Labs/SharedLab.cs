@@ -8,7 +8,7 @@ namespace Quorate.Tests.EndToEnd.Labs;
 /// One cluster, on which stories take turns: most of what a story of its own would cost is the start of its processes. It has a network and engines
 /// of its own, so that each of them can be broken.
 /// </summary>
-public sealed class SharedLab : IAsyncLifetime
+public class SharedLab : IAsyncLifetime
 {
     /// <summary>An executor or a scheduler that crashed comes back within it on a busy machine too.</summary>
     public const int TtlMilliseconds = 8000;
@@ -62,7 +62,7 @@ public sealed class SharedLab : IAsyncLifetime
         Lab.BeginStory();
     }
 
-    private Task<Lab> UpAsync() => Lab.UpAsync(
+    protected virtual Task<Lab> UpAsync() => Lab.UpAsync(
         new Dictionary<string, string?>(Observer.OwnEngines)
         {
             // An executor serves HTTP where it is told to; which port it was given, its log says.

@@ -5,6 +5,7 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Recovery;
 
 /// <summary>Faults after which a service or a node comes back without a command.</summary>
+[Collection(ReusedLabCollection.Name)]
 [Trait("Level", "2")]
 public sealed class When_a_fault_needs_no_operator(When_a_fault_needs_no_operator.Story story)
     : IClassFixture<When_a_fault_needs_no_operator.Story>
@@ -79,7 +80,7 @@ public sealed class When_a_fault_needs_no_operator(When_a_fault_needs_no_operato
         async () => (await Lab.ClusterAsync())?.Services.Any(service => service.Name.Name == name && condition(service)) == true,
         LabStory.StepTimeout);
 
-    public sealed class Story : IAsyncLifetime
+    public sealed class Story(ReusedLab reused) : IAsyncLifetime
     {
         private const string Checks = """<action name="status" depth="*" interval="1" timeout="2"/>""";
 
@@ -107,7 +108,7 @@ public sealed class When_a_fault_needs_no_operator(When_a_fault_needs_no_operato
             await RunAsync("mkfs.ext4", "-q", "-d", content, PathOf("disk"), "16M");
             _device = await RunAsync("losetup", "--find", "--show", PathOf("disk"));
             await File.WriteAllTextAsync(PathOf("cluster.conf"), $"""
-                <cluster name="faults" config_version="1">
+                <cluster name="lab" config_version="1">
                   <clusternodes>
                     <clusternode name="n1" nodeid="1"/><clusternode name="n2" nodeid="2"/><clusternode name="n3" nodeid="3"/>
                   </clusternodes>
@@ -129,13 +130,12 @@ public sealed class When_a_fault_needs_no_operator(When_a_fault_needs_no_operato
                   </rm>
                 </cluster>
                 """);
-            Lab = await Lab.UpInAsync(
-                new(PathOf("lab")), new Dictionary<string, string?>(), ["--config", PathOf("cluster.conf"), "--ttl", "4000"]);
+            Lab = await reused.BorrowAsync(PathOf("cluster.conf"));
         }
 
         public async Task DisposeAsync()
         {
-            await (Lab?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await reused.ReturnAsync();
             await RunAsync("losetup", "--detach", _device);
             _directory.Delete(recursive: true);
         }

@@ -10,13 +10,15 @@ namespace Quorate.Tests.EndToEnd.Tutorial;
 /// The lines below a command must occur in its output, in order; "..." matches any text. It must exit with 0, or with 1 if it ends in
 /// "# fails". Commands that only read are repeated until they match.
 /// </remarks>
+[Trait("Level", "2")]
 public sealed partial class When_the_tutorial_is_followed(ITestOutputHelper log)
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromMinutes(4);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The reader has no other cluster, and a lab with a network needs a broker of its own.</summary>
-    private static readonly Dictionary<string, string?> Unset = new() { ["QUORATE_API"] = null, ["QUORATE_LAB_RABBITMQ"] = null };
+    private static readonly Dictionary<string, string?> Unset =
+        new() { ["QUORATE_API"] = null, ["QUORATE_LAB_RABBITMQ"] = null, [Lab.ProgramsVariable] = Lab.Published };
 
     private readonly DirectoryInfo _clone = Directory.CreateTempSubdirectory("quorate-tutorial-");
     private string _sourced = "";

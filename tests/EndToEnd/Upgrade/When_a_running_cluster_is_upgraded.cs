@@ -20,9 +20,11 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     private readonly DirectoryInfo _programs = Directory.CreateTempSubdirectory("quorate-upgrade-");
 
     [ReleaseFact("0.1.0")]
+    [Trait("Run", "long")]
     public Task From_0_1_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.1.0", addsClone: false);
 
     [ReleaseFact("0.2.0")]
+    [Trait("Run", "long")]
     public Task From_0_2_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() => UpgradeAsync("0.2.0", addsClone: true);
 
     [ReleaseFact("0.3.0")]

@@ -7,6 +7,21 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
 {
     private const int Schedules = 4_000;
 
+    /// <summary>Seeds that spare a long search. If one is outdated, the search runs, and the output names a new one.</summary>
+    private static readonly Dictionary<Mutation, ulong> KnownSeeds = new()
+    {
+        [Mutation.AcknowledgedByName] = 100,
+        [Mutation.ArbiterForgets] = 42,
+        [Mutation.MembershipUnchecked] = 178,
+        [Mutation.VersionUnchecked] = 44,
+        [Mutation.RestartSkipsWait] = 1_000_030,
+        [Mutation.NewSetAlone] = 1_000_150,
+        [Mutation.ReleaseUncompared] = 2_000_178,
+        [Mutation.FencesOutOfTurn] = 5_001_417,
+        [Mutation.FenceOrderForgotten] = 5_001_864,
+        [Mutation.LateLinkIsLost] = 6_000_016,
+    };
+
     public static TheoryData<string> EveryMutation =>
         [.. Enum.GetValues<Mutation>().Where(each => each != Mutation.None && Coverage.SecondOf(each) is null).Select(each => $"{each}")];
 
@@ -14,7 +29,11 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
     [MemberData(nameof(EveryMutation))]
     public void The_simulation_detects_it(string mutation)
     {
-        (string? detectedBy, string detail) = MutationTable.Detect(Enum.Parse<Mutation>(mutation), Schedules);
+        Mutation broken = Enum.Parse<Mutation>(mutation);
+
+        (string? detectedBy, string detail) =
+            KnownSeeds.TryGetValue(broken, out ulong seed) && MutationTable.Detect(broken, budget: 1, seed) is (not null, _) known
+                ? known : MutationTable.Detect(broken, Schedules);
         output.WriteLine(detail);
 
         Assert.True(detectedBy is not null, detail);

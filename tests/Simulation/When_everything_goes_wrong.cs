@@ -14,17 +14,24 @@ namespace Quorate.Tests.Simulation;
 [Trait("Rule", "S17")]
 public sealed class When_everything_goes_wrong
 {
-    private const int FirstLevelSchedules = 80;
+    private const int FirstLevelSchedules = 20;
+    private const int CommonSchedules = 80;
     private const int EventsLeast = 500;
 
+    public static TheoryData<ulong> Families =>
+    [
+        1, Schedule.FirstSearchSeed, Schedule.FirstFailsafeSeed, Schedule.FirstFailoverSeed, Schedule.FirstWitnessSeed,
+        Schedule.FirstPairSeed,
+    ];
+
     [Theory]
-    [InlineData(1UL)]
-    [InlineData(Schedule.FirstSearchSeed)]
-    [InlineData(Schedule.FirstFailsafeSeed)]
-    [InlineData(Schedule.FirstFailoverSeed)]
-    [InlineData(Schedule.FirstWitnessSeed)]
-    [InlineData(Schedule.FirstPairSeed)]
+    [MemberData(nameof(Families))]
     public void No_rule_is_violated(ulong firstSeed) => Play(firstSeed, FirstLevelSchedules);
+
+    [Theory]
+    [Trait("Level", "2")]
+    [MemberData(nameof(Families))]
+    public void Nor_in_the_next_schedules(ulong firstSeed) => Play(firstSeed + FirstLevelSchedules, CommonSchedules - FirstLevelSchedules);
 
     /// <summary>These schedules are several times as long as the others.</summary>
     [Fact]
@@ -87,7 +94,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstBrokenAgentSeed, 10, "is broken, and does no Status", "proves nothing", "Syntax error")]
     [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
-        Play(firstSeed + FirstLevelSchedules, schedules, happenings);
+        Play(firstSeed + CommonSchedules, schedules, happenings);
 
     [Theory]
     [InlineData(42UL)]

@@ -67,7 +67,7 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
 
         await replica.PassUntilAsync(() => Node?.FenceDevices is [{ RefutedAt: not null }], all);
         await SendAsync(replica, new FenceNode { RequestId = "not drained", Node = new("n3"), IsDrill = true }, ResultCode.Invalid);
-        Assert.Equal(["a off", "a status", "a on"], _sandbox.Calls);
+        Assert.Equal(["a off", "a on"], _sandbox.Calls.Where(call => call != "a status")); // a device check may follow at any time
 
         await SendAsync(replica, new DrainNode { RequestId = "drain", Node = new("n3") });
         await SendAsync(replica, new FenceNode { RequestId = "no drill", Node = new("n3"), IsForced = true }, ResultCode.Invalid);

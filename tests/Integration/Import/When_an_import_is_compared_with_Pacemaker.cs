@@ -27,7 +27,7 @@ public sealed class When_an_import_is_compared_with_Pacemaker : IDisposable
     public void Dispose() => _directory.Delete(recursive: true);
 
     [Fact]
-    [Trait("Level", "2")]
+    [Trait("Run", "long")]
     public async Task Generated_files_are_placed_alike_except_for_ties()
     {
         int count = int.Parse(Environment.GetEnvironmentVariable("QUORATE_TEST_CIBS") ?? "30", CultureInfo.InvariantCulture);

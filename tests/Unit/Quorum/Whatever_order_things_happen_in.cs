@@ -10,6 +10,7 @@ namespace Quorate.Tests.Unit.Quorum;
 [Trait("Rule", "S2")]
 [Trait("Rule", "S5")]
 [Trait("Rule", "S7")]
+[Trait("Level", "2")]
 public sealed class Whatever_order_things_happen_in
 {
     private const int StepKinds = 20;

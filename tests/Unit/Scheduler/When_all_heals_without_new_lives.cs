@@ -7,6 +7,7 @@ namespace Quorate.Tests.Unit.Scheduler;
 /// The scheduler's core among live executors, with everything that the simulation does not know: migrations, changes of what runs, ties,
 /// exclusive services, and operators who freeze, drain, lock and confirm. A failure names its seed and tells the shortest story found.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_all_heals_without_new_lives
 {
     private const int Seeds = 400;

@@ -11,6 +11,7 @@ namespace Quorate.Tests.Unit.Scheduler;
 /// A service that migrates, among nodes that die, answers that are lost and agents that fail: it never runs twice, never where the node's guard does
 /// not know of it, and every command is answered. A failure prints its seed and the shortest sequence found.
 /// </summary>
+[Trait("Level", "2")]
 public sealed class When_anything_may_happen_to_a_guest
 {
     private const int SequencesTried = 2_000;

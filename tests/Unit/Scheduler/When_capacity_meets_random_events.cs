@@ -6,6 +6,7 @@ using Quorate.Tests.Unit.Clones;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
+[Trait("Level", "2")]
 public sealed class When_capacity_meets_random_events
 {
     private static readonly string[] Nodes = ["a", "b", "c"];

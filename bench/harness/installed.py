@@ -13,7 +13,6 @@ import images
 import installation
 import leaders
 import network
-import planned
 import testbed
 from api import Api
 from layout import NAMES, PAIR, SHARED, SHARED_MOUNT, THREE, WITNESS, Layout
@@ -94,7 +93,7 @@ class Installed:
 
     def restart_engines(self) -> None:
         """On the primary's machine, as after an update of their packages."""
-        planned.restart_engines(self._redundancy.roles()["primary"])
+        installation.restart_engines(self._redundancy.roles()["primary"])
         self._await_redundancy()
 
     def time_relocation(self) -> float:

@@ -31,6 +31,7 @@ from testbed import Testbed
 SETUP_SECONDS_MAX = 900
 SETTLE_SECONDS_MAX = 180
 WITNESS_ADVICE = "quorate join --witness"
+ENGINE_FILES = "/etc/quorate/etcd/environment /usr/bin/patroni /etc/quorate/rabbitmq/rabbitmq.conf"
 LOCAL_WITNESS = "/run/witness"
 AGENT = "/usr/lib/ocf/resource.d/quorate/Witness"
 
@@ -121,6 +122,11 @@ def update(testbed: Testbed, package: Path) -> None:
     restart = "systemctl daemon-reload; systemctl restart --no-block"
     testbed.on_each(lambda machine: operate(machine, f"{restart} {_units(layout, machine.name)}"), layout.members)
     testbed.on_each(lambda machine: machine.run("systemctl try-restart --no-block quorate-{amqp,repair,rmtab}"), layout.members)
+
+
+def restart_engines(server: Machine) -> None:
+    server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
+    operate(server, "quorate node refresh --restart")
 
 
 def _units(layout: Layout, name: str) -> str:

@@ -6,13 +6,12 @@ from collections.abc import Iterator
 
 import faults
 import journal
-from installation import operate
+from installation import operate, restart_engines
 from machine import Machine
 from scene import Scene
 
 DRAIN_SECONDS_MAX = 120
 QUEUE_HANDOVER_SECONDS = 5
-ENGINE_FILES = "/etc/quorate/etcd/environment /usr/bin/patroni /etc/quorate/rabbitmq/rabbitmq.conf"
 
 
 def reboot(scene: Scene) -> None:
@@ -38,11 +37,6 @@ def drain(scene: Scene) -> None:
 def refresh(scene: Scene) -> None:
     with _planned_work(scene, scene.server_victim()) as server:
         restart_engines(server)
-
-
-def restart_engines(server: Machine) -> None:
-    server.run(f"touch --no-create {ENGINE_FILES}")  # refresh restarts only the engines that were updated
-    operate(server, "quorate node refresh --restart")
 
 
 @contextlib.contextmanager

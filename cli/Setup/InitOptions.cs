@@ -40,7 +40,7 @@ internal sealed class InitOptions
     private IEnumerable<Option<string?>> Texts => [_nodes, _name, _config, _node, _servers, _database, _broker, _brokerNodes, _management];
 
     /// <summary>Identifies the given options, so that a repeated init cannot silently ignore different ones; null if none.</summary>
-    public string? Digest(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null) ? null
+    public string? Digest(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null or { Implicit: true }) ? null
         : Secrets.Derive(
             string.Join('\n', Texts.Select(option => parsed.GetValue(option))) + (parsed.GetValue(_replicated) ? _replicated.Name : ""),
             "options");

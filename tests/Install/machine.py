@@ -133,7 +133,9 @@ class Machine:
             self._boot()
 
     def attempt(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> subprocess.CompletedProcess[str]:
-        return attempt("docker", "exec", "-i", self.container, "bash", "-eo", "pipefail", "-c", script, stdin=stdin, seconds=seconds)
+        result = attempt("docker", "exec", "-i", self.container, "bash", "-eo", "pipefail", "-c", script, stdin=stdin, seconds=seconds)
+        result.args = f"root@{self.name}#", script
+        return result
 
     def run(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> str:
         return output_of(self.attempt(script, stdin, seconds))

@@ -106,6 +106,19 @@ public sealed class When_init_plans_a_cluster : IDisposable
         Assert.Throws<SetupException>(() => NodeList.Remove(edited, "b"));
     }
 
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("--replicated-queues", true)]
+    [InlineData("--nodes a", true)]
+    public void Only_an_init_with_options_must_match_the_one_that_it_resumes(string arguments, bool isCompared)
+    {
+        InitOptions options = new();
+        Command command = new("init");
+        options.All.ToList().ForEach(command.Options.Add);
+
+        Assert.Equal(isCompared, options.Digest(command.Parse(arguments)) is not null);
+    }
+
     private static ClusterConfiguration Read(string text) =>
         Assert.IsType<ClusterConfiguration>(ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration);
 

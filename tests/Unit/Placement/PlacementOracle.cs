@@ -47,7 +47,7 @@ internal sealed class PlacementOracle(GeneratedCluster cluster, int[] before, in
     public string? Lost() => Waiting
         .Where(lost => HadNode(lost)
             && !lost.Ties.Exists(tie => IsNeed(tie) && (after[tie.Target.Index] == Down || !HadNode(tie.Target))))
-        .Where(lost => !Services.Exists(other => after[other.Index] != Down && !HadNode(other)
+        .Where(lost => !Services.Exists(other => after[other.Index] != Down && (!HadNode(other) || other.Bans.Contains(before[other.Index]))
             && (PriorityOf(other) < PriorityOf(lost) || Displaces(other, lost))))
         .Select(lost => $"lost: {lost.Name} ran before").FirstOrDefault();
 

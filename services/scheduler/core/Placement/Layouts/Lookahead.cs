@@ -6,7 +6,7 @@ namespace Quorate.Scheduler.Core.Placement.Layouts;
 /// <remarks>See <c>docs/decisions/0049-looking-ahead.md</c>.</remarks>
 internal static class Lookahead
 {
-    /// <summary>Null if the first choice cannot strand a service.</summary>
+    /// <summary>Null if the first choice cannot strand a service, or if the layout cannot be known yet.</summary>
     public static Layout? Find(Board board, List<ServicePlan> first, PlacementEvent cause, Arrangements arrangements)
     {
         if (board.Situation is not
@@ -35,6 +35,11 @@ internal static class Lookahead
         Dictionary<ServiceName, ServicePlan> plans = new(situation.Earlier);
         first.ForEach(plan => plans.TryAdd(plan.Service, plan));
         Layout layout = Repaired(allowsMovers: true);
+        if (layout.Entries.Values.Any(AwaitsArrangement))
+        {
+            return null;
+        }
+
         if (board.Displaced.Values.Any(name => layout.Entries[name] is var entry && (!entry.IsPlaced || entry.Node != entry.First)))
         {
             // The exclusive service does not get the node for which it would displace another.
@@ -62,6 +67,12 @@ internal static class Lookahead
         bool isStalled = !first.Exists(plan => plan.GivesNode || plan.Interrupts);
         return layout.Entries.Values.Any(entry => !entry.IsFixed && Corrects(layout, entry, isStalled));
     }
+
+    /// <summary>After its stop, an arrangement moves other services for it. A layout without it would give its place away.</summary>
+    private static bool AwaitsArrangement(LayoutEntry entry) => entry is
+    {
+        IsPlaced: false, IsFixed: false, Relations.Length: > 0, Record: { State: ServiceState.Stopping, Journey.Intent: Intent.Relocate },
+    };
 
     private static bool Corrects(Layout layout, LayoutEntry entry, bool isStalled) => entry.Plan switch
     {

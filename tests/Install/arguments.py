@@ -14,6 +14,17 @@ from layout import DATABASE_ROLES, REDUNDANT_LAYOUTS, WITNESS_ROLE
 DESCRIPTION = "Installs the package on two or three machines, injects faults, and judges the cluster from outside. Needs root and Docker."
 
 
+def positive(text: str) -> float:
+    if not 0 < float(text) < 1e6:
+        raise argparse.ArgumentTypeError("must be greater than 0 and less than 1000000")
+    return float(text)
+
+
+def count(text: str) -> int:
+    positive(text)
+    return int(text)
+
+
 def story_options() -> argparse.ArgumentParser:
     """The options of every action, and the defaults of the others that a story can read."""
     parser = argparse.ArgumentParser(add_help=False)
@@ -24,10 +35,10 @@ def story_options() -> argparse.ArgumentParser:
     add("--fence", action=argparse.BooleanOptionalAction, help="use fence devices (default: in a pair, or half a storm)")
     add("--device", choices=QUALITIES, help="the fence device (default: unreliable in a storm, otherwise ideal)")
     add("--role", choices=(*DATABASE_ROLES, WITNESS_ROLE), help="the machine that faults touch (default: random)")
-    add("--takeover-seconds", type=float, default=120, metavar="S", help="the bound during a fault (default: 120)")
-    add("--repair-seconds", type=float, default=300, metavar="S", help="the bound after a fault (default: 300)")
-    add("--first-start-seconds", type=float, metavar="S", help="the bound from a power loss to a start, without the fence delay")
-    add("--pause-seconds", type=float, metavar="S", help="the bound on a pause during planned work (default: none)")
+    add("--takeover-seconds", type=positive, default=120, metavar="S", help="the bound during a fault (default: 120)")
+    add("--repair-seconds", type=positive, default=300, metavar="S", help="the bound after a fault (default: 300)")
+    add("--first-start-seconds", type=positive, metavar="S", help="the bound from a power loss to a start, without the fence delay")
+    add("--pause-seconds", type=positive, metavar="S", help="the bound on a pause during planned work (default: none)")
     add("--keep", action="store_true", help="leave the machines running")
     add("--reuse", action="store_true", help="use kept machines, and keep them")
     parser.set_defaults(minutes=30, first=(), ttl=None, second_owner=False, runs=1, step=None, names=(), layout=None, directory=None)
@@ -48,9 +59,9 @@ def parse_arguments() -> argparse.Namespace:
     action("story", "play stories of ./test --release --list, with these options").add_argument("names", nargs="+", metavar="NAME")
     action("ci", "play the stories of the tier ci")
     add = action("storm", "inject random faults", has_layout=True).add_argument
-    add("--minutes", type=float, help="after this time, no incident begins (default: 30, or 1 for ./test --storm)")
+    add("--minutes", type=positive, help="after this time, no random incident begins (default: 30, or 1 for ./test --storm)")
     add("--first", nargs="+", choices=INCIDENTS, metavar="NAME", help="begin with these incidents")
-    add("--ttl", type=int, metavar="MS", help="the lease time")
+    add("--ttl", type=count, metavar="MS", help="the lease time")
     add("--second-owner", action="store_true", help="start a second copy of a service; the run must fail")
     add = action("incident", "play incidents by name", has_layout=True).add_argument
     add("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
@@ -62,7 +73,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--from", dest="step", choices=layout_changes.STEPS, help="continue on kept machines, and keep them")
     add = action("clones", "run nginx, ping, PostgreSQL, Redis and MariaDB as clones").add_argument
     add("names", nargs="*", metavar="STORY", help=f"{', '.join(titles_of('clones'))} (default: all)")
-    add("--runs", type=int, help="play each story this often, and print the median pause")
+    add("--runs", type=count, help="play each story this often, and print the median pause")
     add("--pacemaker", action="store_true", help="play the stories of the databases under Pacemaker instead")
     for name, text in ("containers", "run Docker and Podman containers as services"), ("hosts", "use machines that have only Docker"):
         action(name, text).add_argument("--only", dest="names", nargs="+", choices=titles_of(name), help="the stories to play")

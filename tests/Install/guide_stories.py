@@ -12,8 +12,8 @@ from testbed import Testbed
 DEVICE = f"fence_docker ip={FENCE_ADDRESS} ipport={FENCE_PORT} ssl_insecure=1"
 
 
-def play(testbed: Testbed, package: Path | None) -> None:
-    """Without a package, the machines are a pair already."""
+def play(testbed: Testbed, package: Path) -> None:
+    """Kept machines are a pair already."""
 
     def run(name: str, script: str) -> str:
         testbed.machines[name].await_boot()
@@ -22,7 +22,7 @@ def play(testbed: Testbed, package: Path | None) -> None:
     def cut_power(name: str) -> None:
         testbed.machines[name].switch_off()
 
-    if package:
+    if not testbed.servers[0].succeeds("test -e /etc/quorate/setup/cluster.json"):
         path = share(package)
         testbed.on_each(lambda machine: run(machine.name, f"cp {path} /root"))
         guide.follow("guide-pair.md", f"FENCE_ALPHA='{DEVICE} plug=alpha' FENCE_BETA='{DEVICE} plug=beta'", run, cut_power)

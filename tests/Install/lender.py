@@ -35,11 +35,12 @@ class Lender:
             return
         self.close()
         options = self._options
-        if options.reuse and kept_needs() != needs.name:
+        reuses, options.reuse = options.reuse, False  # a later cluster is new
+        if reuses and kept_needs() != needs.name:
             raise Failure(f"the kept machines are for the stories of {kept_needs()}, not of {needs.name}")
-        package = None if options.reuse else needs.package(options)
-        image = None if options.reuse else needs.image(options)
-        bed = self._machines.enter_context(testbed.opened(image, needs.layout, needs.kind, needs.spares, options.keep or options.reuse))
+        package = None if reuses else needs.package(options)
+        image = None if reuses else needs.image(options)
+        bed = self._machines.enter_context(testbed.opened(image, needs.layout, needs.kind, needs.spares, options.keep))
         judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds, options.first_start_seconds, options.pause_seconds))
         self._machines.callback(judge.stop)
         self._stage = Stage(bed, judge, Storm(judge, options.seed, options.role, QUALITIES.get(options.device)), options)
@@ -48,7 +49,7 @@ class Lender:
         NEEDS_FILE.write_text(needs.name)
         if needs.has_workload:
             judge.start_workload()
-            if options.reuse:
+            if reuses:
                 judge.accept_loss(were_seen=False)  # an earlier run has judged it
         self._fits = needs
 
@@ -57,17 +58,23 @@ class Lender:
         assert self._stage and self._fits == story.needs
         judge, began, self._fits = self._stage.judge, time.time(), None
         judge.touch(*self._stage.bed.machines)
+        skip = None
         try:
             story.play(self._stage)
-        except Skipped:
-            self._fits = story.needs
-            raise
+            for machine in self._stage.bed.machines.values():
+                if not machine.is_running:  # the judge needs its journal, and the next story the machine
+                    machine.restore_power()
+                    machine.await_boot()
+        except Skipped as reason:
+            skip = reason
         except Failure as failure:
             judge.report(str(failure))
         judge.conclude(began)
         if judge.violations:
             raise Failure("\n".join(judge.violations))
         self._fits = None if story.destroys else story.needs
+        if skip:
+            raise skip
 
     def save_evidence(self, directory: Path) -> None:
         try:

@@ -50,10 +50,12 @@ def choose_stories(options: Namespace) -> list[Story | Suite]:
             names = options.names
         case "incident":
             needs = choose_cluster(options)
-            return [*(catalogue.incident(needs, name) for name in options.names), *[catalogue.takeover(needs)] * options.ansible]
+            incidents = [replace(catalogue.incident(needs, name), destroys=False) for name in options.names]  # all on one cluster
+            return [catalogue.accounts(needs), *incidents, *[catalogue.takeover(needs)] * options.ansible]
         case "storm":
-            return [catalogue.storm(choose_cluster(options), options.minutes)]
+            return [catalogue.accounts(needs := choose_cluster(options)), catalogue.storm(needs, options.minutes)]
         case "upgrade":
+            options.release = "bookworm"
             needs = replace(choose_cluster(options), package=lambda _: images.package(options.old_packages))
             return [catalogue.upgrade(needs, "upgrade", options.debian)]
         case "up":
@@ -62,7 +64,6 @@ def choose_stories(options: Namespace) -> list[Story | Suite]:
             names = ["guest-pair" if name == "pair" else f"guests/{name}" for name in options.names or ["*"]]
             options.reuse |= NEEDS_FILE.exists() and all(name.split("/")[0] == kept_needs() for name in names)
         case _:
-            options.reuse |= options.step is not None
             names = [f"{'pacemaker' if getattr(options, 'pacemaker', False) else options.action}/{name}" for name in options.names or ["*"]]
     return [story for name in names for story in select([name])]
 
@@ -73,10 +74,14 @@ def main() -> bool:
         testbed.Testbed()
         signal.pause()
     options = parse_arguments()
+    options.reuse |= options.step is not None
+    options.keep |= options.reuse
     if options.action == "down":
         with testbed.lock():
             testbed.remove()
     elif options.action == "update":
+        if options.layout:
+            choose_cluster(options)
         package = images.package(options.packages)
         with testbed.opened(None, keep=True) as bed:
             installation.update(bed, package)
@@ -89,9 +94,9 @@ def main() -> bool:
         testbed.require_unused()
         shutil.rmtree(results.directory, ignore_errors=True)
         print(f"seed {options.seed}")
-        play_all(stories, Lender(options), results, stops_at_failure=True)
+        play_all(stories, Lender(options), results, stops_at_failure=options.action != "guests")
         print(results.table(list(dict.fromkeys(story.name for story in stories))))
-        return all(results.outcome(story.name) in ("passed", "skipped") for story in stories)
+        return all(results.outcome(story.name) == "passed" for story in stories)
     return True
 
 

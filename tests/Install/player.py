@@ -36,12 +36,14 @@ def play_all(stories: Sequence[Story | Suite], lender: Lender, results: Results,
                 say(f"=== {story.name} ({number} of {len(stories)})")
                 result = _play(story, lender, attempt, unavailable)
                 say(f"=== {story.name} {result.outcome} after {result.seconds:.0f} s {result.reason}".rstrip())
-                check_build()
-                results.record(attempt, result)
-                if result.outcome == "FAILED":
-                    lender.save_evidence(attempt)
-                    if stops_at_failure:
-                        return
+                try:
+                    check_build()
+                    results.record(attempt, result)
+                finally:
+                    if result.outcome == "FAILED":
+                        lender.save_evidence(attempt)
+            if result.outcome == "FAILED" and stops_at_failure:
+                return
 
 
 def _play(story: Story | Suite, lender: Lender, attempt: Path, unavailable: set[Needs]) -> Result:
@@ -62,7 +64,7 @@ def _play(story: Story | Suite, lender: Lender, attempt: Path, unavailable: set[
         return Result("skipped", time.monotonic() - began, str(reason))
     except (Failure, Overdue) as failure:
         return Result("FAILED", time.monotonic() - began, f"{phase}{failure}")
-    except Exception as error:  # a defect in one story must not end a run of hours
+    except (Exception, SystemExit) as error:  # a defect in one story must not end a run of hours
         say(traceback.format_exc())
         return Result("FAILED", time.monotonic() - began, f"{phase}{error!r}")
     return Result("passed", time.monotonic() - began)
@@ -70,7 +72,8 @@ def _play(story: Story | Suite, lender: Lender, attempt: Path, unavailable: set[
 
 def _run_suite(suite: Suite, attempt: Path) -> None:
     environment, line = os.environ | {"QUORATE_TEST_RESULTS": str(attempt)}, ""
-    with subprocess.Popen(["bash", "-c", suite.command], cwd=ROOT, env=environment, start_new_session=True, stdin=subprocess.DEVNULL,
+    command = "setpriv", "--pdeathsig", "TERM", "bash", "-c", suite.command  # it must not outlive a player that is killed
+    with subprocess.Popen(command, cwd=ROOT, env=environment, start_new_session=True, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as process:
         try:
             for line in process.stdout or ():

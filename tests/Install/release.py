@@ -17,22 +17,26 @@ from shell import ROOT, Failure, run_main, say
 from story import Story, Suite
 
 RESULTS = ROOT / ".build/release"
+HARMLESS_SETTINGS = ("QUORATE_INSTALL_PROJECT", "QUORATE_INSTALL_SUBNET", "QUORATE_TEST_CHROMIUM")
 
 
 def select(names: Sequence[str] = (), layout: str | None = None, areas: Sequence[str] = ()) -> list[Story | Suite]:
-    """A story must match one of the names, the layout, and one of the areas."""
+    """A story must match one of the names, the layout, and one of the areas. A path that no story declares can affect all."""
 
     def is_named(story: Story | Suite, name: str) -> bool:
-        return any(fnmatchcase(text, name) for text in (story.name, *story.name.split("/")))
+        return any(fnmatchcase(text, name) for text in (story.name, *story.name.split("/"), story.name.partition("-0.")[0]))
 
     def covers(story: Story | Suite, path: str) -> bool:
-        return any(os.path.commonpath([area, path]) in (area, path) for area in story.areas)
+        own = ("tests/Install",) if isinstance(story, Story) else ()
+        return any(os.path.commonpath([area, path]) in (area, path) for area in (*story.areas, *own))
 
     paths = [os.path.relpath(ROOT / area, ROOT) for area in areas]
     if unknown := [name for name in names if not any(is_named(story, name) for story in CATALOGUE)]:
         raise Failure(f"no story is called {', '.join(unknown)}; see ./test --release --list")
     if unknown := [path for path in paths if not (ROOT / path).exists()]:
         raise Failure(f"the source has no {', '.join(unknown)}")
+    if not all(any(covers(story, path) for story in CATALOGUE) for path in paths):
+        paths = []
     stories = [
         story for story in CATALOGUE
         if (not names or any(is_named(story, name) for name in names))
@@ -60,9 +64,11 @@ def qualify(stories: Sequence[Story | Suite], results: Results, arguments: argpa
 
     def check_build() -> None:
         if build_id() != results.directory.name:
-            raise Failure("the source has changed during the run, so the last story has no result")
+            raise Failure("the source has changed during the run, so the last story has no result; see git status")
 
-    due = [story for story in stories if arguments.again or results.outcome(story.name) != "passed"]
+    for story in stories if arguments.again else ():
+        results.withdraw(story.name)
+    due = [story for story in stories if results.outcome(story.name) != "passed"]
     due.sort(key=lambda story: not arguments.again and results.outcome(story.name) != NOT_RUN)
     say(f"build {results.directory.name}: playing {len(due)} of {len(stories)} stories, with the seed {arguments.seed}")
     play_all(due, Lender(story_options().parse_args([f"--seed={arguments.seed}"])), results, check_build=check_build)
@@ -78,7 +84,7 @@ def main() -> bool:
     modes = parser.add_mutually_exclusive_group()
     modes.add_argument("--list", action="store_true", help="print the stories with their usual times, and play none")
     modes.add_argument("--results", action="store_true", help="print the results of this build, and play nothing")
-    modes.add_argument("--again", action="store_true", help="also play the stories that have passed")
+    modes.add_argument("--again", action="store_true", help="also play the stories that have passed; resume without it")
     arguments = parser.parse_intermixed_args()
     stories, results = select(arguments.names, arguments.layout, arguments.area), Results(RESULTS / build_id())
 
@@ -92,6 +98,10 @@ def main() -> bool:
     if arguments.results:
         print_table()
     else:
+        if settings := sorted(name for name in os.environ if name.startswith("QUORATE_") and name not in HARMLESS_SETTINGS):
+            raise Failure(f"these variables could change what is tested; unset them: {', '.join(settings)}")
+        if arguments.seed != 1 and not arguments.again and all(results.outcome(story.name) == "passed" for story in stories):
+            raise Failure("these stories have passed; add --again to play them with this seed")
         with testbed.lock("release"):
             testbed.require_unused()
             try:

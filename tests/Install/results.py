@@ -8,8 +8,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Literal
 
-Outcome = Literal["passed", "FAILED", "skipped"]
-NOT_RUN = "not run"
+Outcome = Literal["passed", "FAILED", "skipped", "not run"]
+NOT_RUN: Outcome = "not run"
 REASON_COLUMNS = 160
 
 
@@ -34,6 +34,11 @@ class Results:
         (attempt / "result.new").write_text(json.dumps(asdict(result)))
         (attempt / "result.new").replace(attempt / "result.json")
 
+    def withdraw(self, story: str) -> None:
+        """A pass no longer counts, so that a run which is interrupted before it repeats the story does not report it."""
+        if self.outcome(story) == "passed":
+            self.record(self.begin(story), Result(NOT_RUN, 0))
+
     def outcome(self, story: str) -> str:
         attempts = self._attempts(story, self.directory.name)
         return attempts[-1][1].outcome if attempts else NOT_RUN
@@ -54,10 +59,13 @@ class Results:
         if not (attempts := self._attempts(story, self.directory.name)):
             return "".join(f"{result.outcome.lower()} on {path.parents[2].name}" for path, result in self._attempts(story, "*")[-1:])
         path, result = attempts[-1]
+        if result.outcome == NOT_RUN:
+            return "is to be played again"
         if result.outcome != "passed":
             return f"{result.seconds:4.0f} s  {' '.join(result.reason.split())[:REASON_COLUMNS]}\n    see {path}"
-        failures = sum(earlier.outcome == "FAILED" for _, earlier in attempts)
-        return f"{result.seconds:4.0f} s" + (f"  but failed in {failures} of {len(attempts)} attempts" if failures else "")
+        played = [earlier.outcome for _, earlier in attempts if earlier.outcome != NOT_RUN]
+        failures = played.count("FAILED")
+        return f"{result.seconds:4.0f} s" + (f"  but failed in {failures} of {len(played)} attempts" if failures else "")
 
     def _attempts(self, story: str, build: str) -> list[tuple[Path, Result]]:
         attempts = []

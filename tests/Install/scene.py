@@ -34,6 +34,8 @@ class Scene:
     def victim(self, role: str | None = None) -> Machine:
         """Chooses the machine that the fault touches."""
         role = role or self.forced_role or self.random.choice(self.layout.roles)
+        if role not in self.roles:
+            raise Skipped(f"the layout {self.layout.name} has no role {role}")
         machine = self.roles[role]
         say(f"  on {machine.name} ({role})")
         self.judge.touch(machine.name)

@@ -34,10 +34,10 @@ class Storm:
         self._counts.clear()
         for number, name in enumerate(itertools.chain(first, shuffled_kinds(Random(self._seed), self._judge.testbed.layout))):
             progress = (time.monotonic() - began) / (minutes * 60)
-            if progress >= 1 or self._judge.violations:
+            if (progress >= 1 and number >= len(first)) or self._judge.violations:
                 break
-            # Fencing would restart a machine that a named incident cuts off.
-            is_fenced = name in NEED_FENCE_DEVICES if number < len(first) else (progress < 0.5) == (self._seed % 2 == 0)
+            # Fencing would restart a machine that a named incident cuts off. One that is named again gets the devices.
+            is_fenced = name in (*NEED_FENCE_DEVICES, *first[:number]) if number < len(first) else (progress < 0.5) == (self._seed % 2 == 0)
             try:
                 self.play(name, INCIDENTS[name], is_fenced if has_fence_devices is None else has_fence_devices, UNRELIABLE)
             except Skipped as reason:

@@ -33,7 +33,7 @@ def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
     judge.hold(HISTORY_SECONDS)
     history = {path: judge.api.get(path) for path in HISTORY}
     path = share(package)
-    is_granted = scene.testbed.servers[0].succeeds(isolation.DOCUMENTED_DUMP)  # before release 0.4.0
+    is_granted = scene.testbed.servers[0].run("dpkg-query --show --showformat='${Version}' quorate").startswith(("0.2.", "0.3."))
     for machine in scene.testbed.machines.values():
         judge.touch(machine.name)
         install_package(machine, path)

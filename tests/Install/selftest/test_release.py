@@ -39,6 +39,9 @@ class Catalogue(unittest.TestCase):
 
         self.assertEqual(["pair/broken-agent"], [story.name for story in stories])
 
+    def test_a_file_that_no_story_declares_selects_all(self):
+        self.assertEqual(CATALOGUE, select(areas=["Directory.Packages.props"]))
+
     def test_a_misspelled_or_empty_selection_is_an_error(self):
         for arguments in (["cut", "cutt"],), ([], None, ["services/qourum"]), (["cold-start"], "three"):
             self.assertRaises(Failure, select, *arguments)
@@ -80,6 +83,13 @@ class Runs(unittest.TestCase):
         self.play(flaky="true")
 
         self.assertIn("failed in 1 of 2 attempts", self.results.table(["suite/flaky"]))
+
+    def test_a_withdrawn_pass_counts_as_not_run(self):
+        self.play(good="true")
+
+        self.results.withdraw("suite/good")
+
+        self.assertIn("0 passed, 0 failed, 1 not run", self.results.table(["suite/good"]))
 
     def test_a_pass_does_not_count_for_another_build(self):
         self.play(good="true")

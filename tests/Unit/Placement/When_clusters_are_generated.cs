@@ -21,7 +21,7 @@ public sealed class When_clusters_are_generated
     public void Rare_combinations_hold_too() => Assert.All(
         [
             259, 375, 449, 544, 1589, 1686, 1946, 2135, 2908, 3212, 4218, 4792, 6923, 7019, 9024, 11697, 13003, 15437, 16877,
-            20139, 20739, 31988, 33959, 35297, 37140, 39217, 49650,
+            20139, 20739, 31988, 33959, 35297, 37140, 39217, 49650, 78283, 87231,
         ],
         seed => Assert.Null(FirstFault(seed)));
 

@@ -19,7 +19,8 @@ internal static class DrainOrder
         ServiceRecord? first = configuration.TiedTo(record.Name).Select(board.Find).OfType<ServiceRecord>().FirstOrDefault(other =>
             other.Owner == owner && IsManaged(board, other) && other.FailedMigration is not { Rounds: > 0 }
             && configuration.FindService(other.Name)?.Needs.Contains(record.Name) == true
-            && !Needs(configuration, record.Name, other.Name) && LeavesWith(board, other) is null);
+            && !Needs(configuration, record.Name, other.Name) && LeavesWith(board, other) is null
+            && !Follows(configuration, other.Name, record.Name));
         return first is null ? null : $"{first.Name}, which needs this one, leaves first";
     }
 
@@ -39,6 +40,10 @@ internal static class DrainOrder
     private static ServiceName? Followed(Board board, ServiceRecord record, NodeName owner) =>
         board.Situation.Configuration.FindService(record.Name)?.Hosts.Select(requirement => board.Find(requirement.Target))
             .FirstOrDefault(host => host?.Owner == owner && IsManaged(board, host))?.Name;
+
+    /// <summary>A follower waits for its hosts, so none of them may wait for it.</summary>
+    private static bool Follows(ClusterConfiguration configuration, ServiceName service, ServiceName other) => HardDependencies
+        .Reach(service, name => configuration.FindService(name)?.Hosts.Select(host => host.Target) ?? [], passes: null).Contains(other);
 
     private static bool IsManaged(Board board, ServiceRecord record) => !record.IsFrozen && !board.IsParked(record.Name);
 

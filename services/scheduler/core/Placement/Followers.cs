@@ -17,7 +17,9 @@ internal static class Followers
         return
         [
             .. from name in HardDependencies.Reach(service.Name, Direct, passes: null)
-               let pair = (Definition: configuration.FindService(name), Record: board.Find(name))
+               let own = board.Find(name)
+               // Until a rename is complete, the old record has the follower's node, room and bans.
+               let pair = (Definition: configuration.FindService(name), Record: own is null ? null : board.Renames.OldRecordOf(own) ?? own)
                where pair is { Definition: not null, Record: { IsSwitchedOff: false } and not { IsFrozen: true, Owner: null } }
                select (pair.Definition!, pair.Record!), // checked just above
         ];

@@ -105,7 +105,7 @@ internal sealed class Room(Board board)
             }
             else
             {
-                unfit.Add(record.Name);
+                unfit.Add(definition.Name);
             }
         }
 

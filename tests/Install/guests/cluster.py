@@ -110,10 +110,10 @@ class Cluster:
             self.server.run(f"quorate service remove {service['name']} --force", seconds=self.wait_seconds)
 
 
-def is_ready(guest: Guest) -> bool:
-    """True if the executor and quorate-rmtab, if enabled, are ready. Uses only builtins, because new processes are slow."""
-    return guest.succeeds(r"""for port in 8083 8082; do
-        [[ $port = 8082 || -e /etc/systemd/system/multi-user.target.wants/quorate-rmtab.service ]] || continue
+def is_ready(guest: Guest, needs_rmtab: bool = False) -> bool:
+    """True if the executor and quorate-rmtab, if enabled or needed, are ready. Uses builtins, because new processes are slow."""
+    return guest.succeeds(rf"""for port in 8083 8082; do
+        [[ $port = 8082 || {needs_rmtab} = True || -e /etc/systemd/system/multi-user.target.wants/quorate-rmtab.service ]] || continue
         exec 3<>/dev/tcp/127.0.0.1/$port; printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n' >&3
         read -r _ code _ <&3; test $code = 200
     done""")

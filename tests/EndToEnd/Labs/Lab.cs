@@ -24,7 +24,7 @@ public sealed partial class Lab : IAsyncDisposable
     private const int FirstNode = 11;
 
     private static readonly TimeSpan VerbTimeout = TimeSpan.FromMinutes(4);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The witness agent waits a second for the lock before it writes that it was refused.</summary>

@@ -7,6 +7,8 @@ from installation import SETUP_SECONDS_MAX
 from machine import Machine
 from shell import Failure, check, wait
 
+AWAIT_SECONDS_MAX = 150
+
 
 class Console:
     def __init__(self, machine: Machine) -> None:
@@ -29,7 +31,7 @@ class Console:
 
     def wait(self, goal: str, command: str) -> None:
         try:
-            wait(f"{self.name}: {goal}", lambda: self.machine.succeeds(command))
+            wait(f"{self.name}: {goal}", lambda: self.machine.succeeds(command), AWAIT_SECONDS_MAX)
         except Failure as failure:
             raise Failure(f"{failure}\n{self.machine.attempt(command).stderr}{self.machine.attempt('quorate status').stdout}") from None
 

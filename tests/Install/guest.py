@@ -13,7 +13,7 @@ from typing import Any
 import network
 from layout import FENCE_ADDRESS, GUEST_ADDRESSES, SHARED, STATE
 from machine import Machine
-from shell import COMMAND_SECONDS_MAX, ROOT, attempt, run, wait
+from shell import ROOT, attempt, run, wait
 
 COMMAND_PORT = 7000
 END_MARK = "end of command: "
@@ -30,6 +30,7 @@ class Guest(Machine):
 
     boot_target = "multi-user.target"
     boot_seconds = 1800
+    command_seconds = 180
 
     @property
     def is_running(self) -> bool:
@@ -75,7 +76,7 @@ class Guest(Machine):
     def attach(self) -> None:
         self.switch_on()
 
-    def attempt(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> subprocess.CompletedProcess[str]:
+    def attempt(self, script: str, stdin: str = "", seconds: float | None = None) -> subprocess.CompletedProcess[str]:
         request = (
             "export HOME=/root DEBIAN_FRONTEND=noninteractive; cd\nfor inherited in {3..9}; do exec {inherited}>&-; done\n"
             f"printf %s {shlex.quote(stdin)} | (set -e -o pipefail; eval {shlex.quote(script)}) 2>&1; echo '{END_MARK}'$?; exit\n"
@@ -83,7 +84,7 @@ class Guest(Machine):
         output, command = "", [f"root@{self.name}#", script]
         try:
             with socket.create_connection((self.address, COMMAND_PORT), timeout=10) as connection:
-                connection.settimeout(seconds)
+                connection.settimeout(seconds or self.command_seconds)
                 connection.sendall(request.encode())
                 for line in connection.makefile(errors="replace"):  # a background process can keep the connection open
                     text, is_end, status = line.partition(END_MARK)

@@ -50,6 +50,7 @@ class Machine:
 
     boot_target = "basic.target"
     boot_seconds = 120
+    command_seconds = COMMAND_SECONDS_MAX
     journalctl = "journalctl --merge"  # reads the journal of Quorate's units
 
     def __init__(self, name: str) -> None:
@@ -132,18 +133,19 @@ class Machine:
             self.disk.unmount()
             self._boot()
 
-    def attempt(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> subprocess.CompletedProcess[str]:
+    def attempt(self, script: str, stdin: str = "", seconds: float | None = None) -> subprocess.CompletedProcess[str]:
+        seconds = seconds or self.command_seconds
         result = attempt("docker", "exec", "-i", self.container, "bash", "-eo", "pipefail", "-c", script, stdin=stdin, seconds=seconds)
         result.args = f"root@{self.name}#", script
         return result
 
-    def run(self, script: str, stdin: str = "", seconds: float = COMMAND_SECONDS_MAX) -> str:
+    def run(self, script: str, stdin: str = "", seconds: float | None = None) -> str:
         return output_of(self.attempt(script, stdin, seconds))
 
     def succeeds(self, script: str) -> bool:
         return self.attempt(script, seconds=30).returncode == 0
 
-    def type(self, command: str, seconds: float = COMMAND_SECONDS_MAX) -> str:
+    def type(self, command: str, seconds: float | None = None) -> str:
         """Runs an operator's command, and adds it to the transcript with all its output."""
         output = self.run(f"exec 2>&1; cd\n{command}", seconds=seconds)
         say(f"root@{self.name}# {command}\n{output}".rstrip())

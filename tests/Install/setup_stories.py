@@ -256,7 +256,7 @@ def _await_replication(server: Console) -> None:
     server.wait("PostgreSQL has two synchronous standbys", f"""{PATRONI}/cluster |
         jq -e '[.members[] | select(.state != "stopped") | .role] | sort == ["leader", "sync_standby", "sync_standby"]'""")
     server.check("commits require a standby", f"{PATRONI}/config | jq -e .synchronous_mode_strict")
-    server.wait("the shared queues have three replicas", """quorate-rabbitmqctl list_queues name members --formatter json |
+    server.check("the shared queues have three replicas", """quorate-rabbitmqctl list_queues name members --formatter json |
         jq -e 'map(select(.name | endswith(".v1")) | .members | length) | unique == [3]'""")
 
 

@@ -15,7 +15,7 @@ from layout import DEFAULT_PROJECT, PROJECT
 
 ROOT = Path(__file__).resolve().parents[2]
 OUTPUT = ROOT / ".build/install" / ("" if PROJECT == DEFAULT_PROJECT else PROJECT)
-COMMAND_SECONDS_MAX = 180
+COMMAND_SECONDS_MAX = 120
 WAIT_SECONDS_MAX = 180
 T = TypeVar("T")
 _transcripts: list[Path] = []

@@ -80,7 +80,7 @@ def adoption(cluster: Cluster) -> None:
 
     beta.type("systemctl stop ssh")
     try:
-        result = cluster.server.attempt("quorate drain alpha --wait 150 2>&1")
+        result = cluster.server.attempt("quorate drain alpha --wait 150 2>&1", seconds=cluster.wait_seconds)
         check("the drain fails and names the guest", result.returncode and "vm:tiny" in result.stdout, result)
         check_only_copy(cluster, alpha, boot)
     finally:

@@ -108,7 +108,9 @@ internal static class ServiceRename
         ServiceRecord own = draft.Next;
         draft.Next = old with
         {
-            Name = own.Name, State = own.State, Since = own.Since, LastOwner = own.LastOwner, RenamedFrom = own.RenamedFrom,
+            Name = own.Name, State = own.State, Since = own.Since, RenamedFrom = own.RenamedFrom,
+            // A name that has never run is searched for before its first start.
+            LastOwner = own.LastOwner is null ? null : old.LastOwner ?? own.LastOwner,
             Epoch = own.Epoch, NewestEpoch = Math.Max(own.NewestEpoch, old.NextEpoch), ConfirmedStops = own.ConfirmedStops,
             Owner = null, OwnerIncarnation = null, Hold = null, Receiver = own.Receiver, Pending = null, Journey = null,
             IsPartial = false, NotStarted = null, FailedMigration = null, IncompleteReason = own.IncompleteReason,

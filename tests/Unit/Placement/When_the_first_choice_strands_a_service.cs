@@ -130,6 +130,29 @@ public sealed class When_the_first_choice_strands_a_service
     }
 
     [Fact]
+    public void A_service_that_gets_its_former_name_back_shows_where_it_ran_last()
+    {
+        const string Web = "<service name='web'><script name='s' file='/s'/></service>";
+        ClonedCluster cluster = With(Web, "web b");
+        cluster.Cluster.Searching.Add("b");
+        cluster.Cluster.InForce(3, Web.Replace("web", "site"));
+        cluster.Settle(new PlacementEvent.ConfigurationChanged()).Cluster.Command("site", CommandKind.Relocate, "c");
+        cluster.Settle().Cluster.Command("site", CommandKind.Disable);
+
+        cluster.Settle().Cluster.InForce(4, Web);
+
+        Assert.Equal(new NodeName("c"), cluster.Settle(new PlacementEvent.ConfigurationChanged()).Cluster["web"].LastOwner);
+    }
+
+    [Fact]
+    public void A_lack_of_room_is_not_blamed_on_a_dependency()
+    {
+        ClonedCluster cluster = With("<service name='db'/><service name='shop' depend='db' uses='memory=33'/>", "db a");
+
+        Assert.StartsWith("no node can take it: a: it needs more memory", cluster.Settle().Cluster["shop"].Reason);
+    }
+
+    [Fact]
     public void A_search_that_reaches_its_limit_keeps_the_first_choice_and_says_so()
     {
         string services = string.Concat(Enumerable.Range(0, 31).Select(number => $"<service name='s{number}' uses='memory=3'/>"));

@@ -185,7 +185,8 @@ internal sealed record Case(Board Board, ServiceRecord Record, ServiceDefinition
 
         if (Arrangements.NoteOf(Record.Name) is { Length: > 0 } note)
         {
-            return (ResultCode.Depend, $"no node can take it: {note}; {Objections()}");
+            bool lacksOnlyRoom = Scores.All(score => score.Score == Score.Illegal || Room.IsLacking(score.Objection));
+            return (ResultCode.Depend, $"no node can take it: {(lacksOnlyRoom ? "" : $"{note}; ")}{Objections()}");
         }
 
         if (Record.Hold is { } hold)

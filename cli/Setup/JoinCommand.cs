@@ -16,9 +16,13 @@ internal static class JoinCommand
         Option<bool> adopt = SetupCommand.AdoptOption();
         Option<bool> witness = new("--witness") { Description = "Only break ties between two servers. This machine runs no services." };
         Option<bool> server = new("--server") { Description = "Make this node the second server. This relocates services." };
+        Option<bool> replace = new("--replace")
+        {
+            Description = "Take the place of the machine that had this node name. The node keeps its role and its configuration.",
+        };
         Command command = new("join", "Add this machine to a cluster that quorate init created.")
         {
-            argument, node, address, adopt, witness, server,
+            argument, node, address, adopt, witness, server, replace,
         };
         command.Validators.Add(result =>
         {
@@ -26,17 +30,26 @@ internal static class JoinCommand
             {
                 result.AddError("--adopt, --witness and --server exclude each other");
             }
+
+            if (result.GetValue(replace) && result.GetValue(server))
+            {
+                result.AddError("--replace keeps the role of the machine; omit --server");
+            }
         });
         return SetupCommand.Define(command, async (parsed, steps, machine) =>
         {
             string text = parsed.GetRequiredValue(argument);
             JoinToken token = JoinToken.Parse(text == "-" ? await Console.In.ReadLineAsync(machine.Cancellation) ?? "" : text);
             JoinKind kind = parsed.GetValue(witness) ? JoinKind.Witness : parsed.GetValue(server) ? JoinKind.Server : JoinKind.Node;
-            string name = kind == JoinKind.Server ? machine.Node : parsed.GetValue(node) ?? Environment.MachineName;
-            Enrollment.RequireSameAddress(kind == JoinKind.Server ? null : parsed.GetValue(address), machine);
-            MachineRole role = machine.Store.FindCluster() is { } cluster && (kind != JoinKind.Server || cluster.IsServer(name))
+            bool startsOver = parsed.GetValue(replace) && machine.Store.FindExclusion() is not null;
+            string name = kind == JoinKind.Server ? machine.Node
+                : parsed.GetValue(node) ?? (startsOver ? machine.State.Node : Environment.MachineName);
+            Enrollment.RequireSameAddress(kind == JoinKind.Server || startsOver ? null : parsed.GetValue(address), machine);
+            MachineRole role = !startsOver && machine.Store.FindCluster() is { } cluster
+                && (kind != JoinKind.Server || cluster.IsServer(name))
                 ? await Enrollment.ResumeJoinAsync(cluster, token, parsed.GetValue(node), kind, machine)
-                : await Enrollment.JoinAsync(token, name, kind, parsed.GetValue(adopt), parsed.GetValue(address), steps, machine);
+                : await Enrollment.JoinAsync(
+                    token, name, kind, parsed.GetValue(adopt), parsed.GetValue(replace), parsed.GetValue(address), steps, machine);
             await (parsed.GetValue(adopt) ? Adoption.ApplyAsync(steps, machine) : Task.CompletedTask);
             await new MachineSetup(role, steps, machine).RunAsync(isJoining: true);
             steps.Result["node"] = role.Node;

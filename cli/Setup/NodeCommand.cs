@@ -6,6 +6,7 @@ using Quorate.Cli.Fence;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Joining;
 using Quorate.Machine.Service.Repair;
+using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Cli.Setup;
 
@@ -18,7 +19,7 @@ internal static class NodeCommand
 
     public static Command Create() => new("node", "Manage the machines of a cluster that quorate init created.")
     {
-        Token(), Remove(), Pair(), Refresh(), WriteEngineSettings(), ContinueAlone(),
+        Token(), Remove(), Pair(), Refresh(), Resume(), WriteEngineSettings(), ContinueAlone(),
         OfUnit("repair"), OfUnit("watch-peer"), OfUnit("serve"), OfUnit("maintain"), OfUnit("hand-over"),
     };
 
@@ -77,6 +78,10 @@ internal static class NodeCommand
     private static Command Pair() => SetupCommand.Define(
         new("pair", "Let two servers that remain of three survive the loss of either. This relocates services. Run it on a server."),
         (_, steps, machine) => new LayoutChange(steps, machine).PairAsync());
+
+    private static Command Resume() => SetupCommand.Define(
+        new("resume", "Let a machine that stays out of the cluster start with its own data, once the cause is gone."),
+        (_, steps, machine) => MachineExclusion.EndAsync(steps, machine));
 
     private static Command Refresh()
     {

@@ -172,6 +172,9 @@ internal static partial class Log
     [LoggerMessage(EventId = 1564, Level = LogLevel.Error, Message = "Startup notification failed: {Reason}")]
     public static partial void NotNotified(this ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 1590, Level = LogLevel.Error, Message = "Stalled: {Reason}")]
+    public static partial void WatchdogNotFed(this ILogger logger, string reason);
+
     [LoggerMessage(EventId = 1570, Level = LogLevel.Warning,
         Message = "The database is unavailable: {Reason}. Commands and failovers wait until a primary responds")]
     public static partial void NoPrimary(this ILogger logger, string reason);

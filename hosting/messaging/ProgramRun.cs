@@ -42,7 +42,9 @@ public static class ProgramRun
             await TellAsync(host, component, failure);
             return ExitNotStarted;
         }
-        Systemd.NotifyReady(problem => host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(Category).NotNotified(problem));
+        ILogger logger = host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(Category);
+        Systemd.NotifyReady(logger.NotNotified);
+        LoopWatchdog.Start(logger.WatchdogNotFed);
         using IDisposable trimming = NativeHeap.KeepTrimmed();
         await host.WaitForShutdownAsync(cancellationToken);
         return 0;

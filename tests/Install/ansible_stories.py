@@ -39,6 +39,16 @@ def take_over(testbed: Testbed) -> None:
     controller.play("first run", NAMES).expect_text()
     controller.play("second run", NAMES).expect_changes({})
     _correct_manual_edit(controller, testbed.machines["alpha"])
+    _replace_machine(controller, testbed.machines["gamma"])
+
+
+def _replace_machine(controller: Controller, gamma: Machine) -> None:
+    configuration = gamma.run("quorate config show")
+    gamma.run("quorate node remove gamma --force", seconds=REMOVAL_SECONDS_MAX)
+    controller.play("a machine is replaced", NAMES, quorate_replace=True).expect_changes({JOIN: {"gamma"}})
+    if gamma.run("quorate config show") != configuration:
+        raise Failure("the replacement has changed the configuration")
+    _expect_cluster(gamma)
 
 
 def _check_blank_machines(controller: Controller, alpha: Machine) -> None:

@@ -29,8 +29,8 @@ class Api:
         self._testbed = testbed
         self.read_credentials()
 
-    def read_credentials(self) -> None:
-        files = Path(f"/proc/{self._testbed.machines['alpha'].pid}/root/etc/quorate")
+    def read_credentials(self, name: str = "alpha") -> None:
+        files = Path(f"/proc/{self._testbed.machines[name].pid}/root/etc/quorate")
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname = False
         context.load_verify_locations(files / "trust/ca.pem")

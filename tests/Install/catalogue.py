@@ -18,6 +18,7 @@ import migration
 import process_faults
 import setup_stories
 import upgrade as upgrades
+import upkeep
 from guests import nfs, nodes, resources, virtual
 from guests.cluster import Cluster
 from guests.pair import Pair, pair
@@ -46,13 +47,14 @@ WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
 NEED_BROKER_CLUSTER = ("broker-loss", "separate-brokers")
-DESTRUCTIVE = ("separate-brokers", "restore", "restore-running")
+DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over", "replace-address")
 # The areas and the usual seconds of the incidents, by the module that defines them.
 INCIDENT_MODULES = {
     "brokers": (ENGINES, 120), "standby_brokers": (ENGINES, 180), "etcd_stalls": (ENGINES, 45), "upkeep": (SETUP, 150),
     "false_fences": (FENCING, 120), "fence_rules": (FENCING, 90), "split_pair": (FENCING, 180), "two_servers": (FENCING, 120),
     "switch": (FENCING, 90), "survivors": (DAEMONS + SETUP[:2], 240), "shutdowns": (DAEMONS + SETUP[:2], 240),
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150),
+    "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
 }
 
 
@@ -111,9 +113,13 @@ def _upgrades() -> Iterator[Story]:
     def released(version: str, layout: str) -> Needs:
         return replace(CLUSTERS[layout], name=f"upgrade-{version}", package=lambda _: images.released_package(version))
 
+    def restore(stage: Stage) -> None:
+        stage.storm.play("backup", partial(upkeep.restore, keeps_services=False, package=stage.package), True)
+
     versions = run(ROOT / "scripts/build-release", "--list").split()[1:]
     for version in versions:
         yield from (upgrade(released(version, layout), layout) for layout in CLUSTERS if version != "0.2.0" or layout == "three")
+    yield Story(released("0.4.0", "pair"), "backup", restore, SETUP, 240, destroys=True)
     yield upgrade(released(versions[-1], "three"), "debian-13", with_debian=True)
 
 

@@ -18,16 +18,34 @@ class Disk:
     def __init__(self, name: str) -> None:
         self.directory = STATE / name
         self._file = STATE / f"{name}.img"
+        self._image = STATE / f"{name}.earlier.img"
         self._filler = self.directory / "filler"
 
     def create(self, image: str) -> None:
-        self.directory.mkdir()
+        self.directory.mkdir(exist_ok=True)
+        self._file.unlink(missing_ok=True)
         with self._file.open("wb") as file:
             file.truncate(SIZE_BYTES)
         run("mkfs.ext4", "-q", "-m", "0", "-E", "lazy_journal_init=1", self._file)
         self.mount()
         run("docker", "run", "--rm", "--network=none", f"--volume={self.directory}:/disk", image, "cp", "-a", "/var/lib/.", "/disk")
         self.sync()
+
+    def take_image(self) -> None:
+        """As a hypervisor does, while the machine runs."""
+        self.sync()
+        run("cp", "--sparse=always", self._file, self._image)  # fills the cache, which shortens the pause
+        self._image.unlink()
+        run("fsfreeze", "--freeze", self.directory)
+        try:
+            run("cp", "--sparse=always", self._file, self._image)
+        finally:
+            run("fsfreeze", "--unfreeze", self.directory)
+
+    def use_image(self, of: "Disk | None" = None) -> None:
+        """The machine must be off."""
+        self.unmount()
+        (of or self)._image.replace(self._file)
 
     def mount(self) -> None:
         if not self.directory.is_mount():

@@ -131,8 +131,54 @@ def upgrade(bed: Testbed) -> None:
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
 
+def _erase(machine: Machine) -> str:
+    """Returns the command that runs the image."""
+    image = machine.run("docker inspect --format '{{.Config.Image}}' quorate-machine").strip()
+    operate(machine, "docker stop quorate-machine; docker rm --force $(docker ps -aq --filter name=quorate-); rm -r /var/lib/quorate-host")
+    return documented("docker run .* upgrade", image).removesuffix(" upgrade")
+
+
+def hung_scheduler(bed: Testbed) -> None:
+    machine, show = bed.servers[-1], "docker inspect --format '{{.State.StartedAt}}' quorate-scheduler"
+    before = machine.run(show)
+    machine.run("docker kill --signal STOP quorate-scheduler")
+    wait("the scheduler is restarted", lambda: machine.attempt(show).stdout not in ("", "\n", before))
+
+
+def rotation(bed: Testbed) -> None:
+    move_to(first := bed.servers[0])
+    before, token = lives("shop"), first.run("cat /var/lib/quorate-host/etc/token.operator").strip()
+    operate(first, "quorate rotate")
+    require(not first.succeeds(f"docker exec --env QUORATE_TOKEN={token} quorate-machine quorate status"), "the old token is refused")
+    require(lives("shop") == before, "the project has kept running")
+
+
+def replace(bed: Testbed) -> None:
+    first, _, last = bed.servers
+    move_to(first)
+    before = lives("shop"), first.run("quorate config show")
+    operate(last, f"{_erase(last)} join --replace {first.run('quorate node token')}")
+    require((lives("shop"), last.run("quorate config show")) == before, "the project and the configuration are unchanged")
+    move_to(last)
+
+
+def restore(bed: Testbed) -> None:
+    first, *others = bed.servers
+    configuration = first.run("quorate config show")
+    operate(first, "quorate backup backup; mv /var/lib/quorate-host/backup /root")
+    command = f"install -D /root/backup /var/lib/quorate-host/backup; {_erase(first)} restore backup"
+    require("join --replace" in first.attempt(command).stderr, "the restore is refused while the other hosts run")
+    bed.on_each(_erase, [machine.name for machine in others])
+    join = re.findall(r"docker run .* join .*", operate(first, command))[0]
+    for machine in others:
+        operate(machine, join)
+    require(others[-1].run("quorate config show") == configuration, "the configuration is restored")
+    wait("the project responds", responder)
+
+
 STORIES: dict[str, Callable[[Testbed], None]] = {
-    story.__name__.replace("_", "-"): story for story in (silent_loss, killed_node, reboot, override, upgrade)
+    story.__name__.replace("_", "-"): story
+    for story in (silent_loss, killed_node, reboot, override, upgrade, hung_scheduler, rotation, replace, restore)
 }
 
 

@@ -13,9 +13,12 @@ import fence_rules
 import network
 import planned
 import process_faults
+import replacements
+import rollbacks
 import shutdowns
 import split_pair
 import standby_brokers
+import starvation
 import survivors
 import switch
 import two_servers
@@ -173,22 +176,27 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "drained-race": fence_rules.drained_race,
         "forced-race": fence_rules.forced_race,
         "lost-carrier": fence_rules.lost_carrier,
+        "rollback-undecidable": rollbacks.undecidable,
     },
     WITNESS: {
         **_TWO_SERVERS,
         "brief-standby": brief_standby,
         "fence-needed-server": fence_rules.fence_needed_server,
         "servers-cut": switch.servers_cut,
+        "replace-witness": partial(replacements.replace, role="witness"),
         "witness-loss": two_servers.witness_loss,
         "witness-size": two_servers.witness_size,
     },
 }
 NEED_FENCE_DEVICES = (
     "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
-    "pause-machine", *switch.INCIDENTS, *false_fences.INCIDENTS,
+    "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
 
-_FAMILIES: tuple[dict[str, Fault], ...] = (*faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm})
+_FAMILIES: tuple[dict[str, Fault], ...] = (
+    *faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm}, replacements.FAMILY, rollbacks.FAMILY,
+    *starvation.FAMILIES,
+)
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
     "stale-standby": stale_standby,
@@ -203,6 +211,12 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "rotation": upkeep.rotation,
     "restore": partial(upkeep.restore, keeps_services=False),
     "restore-running": partial(upkeep.restore, keeps_services=True),
+    "left-over": replacements.left_over,
+    "replace-address": partial(replacements.replace, has_new_address=True),
+    "old-disk-returns": rollbacks.old_disk_returns,
+    "rollback-of-primary": partial(rollbacks.after_blackout, role="primary"),
+    "rollback-after-shutdown": rollbacks.after_shutdown,
+    **starvation.INCIDENTS,
     "report": upkeep.report,
     "forgotten-ban": upkeep.forgotten_ban,
     "failed-stops": fence_rules.failed_stops,

@@ -55,7 +55,7 @@ def install_package(machine: Machine, path: str) -> None:
 
 def prepare(testbed: Testbed, package: Path) -> None:
     path = share(package)
-    testbed.on_each(lambda machine: _prepare(machine, path), [name for name in testbed.machines if name != CLIENT])
+    testbed.on_each(lambda machine: prepare_machine(machine, path), [name for name in testbed.machines if name != CLIENT])
 
 
 def install_agent(machine: Machine) -> None:
@@ -66,19 +66,19 @@ def form_cluster(testbed: Testbed, package: Path, init_options: str) -> str:
     """Returns the output of init."""
     prepare(testbed, package)
     first, *others = testbed.layout.members
-    output = operate(testbed.machines[first], f"quorate init {init_options}{_address_option(first)} 2>&1")
+    output = operate(testbed.machines[first], f"quorate init {init_options}{address_option(first)} 2>&1")
     token = re.search(r"quorate join (\S{40,})", output)  # not the advice about --witness
     if not token:
         raise Failure("quorate init printed no join command")
     for name in others:
         kind = "--witness " if name in testbed.layout.witnesses else ""
-        operate(testbed.machines[name], f"quorate join {kind}{token[1]}{_address_option(name)}")
+        operate(testbed.machines[name], f"quorate join {kind}{token[1]}{address_option(name)}")
     if BINDING:
         testbed.on_each(isolation.check_listeners, testbed.layout.members)
     return output
 
 
-def _address_option(name: str) -> str:
+def address_option(name: str) -> str:
     return f" --address {ADDRESSES[name]}" if BINDING else ""
 
 
@@ -156,7 +156,7 @@ def _await_engines(testbed: Testbed) -> None:
         time.sleep(0.5)
 
 
-def _prepare(machine: Machine, package: str) -> None:
+def prepare_machine(machine: Machine, package: str) -> None:
     install_package(machine, package)
     install_agent(machine)
     setting = f"Quorate__Alerts__test__Url={WEBHOOK_URL}\n"

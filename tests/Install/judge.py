@@ -173,6 +173,12 @@ class Judge:
         self._accepted_at, self._accepted_losses = time.time(), losses
         self.client.acknowledged.clear()
 
+    def expect_commands_kept(self) -> None:
+        """The cluster has reported lost commits, but none of them was a command."""
+        if lost := self.client.audit()[0]:
+            self.report(f"lost commands: {len(lost)}, such as {lost[0]}")
+        self.accept_loss()
+
     def _search_journals(self, since: float) -> None:
         """A database that lost data may also have lost the message about it."""
         since = max(since, self._accepted_at)

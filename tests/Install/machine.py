@@ -7,15 +7,16 @@ import signal
 import subprocess
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from disk import Disk
-from layout import BINDING, DOMAIN, GATEWAY, GUEST_ADDRESSES, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
+from layout import ADDRESSES, BINDING, DOMAIN, GATEWAY, GUEST_ADDRESSES, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
 from links import Links
 from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say, wait
 
 SHUTDOWN_SECONDS_MAX = 300
+SETTINGS_IMAGE = "/var/lib/settings.tar"  # only in an image of the disk, which has nothing but /var/lib
 # With SYS_BOOT, reboot(2) ends the container's PID namespace.
 CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
 
@@ -36,6 +37,12 @@ if [ ! -e /etc/first-boot-done ]; then
   mkdir -p /var/log/journal
   touch /etc/first-boot-done
 fi
+if [ -e {SETTINGS_IMAGE} ]; then
+  rm -rf /etc/quorate
+  tar --extract --file {SETTINGS_IMAGE} --directory /etc
+  rm {SETTINGS_IMAGE}
+  sync --file-system /var/lib
+fi
 {SECOND_ADDRESS if BINDING else ""}
 cat /proc/sys/kernel/random/uuid >/run/boot_id
 mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
@@ -54,7 +61,7 @@ class Machine:
     journalctl = "journalctl --merge"  # reads the journal of Quorate's units
 
     def __init__(self, name: str) -> None:
-        self.name = name
+        self.name = self.hostname = name
         self.address = GUEST_ADDRESSES[name]
         self.container = f"{PROJECT}-{name}"
         self.disk = Disk(name)
@@ -114,8 +121,8 @@ class Machine:
     def create(self, image: str, volumes: Sequence[str] = ()) -> None:
         self.disk.create(image)
         run(
-            "docker", "create", "--name", self.container, "--hostname", self.name, "--network", PROJECT,
-            "--ip6" if IS_IPV6 else "--ip", self.address, f"--env=SECOND={SECOND_ADDRESSES[self.name]}",
+            "docker", "create", "--name", self.container, "--hostname", self.hostname, "--network", PROJECT,
+            "--ip6" if IS_IPV6 else "--ip", self.address, f"--env=SECOND={SECOND_ADDRESSES[self.hostname]}",
             *(f"--cap-add={name}" for name in CAPABILITIES), "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined",
             "--cgroupns=private", "--tmpfs=/run:exec", "--tmpfs=/run/lock", f"--volume={self.disk.directory}:/var/lib",
             f"--volume={SHARED}:{SHARED_MOUNT}", *(f"--volume={volume}" for volume in volumes), image, "bash", "-ec", BOOT,
@@ -125,6 +132,39 @@ class Machine:
         attempt("docker", "rm", "--force", self.container)
         self.disk.unmount()
         self.links.disconnect_fence_device()
+
+    def erase(self, has_new_address: bool = False) -> None:
+        """Boots a new installation of the operating system. The name server follows a change of the address."""
+        with self._lock:
+            self.lose_power()
+            image = run("docker", "inspect", "--format", "{{.Image}}", self.container).strip()
+            self.remove()
+            if has_new_address:
+                usual = GUEST_ADDRESSES[self.name]
+                self.address = ADDRESSES[self.name] = f"{usual}1" if self.address == usual else usual
+            self.create(image)
+            self.restore_power()
+        self.await_boot()
+
+    def take_image(self) -> None:
+        self.run(f"tar --create --file {SETTINGS_IMAGE} --directory /etc quorate cluster systemd/system")
+        self.disk.take_image()
+        self.run(f"rm {SETTINGS_IMAGE}; sync --file-system /var/lib")
+
+    @contextlib.contextmanager
+    def booted_from(self, original: "Machine") -> Iterator[None]:
+        """Exists as a copy of a running machine."""
+        image, self.hostname = run("docker", "commit", "--pause=false", original.container).strip(), original.name
+        try:
+            self.create(image)
+            original.take_image()
+            self.disk.use_image(of=original.disk)
+            self.restore_power()
+            yield
+        finally:
+            self.remove()
+            self.disk.directory.rmdir()
+            attempt("docker", "image", "rm", image)
 
     def attach(self) -> None:
         """Takes over an existing container, and boots it if it is off."""

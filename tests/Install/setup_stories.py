@@ -35,6 +35,10 @@ def one_server(alpha: Console, beta: Console, _: Console) -> None:
     alpha.run("quorate drain alpha; quorate maintenance on")
     with _undisturbed(alpha):
         alpha.run("quorate node refresh --restart; quorate maintenance off; quorate undrain alpha")
+    configuration = alpha.run("quorate config show")
+    beta.run(f"quorate node remove beta --force; {_join_command(alpha)} --replace")
+    beta.await_nodes(2)
+    check("a replaced node keeps the configuration", beta.run("quorate config show") == configuration)
     beta.run("quorate node remove beta")
 
     alpha.refuses("quorate node remove alpha", "disable it first")
@@ -216,6 +220,7 @@ def _replace_server(alpha: Console, beta: Console, gamma: Console) -> None:
     alpha.refuses("quorate node remove gamma", "run this command on gamma")
     gamma.run(f"cp /etc/quorate/token.operator {SHARED_MOUNT}/old-token; quorate node remove gamma")
     alpha.await_status("two nodes remain, and run the service", f"(.nodes | length) == 2 and {IS_STARTED}")
+    alpha.await_status("no replica of gamma is listed", ".controlPlane | .schedulers + .quorumReplicas | length == 4")
     beta.refuses(f"quorate status --token-file {SHARED_MOUNT}/old-token", "token")
     beta.refuses("quorate node remove beta", "only from three")
     with _undisturbed(alpha):

@@ -2,9 +2,11 @@
 
 import re
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
 
 from engines import LOCAL_PSQL
-from installation import operate
+from installation import install_package, operate, share
 from layout import SHARED_MOUNT
 from machine import Machine
 from scene import Scene
@@ -58,8 +60,11 @@ def rotation(scene: Scene) -> None:
                 judge.report(f"{server.name} accepts an old secret: {name}")
 
 
-def restore(scene: Scene, keeps_services: bool) -> None:
-    """All machines are erased. The judge's audit then needs every earlier command, with the earlier token and authority."""
+def restore(scene: Scene, keeps_services: bool, package: Path | None = None) -> None:
+    """All machines are erased. The judge's audit then needs every earlier command, with the earlier token and authority.
+
+    A `package` is installed between the backup and the restore.
+    """
     judge, testbed, first = scene.judge, scene.testbed, scene.testbed.servers[0]
     token = first.run("quorate token add backed-up --role observer").strip()
     scene.roles["primary"].run(f"{LOCAL_PSQL} -c 'DROP ROLE IF EXISTS reports' -c 'CREATE ROLE reports LOGIN IN ROLE quorate_reader'")
@@ -76,6 +81,8 @@ def restore(scene: Scene, keeps_services: bool) -> None:
             first.run("quorate maintenance on")  # so that the machines need not hand over to each other
         erase = "quorate node remove $HOSTNAME --force" + " --keep-services --database-lost" * keeps_services
         testbed.on_each(lambda machine: operate(machine, f"{erase}; rm -rf /var/lib/quorate-* /etc/cluster/*"), scene.layout.members)
+        if package:
+            testbed.on_each(partial(install_package, path=share(package)))
         first.run(f"head --bytes=-200 {BACKUP} >/root/damaged")
         _expect_refusal(first, "/root/damaged", "is damaged")
         first.run("test ! -e /etc/quorate")

@@ -284,4 +284,10 @@ internal enum Mutation
 
     /// <summary>S6: a node that learns that it counts as fenced keeps its services for another ttl.</summary>
     FencedNodeWaits,
+
+    /// <summary>S14: after a boot, Patroni promotes a database that was not compared with the others.</summary>
+    PromotedUncompared,
+
+    /// <summary>Repair does not read for how long an engine waits for a processor.</summary>
+    SlowIsBroken,
 }

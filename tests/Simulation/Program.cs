@@ -65,7 +65,7 @@ internal static class Program
                 (Schedule.FirstWitnessSeed, seeds / 5), (Schedule.FirstPairSeed, seeds / 5), (Schedule.FirstCloneSeed, seeds / 5),
                 (Schedule.FirstRepairSeed, seeds / 5),
                 (Schedule.FirstSiteSeed, seeds / 5), (Schedule.FirstRideThroughSeed, seeds / 5),
-                (Schedule.FirstBrokenAgentSeed, seeds / 5), (Schedule.FirstMiswiredSeed, seeds / 5),
+                (Schedule.FirstBrokenAgentSeed, seeds / 5), (Schedule.FirstMiswiredSeed, seeds / 5), (Schedule.FirstUpkeepSeed, seeds / 5),
             ]
             : [(from ?? mutation.FirstSeed(), seeds)];
         Array.ForEach(ranges, range => campaign.Run(range.First, range.Count, stopsAtFirst: false));

@@ -6,6 +6,7 @@ using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Pair;
 using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
+using Quorate.Tests.Simulation.Upkeep;
 
 namespace Quorate.Tests.Simulation;
 
@@ -45,6 +46,9 @@ internal static class Schedule
     /// <summary>From this seed on, a server's device switches a spare outlet or another machine.</summary>
     public const ulong FirstMiswiredSeed = 8_000_001;
 
+    /// <summary>From this seed on, a machine is rolled back, replaced, restored, hung or starved.</summary>
+    public const ulong FirstUpkeepSeed = 9_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -69,7 +73,8 @@ internal static class Schedule
         {
             TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
             SitePlan Plan() => SitePlan.Draw(world.Chance) with { RideThrough = ride };
-            Action play = seed >= FirstMiswiredSeed ? new SiteSchedule(world, Plan() with { HasDevices = true }).PlayMiswired
+            Action play = seed >= FirstUpkeepSeed ? new SiteUpkeep(new(world, Plan() with { HasUpkeep = true, RideThrough = default })).Play
+                : seed >= FirstMiswiredSeed ? new SiteSchedule(world, Plan() with { HasDevices = true }).PlayMiswired
                 : seed >= FirstBrokenAgentSeed ? new SiteSchedule(world, Plan().WithBrokenAgent(world.Chance)).Play
                 : seed >= FirstSiteSeed ? new SiteSchedule(world, Plan()).Play
                 : seed >= FirstPairSeed ? new PairSchedule(world).Play

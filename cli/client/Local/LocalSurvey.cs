@@ -9,6 +9,7 @@ using Quorate.Cli.Fence;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Cli.Local;
@@ -18,7 +19,8 @@ internal static class LocalSurvey
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ReportAgeMax = TimeSpan.FromSeconds(30);
-    private static readonly string[] Units = ["etcd", "postgresql", "rabbitmq", "amqp", "pair", "repair", "quorum", "scheduler", "node"];
+    private static readonly string[] Units =
+        ["check", "etcd", "postgresql", "rabbitmq", "amqp", "pair", "repair", "quorum", "scheduler", "node"];
 
     /// <summary>Null unless commands go to this machine's cluster, and the user may read its files.</summary>
     public static async Task<LocalView?> ReadAsync(CancellationToken cancellation)
@@ -51,6 +53,8 @@ internal static class LocalSurvey
         cancellation.ThrowIfCancellationRequested();
         return view;
     }
+
+    public static Exclusion? ReadExclusion() => Read(Exclusion.File, MachineJson.Default.Exclusion);
 
     /// <summary>Null unless quorate-pair runs on this machine.</summary>
     public static PairStatus? ReadPair() =>

@@ -20,20 +20,31 @@ public static class Systemd
     /// <param name="report">Receives a message if the notification fails.</param>
     public static void NotifyReady(Action<string> report)
     {
-        if (Environment.GetEnvironmentVariable(NotifyVariable) is not { Length: > 1 } path)
+        string? path = Environment.GetEnvironmentVariable(NotifyVariable);
+        if (TryNotify(path, "READY=1") is { } failure)
         {
-            return;
+            report($"cannot notify systemd through {path}, so the unit's start will time out: {failure}");
+        }
+    }
+
+    /// <summary>Returns the reason for a failure, or null.</summary>
+    internal static string? TryNotify(string? path, string state)
+    {
+        if (path is not { Length: > 1 })
+        {
+            return null;
         }
 
         try
         {
             using Socket socket = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
             socket.SendTimeout = SendTimeoutMilliseconds;
-            socket.SendTo(Encoding.ASCII.GetBytes("READY=1"), new UnixDomainSocketEndPoint(path[0] == '@' ? $"\0{path[1..]}" : path));
+            socket.SendTo(Encoding.ASCII.GetBytes(state), new UnixDomainSocketEndPoint(path[0] == '@' ? $"\0{path[1..]}" : path));
+            return null;
         }
         catch (Exception failure) when (failure is SocketException or ArgumentException)
         {
-            report($"cannot notify systemd through {path}, so the unit's start will time out: {failure.Message}");
+            return failure.Message;
         }
     }
 }

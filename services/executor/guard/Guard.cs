@@ -94,6 +94,9 @@ internal sealed class Guard
         _feeding.Start();
     }
 
+    /// <summary>Returns when no other thread has the lock, which every request and the expiry of a lease need.</summary>
+    public void AwaitTurn() => Locked(() => _state);
+
     /// <summary>Stops what the previous guard left (rule S9) by that guard's deadline (rule S7), and begins an incarnation.</summary>
     public void Start() => Locked(() => _ending = RunEndingAsync(RecoverAsync));
 

@@ -135,6 +135,7 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
         guard.KillExecutor = executor.Kill;
         GuardPriority.LockMemory(log);
         Systemd.NotifyReady(log.NotNotified);
+        LoopWatchdog.Start(log.NotNotified, guard.AwaitTurn);
         await executor.KeepAsync();
     }
 

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
 using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Core.Returning;
 
 namespace Quorate.Machine.Core;
 
@@ -17,6 +18,8 @@ namespace Quorate.Machine.Core;
 [JsonSerializable(typeof(PairState))]
 [JsonSerializable(typeof(PairReport))]
 [JsonSerializable(typeof(PairStatus))]
+[JsonSerializable(typeof(Diagnosis))]
+[JsonSerializable(typeof(Resumption[]))]
 internal sealed partial class MachineJson : JsonSerializerContext
 {
     public static string Write<T>(T value) => JsonSerializer.Serialize(value, typeof(T), Default);

@@ -5,6 +5,7 @@ using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Joining;
 using Quorate.Machine.Service.Pair;
 using Quorate.Machine.Service.Repair;
+using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Machine.Service;
 
@@ -35,7 +36,10 @@ internal static class MachineProgram
                 ["proxy"] => BrokerProxy.RunAsync(machine, ReportReady),
                 ["serve"] => SetupServer.ServeAsync(machine),
                 ["maintain"] => MachineRefresh.MaintainAsync(machine),
-                ["check-term"] => TermCheck.RunAsync(machine),
+                ["check"] => new BootCheck(machine).RunAsync(ReportReady),
+
+                // An operator's copy of quorate-etcd.service from release 0.4.0 runs this.
+                ["check-term"] => TermCheck.RunAsync((await Survey.TakeAsync(machine)).Newest, machine),
                 ["depart"] => Departure.RunAsync(machine),
 
                 ["compose"] => machine.Store.WriteAsync(
@@ -45,7 +49,7 @@ internal static class MachineProgram
                     Array.Find(IEngine.Of(machine), engine => engine.Unit.Kind == kind && !engine.Unit.IsSuspended(machine))
                     ?.HandOverAsync() ?? Task.CompletedTask,
                 _ => throw new SetupException(
-                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check-term|depart|compose|hand-over ENGINE"),
+                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check|depart|compose|hand-over ENGINE"),
             });
             return 0;
         }
@@ -59,6 +63,7 @@ internal static class MachineProgram
     private static void ReportReady()
     {
         Systemd.NotifyReady(text => Log(LogEvent.Warning, text));
+        LoopWatchdog.Start(text => Log(LogEvent.Warning, text));
         Environment.SetEnvironmentVariable(Systemd.NotifyVariable, null);
     }
 

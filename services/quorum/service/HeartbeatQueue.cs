@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Quorate.Hosting.Processes;
 using Quorate.Quorum.Core;
 
 namespace Quorate.Quorum.Service;
@@ -33,6 +34,7 @@ internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, Time
         {
             while (await _waiting.Reader.WaitToReadAsync(cancellation))
             {
+                using IDisposable? round = LoopWatchdog.Watch("the renewal of leases", timing.Ttl * LoopWatchdog.LeasesPerRound);
                 await Task.Delay(gatherTime(), TimeProvider.System, cancellation);
                 _running.Enqueue(store(TakeBatch()));
                 await WaitForTurnAsync(cancellation);

@@ -5,6 +5,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Processes;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Quorum.Core;
@@ -56,6 +57,7 @@ internal sealed class MembershipTicker(
         {
             while (true)
             {
+                using IDisposable? round = LoopWatchdog.Watch("failure detection", timing.Ttl * LoopWatchdog.LeasesPerRound);
                 await TickSafelyAsync(stoppingToken);
                 await view.WaitForTickAsync(Pause(), time, stoppingToken);
             }

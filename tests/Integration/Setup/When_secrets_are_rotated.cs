@@ -19,7 +19,7 @@ public sealed class When_secrets_are_rotated
         {
             ClusterRecord next = Advance(current);
             Assert.Equal(((true, true), (true, true)), (Accepts(current, next), Accepts(next, current)));
-            Assert.Equal((true, true), Accepts(RestoredRecord.Of(next, "b"), next));
+            Assert.Equal((true, false), Accepts(RestoredRecord.Of(next, "b", "restored", Now), next));
             current = SecretRotation.Pending(next).Aggregate(next, (record, node) => SecretRotation.Confirm(record, node, next.Rotation));
         }
         while (current.Rotation != RotationStep.None);

@@ -27,9 +27,11 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
         }
     }
 
+    public int CountMissing(PostgresServer server) => _acknowledged.Except(server.Log).Count();
+
     public void RequireAllCommits(PostgresServer server, string occasion)
     {
-        if (_acknowledged.Except(server.Log).Count() is > 0 and var lost)
+        if (CountMissing(server) is > 0 and var lost)
         {
             cluster.World.Violate($"{server.Name} {occasion} without {lost} acknowledged commits");
         }

@@ -46,6 +46,12 @@ internal sealed class Etcd(World world, Network network)
         return response.Task;
     }
 
+    public string Grant(long milliseconds)
+    {
+        Renew($"{++_revision}", milliseconds);
+        return $"{_revision}";
+    }
+
     public void Renew(string lease, long milliseconds)
     {
         _expiries.GetValueOrDefault(lease)?.Cancel();

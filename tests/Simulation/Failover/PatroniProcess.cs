@@ -143,9 +143,10 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
         {
             await ChooseStandbysAsync(keys);
         }
-        else if (await WriteSyncAsync([], keys))
+        else if (!server.IsUncompared() && await WriteSyncAsync([], keys))
         {
             _namedAt.Clear();
+            server.Promoting?.Invoke();
             cluster.Promote(server);
             server.CommitsAlone = !keys.IsStrict;
         }
@@ -192,7 +193,7 @@ internal sealed class PatroniProcess(IDatabaseServers cluster, PostgresServer se
             _world.Tell($"{server.Name} is demoted");
         }
 
-        server.Follow(primary);
+        server.Follow(server.IsUnconfirmed() ? null : primary);
     }
 
     private async Task<T> CallAsync<T>(Func<Etcd, T> request)

@@ -24,6 +24,14 @@ internal sealed class PostgresServer(World world, Network network, Host host)
 
     public bool IsStopped { get; set; }
 
+    /// <summary>The files of quorate-check, which quorate-patroni reads.</summary>
+    public Func<bool> IsUncompared { get; set; } = static () => false;
+
+    /// <inheritdoc cref="IsUncompared"/>
+    public Func<bool> IsUnconfirmed { get; set; } = static () => false;
+
+    public Action? Promoting { get; set; }
+
     /// <summary>It does not start until its data is replaced.</summary>
     public bool IsDamaged { get; set; }
 
@@ -80,6 +88,12 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     {
         Follow(null);
         (Log, HasData, IsDamaged) = ([], false, false);
+    }
+
+    public Action TakeImage()
+    {
+        var image = (Log, LogTimeline, HasData);
+        return () => (Log, LogTimeline, HasData) = image;
     }
 
     public void Write(long commit) => Log = Log.Add(commit);

@@ -13,6 +13,8 @@ internal sealed class ReplicaInstallation(string id)
 
     public ImmutableArray<KnownLease> Leases { get; set; } = [];
 
+    public long PositionSavedAt { get; set; }
+
     /// <summary>No write completes before this instant.</summary>
     public long DiskHangsUntil { get; set; }
 }

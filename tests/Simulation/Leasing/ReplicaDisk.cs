@@ -22,7 +22,7 @@ internal sealed class ReplicaDisk(SimulatedCluster cluster, Life life, bool isOl
     public async Task WriteAsync(ArbiterSight sight)
     {
         await FlushAsync();
-        cluster.SavedPositions[life.Host] = sight;
+        (cluster.SavedPositions[life.Host], _installation.PositionSavedAt) = (sight, _world.Now);
     }
 
     public string? ReadId() => isOldVersion ? null : _installation.Id;

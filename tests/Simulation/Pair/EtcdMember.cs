@@ -48,6 +48,18 @@ internal sealed class EtcdMember(PairCluster cluster, PairServer server) : IPair
 
     public EtcdGroup Create() => Group = new(cluster, server);
 
+    /// <summary>One of two voters catches up from the other. The only voter continues with the keys of its image.</summary>
+    public Action TakeImage()
+    {
+        (EtcdGroup? group, PatroniKeys? keys) = (Group, Group?.Voters is [var only] && only == server ? Group.Store.Keys : null);
+        PairServer[] learners = [.. group?.Learners ?? []];
+        return keys is null ? () => Group = group : () =>
+        {
+            Create().Learners.AddRange(learners);
+            Apply(Group!.Store, new([], [.. keys.All.Select(key => (key.Key, key.Value.Value))]));
+        };
+    }
+
     /// <summary>systemd starts the unit at each boot.</summary>
     public void Boot() => _isStarted = Group is not null;
 
@@ -126,7 +138,11 @@ internal sealed class EtcdMember(PairCluster cluster, PairServer server) : IPair
 
     public async Task FoundAsync(long term, KeyChange keys, CancellationToken cancellation)
     {
-        cluster.Judge.RequireAllCommits(server.Database, "continues alone");
+        if (!server.IsUncompared)
+        {
+            cluster.Judge.RequireAllCommits(server.Database, "continues alone");
+        }
+
         await WaitAsync();
         _isStarted = true;
         EtcdGroup group = Create();
@@ -136,7 +152,7 @@ internal sealed class EtcdMember(PairCluster cluster, PairServer server) : IPair
         await WaitAsync();
     }
 
-    private static bool Apply(Etcd store, KeyChange change)
+    public static bool Apply(Etcd store, KeyChange change)
     {
         bool applies = change.Unchanged.All(entry => store.Keys.RevisionOf(entry.Key) == entry.Revision);
         foreach ((string key, string value) in applies ? change.Values : [])

@@ -39,6 +39,9 @@ internal sealed class PairCluster : IDatabaseServers
 
     public PostgresServer? Primary { get; private set; }
 
+    /// <summary>The image can be that of a sole voter.</summary>
+    public bool HasEarlierImage { get; set; }
+
     public bool IsRedundant =>
         Machines.All(machine => machine is { IsRunning: true, Loop.Current: { IsArmed: true, Etcd.Voters.Length: 2 } });
 
@@ -71,7 +74,8 @@ internal sealed class PairCluster : IDatabaseServers
         Array.ForEach(primaries, primary => primary.Write(++_commits));
         Servers.ToList().ForEach(server => server.Replicate());
         Judge.Acknowledge([.. primaries.SelectMany(primary => primary.Confirm())]);
-        if (!Judge.IsLossAccepted && Machines.All(machine => machine.Member.Group?.Voters is [var voter] && voter == machine))
+        if (!Judge.IsLossAccepted && !HasEarlierImage
+            && Machines.All(machine => machine.Member.Group?.Voters is [var voter] && voter == machine))
         {
             World.Violate("both servers are sole voters");
         }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Pair;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
@@ -25,7 +26,6 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     private readonly PairCluster _cluster;
     private readonly World _world;
-    private PairState? _state;
     private EtcdRoute _route;
     private int _boots;
 
@@ -62,7 +62,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public PairServer Peer => _cluster.Machines.Single(other => other != this);
 
-    public bool IsRunning => _boots > 0 && Database.IsRunning;
+    public bool IsRunning => _boots > 0 && Database.Machine is { IsDead: false, IsPaused: false };
 
     public bool ReachesDevice { get; set; } = true;
 
@@ -87,6 +87,12 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
 
     public bool IsMaintenance => Whole is { Facts.IsMaintenance: true } && !_world.Breaks(Mutation.PairIgnoresMaintenance);
 
+    public PairState? State { get; private set; }
+
+    public bool IsUncompared => Database.IsUncompared();
+
+    public bool IsBehind => Whole?.Service?.Has(BootFiles.Behind) == true;
+
     public bool HasSpace => true;
 
     public bool HasDatabase => Database.HasData;
@@ -109,7 +115,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         _world.Tell($"{Name} boots");
         _boots++;
         WasArmed &= _world.Breaks(Mutation.ArmedAcrossBoot);
-        IsUnsure = _state is not null && !_world.Breaks(Mutation.BootWithoutEvidence);
+        IsUnsure = State is not null && !_world.Breaks(Mutation.BootWithoutEvidence);
         Database.Boot();
         Member.Boot();
         StartPatroni();
@@ -128,7 +134,7 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         (_route, Loop) = (EtcdRoute.Closed, null);
         _world.Begin(process, () =>
         {
-            PairState state = _state ?? (Member.Group is null ? PairState.OfNewcomer : PairState.OfMember);
+            PairState state = State ?? (Member.Group is null ? PairState.OfNewcomer : PairState.OfMember);
             SimulatedTime time = new(_world, process, () => SimulatedCluster.Epoch.AddMilliseconds(_world.Now));
             Loop = new(new(new(Name, Peer.Name), Timing, state), this, Member, Whole?.AgentsOf(process) ?? this, time);
             return Loop.RunAsync(default);
@@ -143,7 +149,15 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         _ => null,
     };
 
-    public void Save(PairState state) => _state = state;
+    public void Save(PairState state) => State = state;
+
+    public void Erase() => (State, Member.Group) = (null, null);
+
+    public Action TakeImage()
+    {
+        PairState? state = State;
+        return Member.TakeImage() + (() => State = state);
+    }
 
     public void Record(PairFence fence)
     {
@@ -229,13 +243,13 @@ internal sealed class PairServer : IPairMachine, IFenceAgents
         return (outcome, "");
     }
 
-    private void StartPatroni()
+    public void StartPatroni()
     {
         Patroni = new(_cluster, Database);
         Patroni.Start();
     }
 
-    private long Term => _state?.Term ?? 0;
+    private long Term => State?.Term ?? 0;
 
     private EtcdRoute Routed => Process is { IsDead: false, IsPaused: false } ? _route : EtcdRoute.Closed;
 }

@@ -45,8 +45,6 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public TimeProvider Time { get; private set; } = TimeProvider.System;
 
-    public string DiskPressure => "";
-
     public HttpMessageInvoker Http => field ??= new(new EngineResponses(cluster, this));
 
     public void Boot()
@@ -98,6 +96,8 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     public string Read(string path) =>
         path == $"{EngineUnit.Database.Directory}/PG_VERSION" && Database.HasData ? "15" : _files.GetValueOrDefault(path, "");
 
+    public string ReadKernel(string path) => "";
+
     public bool Exists(string path) =>
         path == EngineUnit.Database.Directory ? Database.HasData
         : path == EngineUnit.Etcd.Directory ? HasEtcdData
@@ -134,7 +134,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
         await DelayAsync(_world.Chance.Between(1, command is [_, "stop", ..] ? 15_000 : 300));
         return command switch
         {
-            ["systemctl", "daemon-reload"] or ["chown" or "ln" or "sync", ..] => "",
+            ["systemctl", "daemon-reload"] or ["chown" or "ln" or "sync" or "find" or "setpriv", ..] => "",
             ["systemctl", "show", .., "ActiveState", var unit] =>
                 (unit == EngineUnit.Etcd.Name ? IsEtcdStopped : cluster.Engines.Patronis[index] is null) ? "inactive" : "active",
             ["systemctl", var verb and ("start" or "enable" or "stop"), .., var unit] => Switch(unit, isOn: verb != "stop"),

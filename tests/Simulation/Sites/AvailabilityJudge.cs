@@ -50,7 +50,7 @@ internal sealed class AvailabilityJudge(Site site)
         foreach ((SiteMachine machine, History history) in _of)
         {
             (history.PresentAt, history.AbsentAt) = IsPresent(machine) ? (now, history.AbsentAt) : (history.PresentAt, now);
-            history.AbsentAt = machine.IsStopping ? now : history.AbsentAt;
+            history.AbsentAt = machine.IsStopping || machine.IsSilent ? now : history.AbsentAt;
             (history.FitAt, history.UnfitAt) = machine.IsFit ? (now, history.UnfitAt) : (history.FitAt, now);
             history.EvacuatedAt = IsEvacuated(machine) ? now : history.EvacuatedAt;
         }

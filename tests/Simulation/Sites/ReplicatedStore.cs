@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using Quorate.Quorum.Core;
+using Quorate.Quorum.Service;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
+using Quorate.Tests.Simulation.Leasing;
 
 namespace Quorate.Tests.Simulation.Sites;
 
@@ -28,6 +31,14 @@ internal sealed class ReplicatedStore
     /// <summary>A row on the disk of one server.</summary>
     public T? Read<T>(PostgresServer server, string key) where T : class =>
         _stale.TryGetValue(server, out var copy) ? (T?)copy.Rows.GetValueOrDefault(key) : _cluster.Store.Peek<T>(key);
+
+    public ArbiterState StateOf(PostgresServer server) => Read<StateRow>(server, LeaseTable.StateKey)?.State ?? ArbiterState.New;
+
+    public Action TakeImage(PostgresServer server)
+    {
+        var image = _stale.TryGetValue(server, out var copy) ? copy : _cluster.Store.Keep();
+        return () => _stale[server] = image;
+    }
 
     public bool IsCurrent(PostgresServer server) => !_stale.ContainsKey(server);
 

@@ -5,6 +5,7 @@ using Quorate.Model.Fencing;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Pair;
+using Quorate.Tests.Simulation.Upkeep;
 
 namespace Quorate.Tests.Simulation.Sites;
 
@@ -12,6 +13,8 @@ namespace Quorate.Tests.Simulation.Sites;
 internal sealed class Site
 {
     private const int ReviewInterval = 200;
+
+    private readonly ActiveBroker? _broker;
 
     public Site(World world, SitePlan plan)
     {
@@ -27,10 +30,12 @@ internal sealed class Site
             : Trio = new(world, Cluster.Network, hasWitness: Layout == Layout.Witness);
         Machines = [.. Enumerable.Range(0, machines).Select(index => new SiteMachine(this, index))];
         Servers = Machines[..servers];
-        Database = new(Cluster, engines.Servers, () => Pair is { Judge.IsLossAccepted: true });
+        Database = new(Cluster, engines.Servers, () => Commits.IsLossAccepted);
         (Judge, Commands) = (new(this), new(Cluster));
         Cluster.Network.Topology = Passes;
         Trio?.Etcd.HasQuorum = () => Machines.Any(IsInMajority);
+        _broker = plan.HasUpkeep ? new(this) : null;
+        Machines.ToList().ForEach(machine => machine.Service = plan.HasUpkeep ? new(this, machine) : null);
         Machines.ToList().ForEach(machine => machine.StartQuorate());
         Review();
     }
@@ -57,6 +62,11 @@ internal sealed class Site
     public ReplicatedStore Database { get; }
 
     public AvailabilityJudge Judge { get; }
+
+    public CommitJudge Commits => Pair?.Judge ?? Trio!.Commits;
+
+    /// <summary>The server that lacks the fewest acknowledged commits.</summary>
+    public PostgresServer Furthest => Servers.Select(server => server.Postgres).MinBy(Commits.CountMissing)!;
 
     public Miswiring Wiring => field ??= new(this);
 
@@ -86,6 +96,7 @@ internal sealed class Site
         (Host.Operator, _) => Database.Primary is not null,
         (_, Host.Database) => Database.Primary is { } primary && Passes(from, primary.Host),
         (_, Host.Etcd) => IsInMajority(MachineOf(from)),
+        (_, Host.Broker) when _broker is not null => MachineOf(from) is { IsUp: true, Node: not null } at && _broker.IsReachedFrom(at),
         (_, Host.Broker) => Layout == Layout.Three ? IsInMajority(MachineOf(from)) : ReachesActiveBroker(from),
         _ => AreLinked(MachineOf(from), MachineOf(to)),
     };
@@ -100,6 +111,7 @@ internal sealed class Site
     private void Review()
     {
         Database.Review();
+        _broker?.Review(ReviewInterval);
         Judge.Observe();
         Wiring.Observe();
         foreach (SiteMachine server in Servers)

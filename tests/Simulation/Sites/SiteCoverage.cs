@@ -6,7 +6,7 @@ namespace Quorate.Tests.Simulation.Sites;
 internal static class SiteCoverage
 {
     public static bool Exercises(ulong seed, Mutation broken) =>
-        seed < Schedule.FirstSiteSeed || Exercises(SitePlan.Draw(new Chance(seed)), broken);
+        seed is < Schedule.FirstSiteSeed or >= Schedule.FirstUpkeepSeed || Exercises(SitePlan.Draw(new Chance(seed)), broken);
 
     private static bool Exercises(SitePlan plan, Mutation broken) => plan.HasDevices && broken switch
     {

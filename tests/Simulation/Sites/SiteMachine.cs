@@ -12,6 +12,7 @@ using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Nodes;
 using Quorate.Tests.Simulation.Pair;
+using Quorate.Tests.Simulation.Upkeep;
 
 namespace Quorate.Tests.Simulation.Sites;
 
@@ -59,6 +60,16 @@ internal sealed class SiteMachine
 
     public PostgresServer Postgres { get; }
 
+    /// <summary>Null without <see cref="SitePlan.HasUpkeep"/>.</summary>
+    public MachineService? Service { get; set; }
+
+    public Host QuorumHost => _site.Cluster.QuorumHosts[_index];
+
+    public PatroniProcess? Patroni => Pair?.Patroni ?? _site.Trio?.Patronis[_index];
+
+    /// <summary>It runs, but the others may hear nothing from it for a lease.</summary>
+    public bool IsSilent { get; set; }
+
     public PowerDebtDisk PowerDebts { get; } = new();
 
     public PairFacts Facts { get; private set; }
@@ -69,7 +80,7 @@ internal sealed class SiteMachine
     public Power Power { get; private set; }
 
     /// <summary>It has booted.</summary>
-    public bool IsUp => Postgres.IsRunning;
+    public bool IsUp => !Postgres.Machine.IsDead;
 
     public bool IsStopping { get; private set; }
 
@@ -131,6 +142,7 @@ internal sealed class SiteMachine
             _boot?.Cancel();
             Node?.SwitchOff($"{cause}");
             _world.Kill(Postgres.Machine);
+            Service?.Kernel.Die();
         }
     }
 
@@ -162,7 +174,15 @@ internal sealed class SiteMachine
         Facts.Watch();
         StartReplicas();
         Node?.SwitchOn();
+        if (Node is not null)
+        {
+            Service?.Broker.Switch(isOn: true);
+            Service?.StartRepair();
+        }
     }
+
+    public void StartPatroni() =>
+        (_site.Trio is { } trio ? (trio.Patronis[_index] = new(trio, Postgres)).Start : (Action)Pair!.StartPatroni)();
 
     public void StartReplicas()
     {
@@ -178,7 +198,7 @@ internal sealed class SiteMachine
     public async Task DiscardAsync(bool mayHaveContinued)
     {
         _world.Kill(Daemons);
-        _site.Cluster.SavedPositions.Remove(_site.Cluster.QuorumHosts[_index]);
+        _site.Cluster.SavedPositions.Remove(QuorumHost);
         if (mayHaveContinued && Node is { Guard: { } guard })
         {
             Node.Running.Keys.ToList().ForEach(_site.Judge.AllowStop);
@@ -205,7 +225,9 @@ internal sealed class SiteMachine
         }
     }
 
-    private void Boot()
+    private void Boot() => (Service is null ? StartUnits : (Action)(() => Service.Boot(StartUnits)))();
+
+    private void StartUnits()
     {
         Pair?.Boot();
         _site.Trio?.Boot(_index);
@@ -222,7 +244,8 @@ internal sealed class SiteMachine
         }
 
         _world.Kill(Daemons);
-        (Pair?.Patroni ?? _site.Trio?.Patronis[_index])?.Stop();
+        Service?.Repair?.Die();
+        Patroni?.Stop();
         await _world.Delay(_world.Chance.Between(Poll, 2_000), Postgres.Machine);
         Pair?.Loop?.Leave();
         await WaitAsync(() => Pair is not { Loop.HasLeft: false }, LeaveMax);

@@ -1,9 +1,12 @@
 using Quorate.Contracts;
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Maintenance;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Leasing;
+using Quorate.Tests.Simulation.Upkeep;
 
 namespace Quorate.Tests.Simulation.Sites;
 
@@ -78,10 +81,23 @@ internal sealed class SiteOperator(Site site)
         site.Commands.Acknowledge();
     }
 
+    /// <summary><c>join --replace</c> on a new installation.</summary>
+    public void Replace(SiteMachine machine)
+    {
+        _world.Tell($"operator: replaces {machine.Name}");
+        SiteMachine sponsor = site.Servers.First(server => server != machine);
+        ClusterRecord record = sponsor.Service!.Record.Replace(machine.Name.Value, $"{machine.Name} {_world.Now}", sponsor.Name.Value);
+        DiskImage.Erase(site, machine, record);
+        site.Machines.ToList().ForEach(each => each.Service!.Record = record);
+        machine.SwitchOn();
+    }
+
     /// <summary>Undoes the operator's own work, and does what the manual leaves to an operator.</summary>
     public void Restore()
     {
         EndMaintenance();
+        site.Servers.Where(server => site.Commits.IsLossAccepted && server.Lease is not { HasEnded: false }
+            && server.Service?.Exclusion?.Kind == Exclusion.Diverged).ToList().ForEach(Replace);
         site.Commands.WantAllStarted();
         site.Commands.AcceptArbiter();
         site.Machines.Where(machine => machine.Power == Power.ShutDown || site.Judge.NeedsOperator(machine)).ToList()

@@ -68,6 +68,9 @@ internal sealed record SitePlan(Layout Layout, ImmutableArray<SiteStep> Steps, I
     /// <summary>The operator fences with <c>--force</c>.</summary>
     public bool Forces { get; private init; }
 
+    /// <summary>The machines run quorate-check and quorate-repair, and choose a broker.</summary>
+    public bool HasUpkeep { get; init; }
+
     public TimeSpan RideThrough { get; init; }
 
     public static SitePlan Draw(Chance chance)

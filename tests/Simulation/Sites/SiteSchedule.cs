@@ -23,6 +23,8 @@ internal sealed class SiteSchedule
         _operator = new(_site);
     }
 
+    public Site Site => _site;
+
     public void Play()
     {
         Settle(FormedWithin, "the cluster does not form");
@@ -140,7 +142,7 @@ internal sealed class SiteSchedule
         }
     }
 
-    private void Settle(int milliseconds, string violation)
+    public void Settle(int milliseconds, string violation)
     {
         for (long deadline = _world.Now + milliseconds; _world.Violations.Count == 0 && Unsettled() is { } problem;)
         {
@@ -156,6 +158,8 @@ internal sealed class SiteSchedule
 
     private string? Unsettled() =>
         _site.Machines.FirstOrDefault(machine => !machine.IsUp || machine.IsStopping) is { } down ? $"{down.Name} is down: {down.Power}"
+        : _site.Servers.FirstOrDefault(server => server.Service is { Broker.Works: false } || server.Postgres.IsUncompared()) is { } unready
+            ? $"the broker or the database of {unready.Name} is not ready"
         : !_site.IsRedundant ? $"the database is {(_site.Database.Primary is null ? "down" : "not redundant")}"
         : _site.Cluster.Arbiter is not { IsMaintenance: false, IsTrusted: true, IsQuorate: true } ? "the cluster is not in operation"
         : _site.Servers.FirstOrDefault(server => !IsOnline(server)) is { } offline ? $"{offline.Name} is not online"

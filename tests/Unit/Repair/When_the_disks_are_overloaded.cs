@@ -1,3 +1,4 @@
+using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Host;
 
@@ -34,10 +35,42 @@ public sealed class When_the_disks_are_overloaded
         Assert.Equal(0, SecondsUntilRemedy(superseded, _ => Busy));
     }
 
+    [Theory]
+    [InlineData("/proc/pressure/memory", Busy, true, false)]
+    [InlineData("/proc/pressure/cpu", "some avg10=99.00 avg60=95.00", true, false)]
+    [InlineData("/proc/pressure/cpu", Busy, false, false)]
+    [InlineData("/sys/fs/cgroup/quorate.slice/quorate-rabbitmq.service/cpu.pressure", Calm, true, true)]
+    [InlineData("/sys/fs/cgroup/quorate.slice/quorate-rabbitmq.service/memory.pressure", Calm, true, true)]
+    public void A_lack_of_processors_or_memory_counts_too(string file, string text, bool waitsLonger, bool isStarved)
+    {
+        RepairClock clock = new(new Seconds(), path => path == file ? text : "", EngineUnit.Broker);
+
+        clock.Read();
+
+        Assert.Equal((waitsLonger, isStarved), (clock.Shortage is not null, clock.IsEngineStarved));
+    }
+
+    [Fact]
+    public void So_does_the_time_that_a_hypervisor_withholds() =>
+        Assert.Equal(80, Pressure.StolenPercent("cpu  100 0 50 900 5 0 0 10 0 0", "cpu  115 0 55 999 5 0 0 90 0 0"));
+
+    [Fact]
+    public void A_start_advances_until_it_stands_still_or_has_failed_twice()
+    {
+        StartProgress? start = null;
+        (int Process, int Demand)[] checks = [(1, 0), (1, 3), (1, 3), (2, 0), (2, 3), (3, 0), (3, 3)];
+
+        Assert.Equal(
+            [true, true, false, true, true, false, false],
+            checks.Select(seen =>
+                (start = StartProgress.After(start, seen.Process, TimeSpan.FromSeconds(seen.Demand), default)).IsAdvancing)
+                .ToArray());
+    }
+
     private static int SecondsUntilRemedy(Diagnosis diagnosis, Func<int, string> pressure)
     {
         Seconds time = new();
-        RepairClock clock = new(time, () => pressure(time.Now));
+        RepairClock clock = new(time, path => path == "/proc/pressure/io" ? pressure(time.Now) : "", EngineUnit.Broker);
         (Escalation escalation, Remedy remedy) = new Escalation().Decide(diagnosis, clock.Read());
         while (remedy == Remedy.None && time.Now++ < 1000)
         {

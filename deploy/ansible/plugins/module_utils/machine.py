@@ -27,13 +27,13 @@ class Machine:
     def read(directory: Path = SETUP_DIRECTORY) -> Machine:
         """Raises OSError if a file is unreadable or damaged."""
         state, record = _read(directory / "machine.json"), _read(directory / "cluster.json")
-        if not state or not record:
+        if not state or not record or (directory / "excluded.json").exists():  # such a machine must join again
             return Machine()
         node = state["node"]
         return Machine(
             node=node,
             cluster=record["name"],
-            cluster_id=hashlib.sha256(record["authority"].encode()).hexdigest()[:16],
+            cluster_id=hashlib.sha256(f"{record['authority']}{record.get('founding') or ''}".encode()).hexdigest()[:16],
             is_founder=any(member["name"] == node and member.get("sponsor") is None for member in record["members"]),
             is_server=node in record["servers"],
             is_witness=node == record.get("witness"),

@@ -48,6 +48,10 @@ options:
     description: For C(join), make the machine the witness of two servers instead of a node.
     type: bool
     default: false
+  replace:
+    description: For C(join), take the place of the machine that had this node name. This also resets a machine that stays out.
+    type: bool
+    default: false
   cluster_name:
     description: For C(init), the cluster's name.
     type: str
@@ -104,6 +108,7 @@ OPTIONS: dict[str, Any] = {
     "adopt": {"type": "bool", "default": False},
     "token": {"type": "str", "no_log": True},
     "witness": {"type": "bool", "default": False},
+    "replace": {"type": "bool", "default": False},
     "cluster_name": {"type": "str"},
     "nodes": {"type": "list", "elements": "str"},
     "config": {"type": "str", "no_log": True},
@@ -150,7 +155,7 @@ def run_command(parameters: Mapping[str, Any], machine: Machine, seconds: int) -
     if parameters["action"] == "join":
         if not parameters["token"]:
             raise Failure("join needs a token; to get one, run on a server: quorate node token")
-        role = ["--witness"] if parameters["witness"] else adopt
+        role = (["--witness"] if parameters["witness"] else adopt) + (["--replace"] if parameters["replace"] else [])
         return cli.run("join", "-", f"--node={parameters['node']}", *role, stdin=parameters["token"], seconds=seconds)
     if parameters["witness"]:
         raise Failure("a witness cannot create a cluster; use the action join")

@@ -19,7 +19,8 @@ internal sealed class ExecutorLauncher(GuardOptions options, IContainment contai
             List<string> environment = [containment.Mark(ContainedGroup.Executor)];
             foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
             {
-                if (variable.Key is not (ProcessMark.Variable or Systemd.NotifyVariable))
+                if (variable.Key is not (ProcessMark.Variable or Systemd.NotifyVariable
+                    or LoopWatchdog.TimeoutVariable or LoopWatchdog.ProcessVariable or LoopWatchdog.FileVariable))
                 {
                     environment.Add($"{variable.Key}={variable.Value}");
                 }

@@ -42,6 +42,7 @@ internal static class BrokerAccounts
     {
         BusParty.Executor => cluster.Get(node).BrokerPassword(),
         BusParty.Rmtab => cluster.RmtabPassword,
+        BusParty.Quorum or BusParty.Scheduler => cluster.InternalPassword($"broker {party}"),
         _ => cluster.RequireSecrets().For($"broker {party}"),
     };
 

@@ -15,6 +15,9 @@ internal sealed partial record ClusterRecord
 
     public required string Name { get; init; }
 
+    /// <summary>Orders the restores of a cluster, which keep its authority. It is 0 after init, which creates a new authority.</summary>
+    public long Founding { get; init; }
+
     /// <summary>The certificate authority, in PEM. During a rotation it is followed by another, which is trusted too.</summary>
     public required string Authority { get; init; }
 
@@ -114,6 +117,9 @@ internal sealed partial record ClusterRecord
     public Secrets RequireSecrets() =>
         Secrets ?? throw new SetupException($"this machine is not a server; run the command on one of {string.Join(", ", Servers)}");
 
+    /// <summary>A password that only Quorate uses, and that is therefore valid in this founding alone.</summary>
+    public string InternalPassword(string purpose) => RequireSecrets().For(Founding == 0 ? purpose : $"{purpose} of founding {Founding}");
+
     public Member? Find(string node) => Members.FirstOrDefault(member => member.Name == node);
 
     public Member Get(string node) => Find(node) ?? throw new SetupException($"{node} is not a member of cluster {Name}");
@@ -148,7 +154,7 @@ internal sealed partial record ClusterRecord
         if (Members.FirstOrDefault(member => member.Name.Equals(node, StringComparison.OrdinalIgnoreCase)) is { } known)
         {
             return Secrets.AreEqual(known.Secret, secret) && known.Name == node && isWitness == (Witness == node) ? this
-                : throw new SetupException($"another machine has joined as {node}. To replace it, first run: quorate node remove {node}");
+                : throw new SetupException($"another machine has joined as {node}. To take its place, run: quorate join --replace TOKEN");
         }
 
         if (Members.Count >= MembersMax || Members.Any(member => member.Secret == secret))
@@ -171,7 +177,7 @@ internal sealed partial record ClusterRecord
                 }
                 : throw new SetupException(Witness is null
                     ? "a witness needs a pair of two joined servers, and a third machine. See quorate status for what the pair lacks"
-                    : $"the cluster has the witness {Witness}. To replace it, first run: quorate node remove {Witness}");
+                    : $"the cluster has the witness {Witness}. To use another name, first run: quorate node remove {Witness}");
         }
 
         IReadOnlyList<string> servers = IsServer(node) ? Servers
@@ -210,6 +216,23 @@ internal sealed partial record ClusterRecord
             ],
         };
     }
+
+    /// <summary>Gives a member's name and role to another machine. Returns this instance if that machine has them.</summary>
+    public ClusterRecord Replace(string node, string secret, string sponsor) => Secrets.AreEqual(Get(node).Secret, secret) ? this
+        : Members.Any(member => member.Secret == secret) ? throw new SetupException("this machine has joined under another name")
+        : this with
+        {
+            Revision = Revision + 1,
+            Members =
+            [
+                .. Members.Where(member => member.Name != node),
+                new Member(node, secret, sponsor, ChangedServers: false)
+                {
+                    IsReplacement = true, Term = Term, Rotated = Rotation,
+                    OtherSecret = Rotation == RotationStep.Trust ? Secrets.Derive(secret, "next secret") : null,
+                },
+            ],
+        };
 
     /// <summary>Makes the second machine of a cluster with one server a server too. Returns this instance if it is one.</summary>
     public ClusterRecord Promote(string node, string secret, string sponsor) =>

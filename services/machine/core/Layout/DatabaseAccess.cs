@@ -8,6 +8,9 @@ internal static class DatabaseAccess
     /// <summary>The roles whose passwords are generated.</summary>
     public static readonly string[] Users = ["postgres", "replicator", Writer];
 
+    /// <summary>Root needs no password on this server's socket.</summary>
+    public static string LocalConnection => $"Host={EngineFiles.SocketDirectory};Port={Ports.Postgres};Username=postgres;Database=postgres";
+
     public static string WriterConnection(ClusterRecord cluster, string? server = null) =>
         cluster.RequireSecrets().Database ?? Connection(cluster, server ?? string.Join(',', cluster.Servers), "quorate", Writer);
 
@@ -22,7 +25,7 @@ internal static class DatabaseAccess
 
     /// <summary>The writer's password changes with the term, so that no process uses the primary of another term.</summary>
     public static string Password(ClusterRecord cluster, string user) =>
-        cluster.RequireSecrets().For(user == Writer && cluster.Term > 0 ? $"{user} {cluster.Term}" : user);
+        cluster.InternalPassword(user == Writer && cluster.Term > 0 ? $"{user} {cluster.Term}" : user);
 
     private static string Connection(ClusterRecord cluster, string hosts, string database, string user) =>
         $"Host={hosts};Port={Ports.Postgres};Database={database};Username={user};Password={Password(cluster, user)};"

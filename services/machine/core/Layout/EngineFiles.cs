@@ -153,7 +153,6 @@ internal static class EngineFiles
     {
         string node = machine.Node;
         const string Verified = $"sslmode: verify-ca, sslrootcert: {Authority}";
-        Secrets secrets = cluster.RequireSecrets();
         return $$"""
             {{MachineFiles.Notice}}
             scope: quorate
@@ -185,8 +184,8 @@ internal static class EngineFiles
               pgpass: /var/lib/quorate-postgresql/pgpass
               basebackup: {checkpoint: fast}
               authentication:
-                superuser: {username: postgres, password: "{{secrets.For("postgres")}}", {{Verified}}}
-                replication: {username: replicator, password: "{{secrets.For("replicator")}}", {{Verified}}}
+                superuser: {username: postgres, password: "{{DatabaseAccess.Password(cluster, "postgres")}}", {{Verified}}}
+                replication: {username: replicator, password: "{{DatabaseAccess.Password(cluster, "replicator")}}", {{Verified}}}
               parameters:
                 unix_socket_directories: {{SocketDirectory}}
                 log_checkpoints: "off"

@@ -56,7 +56,10 @@ internal static class HostCompose
     private static string[] Daemon(string name, string[] settings, string[] volumes) => Service(
         name,
         [$"entrypoint: [/usr/lib/quorate/host/daemon, {name}]", "profiles: [units]", .. settings],
-        ["/etc/hosts:/etc/hosts:ro", "./etc:/etc/quorate:ro", "./cluster:/etc/cluster:ro", $"./settings/{name}:/settings:ro", .. volumes]);
+        [
+            "/etc/hosts:/etc/hosts:ro", "./etc:/etc/quorate:ro", "./cluster:/etc/cluster:ro", $"./settings/{name}:/settings:ro",
+            $"/run/quorate-host/repair/watchdog/{name}:/run/watchdog", .. volumes,
+        ]);
 
     private static string[] Service(string name, string[] settings, string[] volumes)
     {

@@ -10,6 +10,12 @@ internal sealed record Member(string Name, string Secret, string? Sponsor, bool 
     /// <summary>Its admission made, changed or ended a pair, so the other servers must adapt.</summary>
     public bool ChangedLayout { get; init; }
 
+    /// <summary>It took the place of another machine, whose address may have differed.</summary>
+    public bool IsReplacement { get; init; }
+
+    /// <summary>The operator token that its node had in a backup. Clients keep it until the next rotation.</summary>
+    public string? RestoredToken { get; init; }
+
     /// <summary>The cluster's term at its admission.</summary>
     public int Term { get; init; }
 
@@ -20,11 +26,11 @@ internal sealed record Member(string Name, string Secret, string? Sponsor, bool 
     public RotationStep Rotated { get; init; }
 
     /// <summary>The member once for each secret that is valid.</summary>
-    public Member[] Identities() => OtherSecret is null ? [this] : [this, this with { Secret = OtherSecret }];
+    public Member[] Identities() => OtherSecret is null ? [this] : [this, this with { Secret = OtherSecret, RestoredToken = null }];
 
     public string NodeToken() => Secrets.Derive(Secret, "node token");
 
-    public string OperatorToken() => Secrets.Derive(Secret, "operator token");
+    public string OperatorToken() => RestoredToken ?? Secrets.Derive(Secret, "operator token");
 
     public string BrokerPassword() => Secrets.Derive(Secret, "broker");
 }

@@ -86,7 +86,9 @@ internal static class NodeList
     public static string Remove(string text, string node) => !Contains(text, node) ? text : Edit(text, cluster =>
     {
         XElement[] named = [.. Nodes(cluster).Concat(cluster.Descendants("failoverdomainnode")).Where(element => IsNamed(element, node))];
-        foreach (XElement element in named)
+        XElement[] ownDevices = [.. cluster.Elements("fencedevices").Elements()
+            .Where(device => Use(named, device) && !Use(Nodes(cluster).Except(named), device))];
+        foreach (XElement element in named.Concat(ownDevices))
         {
             if (element.Parent is { Name.LocalName: "failoverdomain" } domain && domain.Elements().Count() == 1)
             {
@@ -98,6 +100,9 @@ internal static class NodeList
             element.Remove();
         }
     });
+
+    private static bool Use(IEnumerable<XElement> nodes, XElement device) =>
+        nodes.Descendants("device").Any(use => IsNamed(use, device.Attribute("name")?.Value ?? ""));
 
     private static bool CutsPower(FenceMethod method) => method.Devices.All(device => FenceClassifier.MayCutPower(device.Agent));
 

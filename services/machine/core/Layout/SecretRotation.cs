@@ -61,7 +61,8 @@ internal static class SecretRotation
         };
     }
 
-    private static Member Swap(Member member) => member with { Secret = member.OtherSecret ?? throw Lost(), OtherSecret = member.Secret };
+    private static Member Swap(Member member) =>
+        member with { Secret = member.OtherSecret ?? throw Lost(), OtherSecret = member.Secret, RestoredToken = null };
 
     private static SetupException Lost() => new($"{MachinePaths.RecordFile} lacks the new secrets; copy it from another server");
 

@@ -13,7 +13,7 @@ internal sealed record Secrets(string AuthorityKey, string Seed, string? Databas
     /// <summary>The key of the authority that a rotation is about to use.</summary>
     public string? NextAuthorityKey { get; init; }
 
-    /// <summary>The seed before the first rotation.</summary>
+    /// <summary>The seed before the first rotation, or a new one after a restore.</summary>
     public string? FirstSeed { get; init; }
 
     /// <summary>A secret in hexadecimal digits. Installed clusters depend on the purposes, so never rename one.</summary>

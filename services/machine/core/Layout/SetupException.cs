@@ -6,6 +6,9 @@ internal sealed class SetupException(string message) : Exception(message)
     /// <summary>True if a retry can succeed without action by the operator.</summary>
     public bool IsTransient { get; init; }
 
+    /// <summary>The other machine has responded with a certificate of another cluster.</summary>
+    public bool IsForeign { get; init; }
+
     public static void ThrowIfAny(IEnumerable<string?> problems)
     {
         if (problems.OfType<string>().ToArray() is { Length: > 0 } found)

@@ -59,4 +59,13 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
 
     /// <summary>The sender's release keeps the fields that 0.4.0 added to the cluster record.</summary>
     public bool KnowsProxies { get; init; }
+
+    /// <summary>The sender's release keeps the founding of the cluster record.</summary>
+    public bool KnowsFoundings { get; init; }
+
+    /// <summary>The joining machine takes the place of the member that has its name.</summary>
+    public bool Replaces { get; init; }
+
+    /// <summary>A fetch also asks for the <see cref="Returning.MachineFacts.NamesakeBoot"/>.</summary>
+    public bool SeeksNamesake { get; init; }
 }

@@ -1,3 +1,5 @@
+using Quorate.Machine.Core.Returning;
+
 namespace Quorate.Machine.Core.Layout;
 
 /// <summary>The result of a <see cref="SetupRequest"/>.</summary>
@@ -35,4 +37,7 @@ internal sealed record SetupResponse
 
     /// <summary>After a fetch, the term to which the server's data belongs.</summary>
     public int Term { get; init; }
+
+    /// <summary>After a fetch. A release before 0.5.0 sends none.</summary>
+    public MachineFacts? Facts { get; init; }
 }

@@ -64,7 +64,8 @@ internal static class PairRules
         };
 
     public static (PairAction Action, string Reason) Decide(PairSituation now) =>
-        (now.HasWitness ? WithWitness(now) : Takeover(now) ?? Resignation(now) ?? Hang(now) ?? Rejoin(now)) ?? (PairAction.None, "");
+        (now.HasWitness ? WithWitness(now) : Takeover(now) ?? Resignation(now) ?? Rollback(now) ?? Hang(now) ?? Rejoin(now))
+        ?? (PairAction.None, "");
 
     /// <summary>The state with which a founding begins. A machine that an operator has switched off stays off.</summary>
     public static PairState Founding(PairSituation now, DateTimeOffset clock = default) => now.State with
@@ -172,6 +173,29 @@ internal static class PairRules
             : now.WithoutQuorum >= now.RepairWait * (staysLonger ? PreferredWaits : 1)
                 ? (PairAction.Resign, "etcd has no majority, although both servers run")
             : null;
+    }
+
+    /// <summary>The two states contradict each other, because one disk is an earlier image.</summary>
+    /// <remarks>Either server may found etcd: the <see cref="Returning.CopyComparison"/> then chooses the primary.</remarks>
+    private static (PairAction, string)? Rollback(PairSituation now)
+    {
+        if (now is not { IsLeaving: false, RecentPeer: { } peer, State: var own } || !(now.IsUncompared || peer.IsUncompared))
+        {
+            return null;
+        }
+
+        string reason = $"the state of {now.Names.Peer} shows that a disk was rolled back";
+        bool isTie = peer.Term == own.Term && !peer.HasAllCommits;
+        return (own.Phase, peer.Phase) switch
+        {
+            (PairPhase.Member, _) when now.IsUncompared && peer.Term == own.Term && now.Etcd?.IsOnly(now.Names.Self) == true =>
+                (PairAction.Found, reason),
+            (PairPhase.Resigned, PairPhase.Resigned) when peer.Term < own.Term
+                || (isTie && now.IsUncompared && (now.Names.IsFirst || !peer.IsUncompared)) => (PairAction.Found, reason),
+            (PairPhase.Member or PairPhase.Joining, PairPhase.Resigned) when now.WithoutQuorum >= now.RepairWait * PreferredWaits
+                && (peer.Term == own.Term || peer.IsUncompared) => (PairAction.Resign, reason),
+            _ => null,
+        };
     }
 
     private static (PairAction, string)? Rejoin(PairSituation now)

@@ -58,6 +58,12 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <inheritdoc cref="PairReport.HadContinued"/>
     public bool HadContinued { get; init; }
 
+    /// <inheritdoc cref="PairReport.IsUncompared"/>
+    public bool IsUncompared { get; init; }
+
+    /// <summary>Its database is known to lack acknowledged commits, whatever its state says.</summary>
+    public bool IsBehind { get; init; }
+
     public bool IsMaintenance { get; init; }
 
     public Handicap? Handicap { get; init; }
@@ -92,7 +98,7 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     public PeerConfirmation Confirmation { get; init; }
 
     /// <summary>True if this server may take over without an operator.</summary>
-    public bool IsArmed => !HasWitness && !IsUnsure && WasArmed && State is { Phase: PairPhase.Member, HasAllCommits: true };
+    public bool IsArmed => !HasWitness && !IsUnsure && !IsBehind && WasArmed && State is { Phase: PairPhase.Member, HasAllCommits: true };
 
     /// <summary>The peer's report, unless two heartbeats have been missed.</summary>
     public PairReport? RecentPeer => PeerAge < Timing.HeartbeatInterval * 2 ? Peer : null;
@@ -113,7 +119,7 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>True while the database cannot commit until the peer returns or is known to be off.</summary>
     public bool AwaitsPeer => Silence >= SilenceMax && (HasWitness
         ? Etcd is { Keys.Leader: null } keys && !keys.IsInSync(Names.Self)
-        : IsUnsure || (State.Phase != PairPhase.Founding && (Etcd is null || IsArmed)));
+        : IsUnsure || (IsBehind && !State.OwesEra) || (State.Phase != PairPhase.Founding && (Etcd is null || IsArmed)));
 
     /// <summary>True if the database would continue on this server after the peer was switched off.</summary>
     public bool OutlivesPeer => Etcd is { } etcd && etcd.IsInSync(Names.Self) && (HasWitness || IsArmed || etcd.IsOnly(Names.Self));
@@ -126,5 +132,6 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
         HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower), FencedInTerm = State.Takeover?.Term,
+        IsUncompared = IsUncompared,
     };
 }

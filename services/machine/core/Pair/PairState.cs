@@ -74,6 +74,9 @@ internal sealed record PairReport(PairPhase Phase, long Term)
     /// <summary>It ran the cluster beside its peer, has discarded that database, and has not yet rejoined.</summary>
     public bool HadContinued { get; init; }
 
+    /// <summary>Its database has not been in use since the boot, so its disk may be an earlier image.</summary>
+    public bool IsUncompared { get; init; }
+
     /// <summary>See <see cref="PeerTakeover.Term"/>.</summary>
     public long? FencedInTerm { get; init; }
 

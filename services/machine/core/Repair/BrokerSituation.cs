@@ -39,7 +39,7 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
     /// <summary>The process has not finished its startup: it waits for other brokers, or keeps failing.</summary>
     public bool IsStarting { get; init; }
 
-    /// <summary>The first attempt to start is still using the processor, as it does for long on a busy machine.</summary>
+    /// <summary>See <see cref="StartProgress"/>.</summary>
     public bool IsLoading { get; init; }
 
     public bool IsSuspended { get; init; }

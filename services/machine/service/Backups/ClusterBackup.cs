@@ -1,4 +1,5 @@
 using System.Net;
+using Quorate.Hosting.Access;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines.Broker;
@@ -46,9 +47,12 @@ internal sealed class ClusterBackup(SetupSteps steps, LocalMachine machine)
         DatabaseDump dump = new(archive, machine);
         await dump.CheckAsync();
         Enrollment.RequireSameAddress(address, machine);
+        string self = node ?? ClusterRecord.MatchHost(saved.Servers, Environment.MachineName);
+        SetupException.ThrowIfAny(machine.Store.FindCluster() is null && saved.Witness is { } witness
+            ? await Preflight.FindMembersAsync(saved, [witness], machine) : []);
         MachineRole role = machine.Store.FindCluster() is null
             ? await Enrollment.InitAsync(
-                RestoredRecord.Of(saved, node ?? ClusterRecord.MatchHost(saved.Servers, Environment.MachineName)),
+                RestoredRecord.Of(saved, self, AccessToken.NewSecret(), machine.Host.Time.GetUtcNow()),
                 archive[BackupArchive.Configuration], archive.Digest(), address, steps, machine)
             : machine.State.OptionsDigest == archive.Digest() ? machine.Layout.Role
             : throw new SetupException("this machine belongs to a cluster, and nothing was changed. First reset every machine with: "

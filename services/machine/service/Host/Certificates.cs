@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Net;
+using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Client.Http;
@@ -9,6 +10,8 @@ namespace Quorate.Machine.Service.Host;
 /// <summary>The cluster's private certificate authority.</summary>
 internal static class Certificates
 {
+    private const string AuthorityName = "CN=Quorate CA ";
+    private const string FoundingName = "OU=founding ";
     private const int AuthorityYears = 30;
     private const int ServerYears = 2;
     private const int SerialBytes = 16;
@@ -24,7 +27,7 @@ internal static class Certificates
     public static (string Certificate, string Key) CreateAuthority(DateTimeOffset now)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        CertificateRequest request = new($"CN=Quorate CA {RandomNumberGenerator.GetHexString(8)}", key, HashAlgorithmName.SHA256);
+        CertificateRequest request = new($"{AuthorityName}{RandomNumberGenerator.GetHexString(8)}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, false));
@@ -60,7 +63,8 @@ internal static class Certificates
             key.ImportFromPem(previous);
         }
 
-        CertificateRequest request = new($"CN={server}", key, HashAlgorithmName.SHA256);
+        string founding = cluster.Founding == 0 ? "" : $", {FoundingName}{cluster.Founding}";
+        CertificateRequest request = new($"CN={server}{founding}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity());
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
@@ -70,6 +74,18 @@ internal static class Certificates
             request.Create(authority, authority.NotBefore, now.AddYears(ServerYears), RandomNumberGenerator.GetBytes(SerialBytes));
         return $"{issued.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
+
+    public static bool IsOfFounding(X509Certificate certificate, long founding) =>
+        (certificate.Subject.Split(FoundingName) is [_, var rest] ? rest.Split(',')[0] : "0") == $"{founding}";
+
+    /// <summary>A restore keeps the authority, which therefore vouches for the machines that are left over too.</summary>
+    public static RemoteCertificateValidationCallback AcceptOnly(long founding) =>
+        (_, certificate, _, errors) => errors == SslPolicyErrors.None && certificate is not null && IsOfFounding(certificate, founding);
+
+    /// <summary>True if the issuer calls itself the authority of a cluster, and is not a trusted one.</summary>
+    public static bool IsForeign(X509Certificate? certificate, X509ChainPolicy? policy) =>
+        certificate?.Issuer.StartsWith(AuthorityName, StringComparison.Ordinal) == true
+        && policy?.CustomTrustStore.All(authority => authority.Subject != certificate.Issuer) == true;
 
     public static bool HasName(string pem, string name)
     {

@@ -1,3 +1,5 @@
+using Quorate.Machine.Service.Repair;
+
 namespace Quorate.Machine.Service.Host;
 
 /// <summary>The operating system and the network of one machine. Units and accounts are managed through its programs.</summary>
@@ -5,14 +7,14 @@ internal interface IHost
 {
     TimeProvider Time { get; }
 
-    /// <summary>The text of <c>/proc/pressure/io</c>.</summary>
-    string DiskPressure { get; }
-
-    /// <summary>Trusts only the cluster's authority, and shows this machine's certificate. It has no timeout.</summary>
+    /// <summary>Trusts only this founding of the cluster, and shows this machine's certificate. It has no timeout.</summary>
     HttpMessageInvoker Http { get; }
 
     /// <summary>Empty if the file is missing.</summary>
     string Read(string path);
+
+    /// <summary>The first line of a file in /proc or /sys; empty if the kernel lacks it.</summary>
+    string ReadKernel(string path);
 
     bool Exists(string path);
 
@@ -52,4 +54,5 @@ internal enum LogEvent
     Repair,
     Pair,
     StartAlone,
+    Excluded,
 }

@@ -19,8 +19,6 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
 
     public TimeProvider Time => TimeProvider.System;
 
-    public string DiskPressure => LinesOf("/proc/pressure/io").FirstOrDefault("");
-
     public HttpMessageInvoker Http => field ??= new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -28,14 +26,17 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         PooledConnectionIdleTimeout = ConnectionTimeMax,
         SslOptions =
         {
-            CertificateChainPolicy = Certificates.TrustOnly(Authority),
+            CertificateChainPolicy = Certificates.TrustOnly(Cluster.Authority),
+            RemoteCertificateValidationCallback = Certificates.AcceptOnly(Cluster.Founding),
             LocalCertificateSelectionCallback = (_, _, _, _, _) => Certificates.Own(),
         },
     });
 
-    private string Authority => new LocalMachine(this, default).Cluster.Authority;
+    private ClusterRecord Cluster => new LocalMachine(this, default).Cluster;
 
     public string Read(string path) => File.Exists(path) ? File.ReadAllText(path) : "";
+
+    public string ReadKernel(string path) => File.Exists(path) ? LinesOf(path).FirstOrDefault("") : "";
 
     public bool Exists(string path) => Path.Exists(path);
 
@@ -96,7 +97,7 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
     }
 
     public Task<SetupResponse> SendAsync(string server, SetupRequest request, CancellationToken cancellation) =>
-        SetupChannel.SendAsync(new(server, Ports.Setup), SetupChannel.Trusting(Authority, server), request, cancellation);
+        SetupChannel.SendAsync(new(server, Ports.Setup), SetupChannel.Trusting(Cluster.Authority, server), request, cancellation);
 
     public void Log(LogEvent id, string text) => log(id, text);
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 
 namespace Quorate.Machine.Service.Host;
 
@@ -15,6 +16,16 @@ internal sealed class MachineStore(LocalMachine machine)
     public MachineState? FindState() => Read<MachineState>(MachinePaths.StateFile);
 
     public ClusterRecord? FindCluster() => Read<ClusterRecord>(MachinePaths.RecordFile);
+
+    public Exclusion? FindExclusion() => Read<Exclusion>(Exclusion.File);
+
+    public void RequireNoExclusion()
+    {
+        if (FindExclusion() is { } exclusion)
+        {
+            throw new SetupException($"{exclusion}");
+        }
+    }
 
     /// <summary>Null unless quorate-pair runs.</summary>
     public PairStatus? FindPair() =>

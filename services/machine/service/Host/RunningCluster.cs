@@ -28,6 +28,8 @@ internal sealed class RunningCluster(LocalMachine machine) : IDisposable
     public Task<ClusterView> ReadAsync() =>
         Retry.GetAsync<ClusterView>("a scheduler", async () => await _api.GetClusterAsync(machine.Cancellation), machine);
 
+    public Task<ClusterView?> TryReadAsync() => _api.GetClusterAsync(machine.Cancellation).OrNullAsync();
+
     public Task<string> ReadConfigurationAsync() =>
         Retry.GetAsync("a scheduler", async () => (await _api.GetConfigurationAsync(null, machine.Cancellation))?.Text, machine);
 

@@ -16,8 +16,27 @@ internal sealed class ServerPeers(LocalMachine machine)
             .Except([machine.Node]),
     ];
 
-    public Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null) =>
-        machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Cluster = record }, machine.Cancellation);
+    /// <summary>A machine of another founding knows no secret of this one, and so responds only to a fetch. That fails here.</summary>
+    public async Task<SetupResponse> SendAsync(string server, string action, ClusterRecord? record = null)
+    {
+        SetupResponse response =
+            await machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Cluster = record }, machine.Cancellation);
+        return response.Facts?.Exclusion is { } exclusion ? throw new SetupException(exclusion.Text)
+            : action == SetupRequest.Fetch && (response.Facts?.Founding ?? 0) != machine.Cluster.Founding
+                ? throw new SetupException($"{server} belongs to another founding of the cluster")
+            : response;
+    }
+
+    /// <summary>Fetches from a machine of any founding. The response always has facts.</summary>
+    public async Task<SetupResponse> AskAsync(string server, TimeSpan timeMax, bool seeksNamesake = false)
+    {
+        SetupRequest request = new(SetupRequest.Fetch, machine.Node, machine.Secret) { SeeksNamesake = seeksNamesake };
+        SetupResponse response = await machine.WithinAsync(timeMax, limit => machine.Host.SendAsync(server, request, limit));
+        return response with
+        {
+            Facts = response.Facts ?? new(server) { Revision = response.Revision, KnowsSender = response.Cluster is not null },
+        };
+    }
 
     public Task SendAsync(string server, string action, RotationStep step) =>
         machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Step = step }, machine.Cancellation);
@@ -39,6 +58,7 @@ internal sealed class ServerPeers(LocalMachine machine)
     /// <summary>The newest record, or null if this machine was removed; and the servers that responded.</summary>
     public async Task<(ClusterRecord? Newest, string[] Responders)> FetchAsync()
     {
+        machine.Store.RequireNoExclusion();
         ClusterRecord own = machine.Cluster;
         string[] servers = Others(own);
         SetupResponse?[] responses = await Task.WhenAll(servers.Select(server => TrySendAsync(server, SetupRequest.Fetch)));
@@ -57,14 +77,16 @@ internal sealed class ServerPeers(LocalMachine machine)
             () => Task.FromResult(machine.Cluster is var own && own.Revision > fetched.Revision ? own : fetched));
     }
 
-    public async Task<ClusterRecord> ChangeAsync(Func<ClusterRecord, ClusterRecord> change)
+    /// <param name="absent">A member that the change replaces, and that cannot store it.</param>
+    public async Task<ClusterRecord> ChangeAsync(Func<ClusterRecord, ClusterRecord> change, string? absent = null)
     {
         await RefreshAsync();
         return await machine.Store.UpdateAsync(async () =>
         {
             ClusterRecord before = machine.Cluster;
             ClusterRecord after = change(before);
-            string[] peers = after.Revision == before.Revision ? [] : [.. Others(before).Intersect(Others(after))];
+            string[] peers = after.Revision == before.Revision ? []
+                : [.. Others(before).Intersect(Others(after)).Where(peer => peer != absent)];
             SetupResponse?[] stored = await Task.WhenAll(peers.Select(peer => TrySendAsync(peer, SetupRequest.Store, after)));
             return peers.Length == 0 || machine.State.Phase == FounderPhase.Alone || stored.Any(response => response is not null) ? after
                 : throw new SetupException($"the change needs a second server; check {string.Join(", ", peers)}") { IsTransient = true };

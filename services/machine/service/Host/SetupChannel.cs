@@ -35,6 +35,9 @@ internal static class SetupChannel
         DnsEndPoint server, SslClientAuthenticationOptions trust, SetupRequest request, CancellationToken cancellation)
     {
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        bool isForeign = false;
+        trust.RemoteCertificateValidationCallback ??= (_, certificate, _, errors) =>
+            !(isForeign = Certificates.IsForeign(certificate, trust.CertificateChainPolicy)) && errors == SslPolicyErrors.None;
         try
         {
             using TcpClient client = new();
@@ -49,6 +52,10 @@ internal static class SetupChannel
             SetupResponse response = await ReadAsync<SetupResponse>(stream, limit.Token, bytesMax);
             return response.Error is null ? response
                 : throw new SetupException($"{server.Host}: {response.Error}") { IsTransient = response.IsTransient };
+        }
+        catch (AuthenticationException) when (isForeign)
+        {
+            throw new SetupException($"cannot verify the certificate of {server.Host}: it is from another authority") { IsForeign = true };
         }
         catch (AuthenticationException failure)
         {

@@ -13,6 +13,8 @@ internal sealed class Units(LocalMachine machine)
 
     public Task BeginStartAsync(params string[] units) => RunAsync(["start", "--no-block", .. units]);
 
+    public Task BeginStopAsync(params string[] units) => RunAsync(["stop", "--no-block", .. units]);
+
     public Task BeginRestartAsync(params string[] units) => RunAsync(["restart", "--no-block", .. units]);
 
     public Task RestartAsync(params string[] units) => RunAsync(["restart", .. units]);

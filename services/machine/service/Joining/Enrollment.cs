@@ -13,6 +13,7 @@ internal static class Enrollment
     public static JoinToken IssueToken(int seconds, LocalMachine machine)
     {
         Secrets secrets = machine.Cluster.RequireSecrets();
+        machine.Store.RequireNoExclusion();
         MachineState state = machine.State;
         using X509Certificate2 certificate = Certificates.Own();
         SetupException.ThrowIfAny([machine.Cluster.IsServer(state.Node) ? null : "a witness issues no tokens; run this on a server"]);
@@ -39,6 +40,7 @@ internal static class Enrollment
         MachineRole role = MachineRole.Of(cluster, self.Name);
         SetupException.ThrowIfAny(
         [
+            .. await Preflight.FindMembersAsync(cluster, cluster.PlannedNodes.Except([self.Name]), machine),
             .. await Preflight.CheckAsync(role, address, machine),
             secrets.Database is null ? null
                 : await ExistingEngines.CheckDatabaseAsync(secrets.Database, cluster.Servers.Count, machine),
@@ -64,33 +66,41 @@ internal static class Enrollment
     public static async Task<MachineRole> ResumeJoinAsync(
         ClusterRecord cluster, JoinToken token, string? node, JoinKind kind, LocalMachine machine)
     {
+        machine.Store.RequireNoExclusion();
         string self = machine.Node;
         bool isSameJoin = cluster.IsServer(token.Server) && cluster.Get(self).Sponsor is not null
-            && ClusterRecord.MatchHost([self], node ?? self) == self && (kind == JoinKind.Witness) == (cluster.Witness == self)
+            && ClusterRecord.MatchHost([self], node ?? self) == self
+            && ((kind == JoinKind.Witness) == (cluster.Witness == self) || cluster.Get(self).IsReplacement)
             && (await machine.Peers.SendAsync(token.Server, SetupRequest.Fetch)).Cluster is not null;
         return isSameJoin ? MachineRole.Of(cluster, self) : throw new SetupException(
             $"this machine was set up as {self} of cluster {cluster.Name}. To start over, run: quorate node remove {self}");
     }
 
     public static async Task<MachineRole> JoinAsync(
-        JoinToken token, string node, JoinKind kind, bool adopts, IPAddress? address, SetupSteps steps, LocalMachine machine)
+        JoinToken token, string node, JoinKind kind, bool adopts, bool replaces, IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
-        string secret = machine.Store.FindState() is null ? AccessToken.NewSecret() : machine.Secret;
+        bool resets = replaces && machine.Store.FindExclusion() is not null;
+        string secret = resets || machine.Store.FindState() is null ? AccessToken.NewSecret() : machine.Secret;
         Task<SetupResponse> SendAsync(string action, string name) => SetupChannel.SendAsync(
             new(token.Server, Ports.Setup), SetupChannel.Trusting(token),
-            new(action, name, secret) { Token = $"{token}", Kind = kind, Address = address?.ToString(), KnowsProxies = true },
+            new(action, name, secret)
+            {
+                Token = $"{token}", Kind = kind, Address = address?.ToString(), Replaces = replaces,
+                KnowsProxies = true, KnowsFoundings = true,
+            },
             machine.Cancellation);
 
         SetupException.ThrowIfAny([NetworkChecks.CheckLocal(address)]);
         SetupResponse offer = await SendAsync(SetupRequest.Check, node);
         MachineRole role = offer.Role ?? throw new SetupException($"{token.Server} assigned no role");
+        await (resets ? new Replacement(role.Node, machine).ResetAsync(steps) : Task.CompletedTask);
         SetupException.ThrowIfAny(
         [
             (offer.Time - machine.Host.Time.GetUtcNow())?.Duration() > Certificates.ClockSkewMax
                 ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
             adopts && !offer.CanAdopt ? $"{token.Server} runs a release that cannot adopt services; upgrade the servers first" : null,
             kind != JoinKind.Node && !offer.KnowsPairs ? $"{token.Server} runs a release without this layout; upgrade it first" : null,
-            .. await Preflight.CheckAsync(role, address, machine, isNode: kind == JoinKind.Server),
+            .. resets && steps.IsDryRun ? [] : await Preflight.CheckAsync(role, address, machine, isNode: kind == JoinKind.Server),
             .. await Task.WhenAll(
                 role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, machine.Cancellation))),
         ]);

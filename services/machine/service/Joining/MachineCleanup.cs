@@ -1,3 +1,5 @@
+using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Pair;
 
 namespace Quorate.Machine.Service.Joining;
@@ -14,7 +16,7 @@ internal static class MachineCleanup
     public static async Task StopAsync(LocalMachine machine)
     {
         await machine.Units.DisableAtBootAsync([.. Units.Select(unit => $"quorate-{unit}")]);
-        foreach (string unit in Units)
+        foreach (string unit in Units.Append("check"))
         {
             await machine.Units.StopAsync($"quorate-{unit}");
         }
@@ -23,7 +25,7 @@ internal static class MachineCleanup
     public static async Task ArchiveAsync(string archive, LocalMachine machine)
     {
         using IDisposable held = await machine.Store.LockAsync("record");
-        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn]);
+        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn, BootFiles.Directory, PairStatus.Directory]);
 
         await HostsFile.ClearAsync(machine);
         string[] configuration = machine.State.HadClusterConf ? [] : [MachinePaths.ClusterConf];

@@ -1,7 +1,9 @@
 using System.Net;
 using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
+using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -39,13 +41,19 @@ internal static class MachineRefresh
     {
         await HostsFile.RefreshAsync(machine.Cluster, machine);
         bool isInChange = machine.Store.IsLayoutChanging();
-        ClusterRecord? newest = (await machine.Peers.FetchAsync()).Newest;
-        if (newest is null && machine.Cluster.Secrets is not null)
+        (Belonging found, ClusterRecord newest) = await Survey.TakeAsync(machine);
+        if (machine.Store.FindExclusion() is null && (found with { Foreign = [] }).Decide() is { } exclusion)
         {
-            // A server that was removed while it was down still has the passwords, and could become the primary database.
+            await MachineExclusion.BeginAsync(exclusion, machine);
+        }
+
+        if (machine.Store.FindExclusion()?.Kind == Exclusion.Removed && machine.Cluster.Secrets is not null)
+        {
+            // A server that was removed while it was down still has the passwords.
             await MachineCleanup.StopAsync(machine);
         }
 
+        machine.Store.RequireNoExclusion();
         await UpdateServerAsync(await machine.Peers.StoreAsync(newest), adapts: !isInChange, machine);
     }
 

@@ -19,11 +19,21 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
     /// <param name="fill">Runs when the engines are up and still unused.</param>
     public async Task RunAsync(bool isJoining, Func<Task>? fill = null)
     {
+        if (!steps.IsDryRun)
+        {
+            machine.Store.RequireNoExclusion();
+        }
+
         await steps.RunAsync("write settings and credentials to /etc/quorate", WriteFilesAsync);
-        if (machine.Store.FindState() is { IsComplete: true })
+        if (machine.Store.FindState() is { IsComplete: true } && machine.Store.FindExclusion() is null)
         {
             await steps.RunAsync($"start any stopped units; {role.Node} is already set up", StartAllAsync);
             return;
+        }
+
+        if (!steps.IsDryRun && Member.IsReplacement && (role.IsServer || role.IsWitness))
+        {
+            await steps.RunAsync("check that the servers reach this machine", new Replacement(role.Node, machine).AnnounceAsync);
         }
 
         if (!steps.IsDryRun && Member.ChangedLayout)

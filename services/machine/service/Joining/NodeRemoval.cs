@@ -18,6 +18,13 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
 
     public async Task RunAsync(SetupSteps steps)
     {
+        if (IsSelf && machine.Store.FindExclusion() is not null)
+        {
+            // The name may be in use, and the cluster must keep it.
+            await ForceAsync(steps, keepsServices: false);
+            return;
+        }
+
         (ClusterRecord? cluster, string[] responders) = await machine.Peers.FetchAsync();
         if (!IsSelf)
         {
@@ -71,11 +78,7 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
     public async Task ForgetAsync()
     {
         ClusterRecord cluster = await machine.Peers.RefreshAsync();
-        foreach (IEngine engine in IEngine.Of(machine).Reverse().IntersectBy(MachineRole.Of(cluster, node).Engines(), each => each.Unit))
-        {
-            await engine.ForgetAsync(node);
-        }
-
+        await ForgetEnginesAsync();
         await BrokerUsers.DeleteAsync(cluster, node, machine);
         await machine.Peers.ChangeAsync(newest => newest.Without(node));
         if (cluster.Witness == node)
@@ -83,6 +86,15 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
             LayoutChange change = new(new(machine.Host, isDryRun: false), machine);
             await change.AdaptAsync(cluster.JoinedServers());
             await change.RestartAsync(cluster.JoinedServers());
+        }
+    }
+
+    public async Task ForgetEnginesAsync()
+    {
+        EngineUnit[] used = MachineRole.Of(machine.Cluster, node).Engines();
+        foreach (IEngine engine in IEngine.Of(machine).Reverse().IntersectBy(used, each => each.Unit))
+        {
+            await engine.ForgetAsync(node);
         }
     }
 
@@ -180,7 +192,7 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
         }
 
         await steps.RunAsync(
-            $"remove {node} from cluster.conf, with its fence methods and failover domain entries",
+            $"remove {node} from cluster.conf, with its fence methods and failover domain entries (join --replace would keep them)",
             () => running.EditAsync(text => NodeList.Remove(text, node)));
     }
 

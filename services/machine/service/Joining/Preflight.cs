@@ -50,6 +50,18 @@ internal static class Preflight
         return problems;
     }
 
+    /// <summary>A second cluster with the same nodes would run the same services, and fence the machines of the first.</summary>
+    public static Task<string?[]> FindMembersAsync(ClusterRecord cluster, IEnumerable<string> names, LocalMachine machine) =>
+        Task.WhenAll(names.Select(async name =>
+        {
+            Task<SetupResponse> request = SetupChannel.SendAsync(
+                new(name, Ports.Setup), SetupChannel.Trusting(cluster.Authority, name), new(SetupRequest.Fetch, "", ""),
+                machine.Cancellation);
+            return await request.OrNullAsync() is null && request.Exception?.InnerException is not SetupException { IsForeign: true } ? null
+                : $"{name} responds, and belongs to a cluster. To add this machine to that one, run quorate node token on a server, and "
+                    + $"here: quorate join --replace TOKEN. To give that cluster up, run on {name}: quorate node remove {name} --force";
+        }));
+
     private static IEnumerable<int> BusyPorts(MachineRole role, bool isNode) =>
         role.OwnPorts().Concat(isNode || role.IsWitness ? [] : [Ports.Executor, Ports.Rmtab])
             .Intersect(IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port));

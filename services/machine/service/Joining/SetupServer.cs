@@ -1,4 +1,3 @@
-using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Quorate.Machine.Core.Layout;
@@ -7,6 +6,7 @@ using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Repair;
 using Quorate.Machine.Service.Reports;
+using Quorate.Machine.Service.Returning;
 using Quorate.Machine.Service.Rotating;
 
 namespace Quorate.Machine.Service.Joining;
@@ -39,7 +39,6 @@ internal static class SetupServer
     public static async Task<SetupResponse> HandleAsync(SetupRequest request, LocalMachine machine)
     {
         ClusterRecord cluster = machine.Cluster;
-        string self = machine.Node;
         if (request.Action == SetupRequest.Fetch)
         {
             // The revision alone tells a machine whether it was removed or this server is behind.
@@ -47,10 +46,12 @@ internal static class SetupServer
             {
                 Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null, KnowsPairs = true,
                 Term = machine.Standing.Term, KnowsProxies = !EngineAccounts.IsShared(EngineUnit.Broker, machine.Host.Read),
+                Facts = await OwnFacts.ReadAsync(request, IsMember(cluster, request), machine),
             };
         }
 
         Authorize(cluster, request, machine.Host.Time.GetUtcNow());
+        machine.Store.RequireNoExclusion();
         if (request.Token is not null)
         {
             using X509Certificate2 certificate = Certificates.Own();
@@ -62,21 +63,12 @@ internal static class SetupServer
         switch (request.Action)
         {
             case SetupRequest.Check:
-                string node = ClusterRecord.MatchHost(cluster.PlannedNodes, request.Node);
-                MachineRole role = MachineRole.Of(Admit(cluster, request with { Node = node }, self), node);
-                SetupException.ThrowIfAny(role.IsServer || role.IsWitness
-                    ? [await CheckNewcomerAsync(role, request, machine)] : []);
-                return new() { Role = role, Time = machine.Host.Time.GetUtcNow(), CanAdopt = true, KnowsPairs = true };
+                return await new Sponsorship(machine).OfferAsync(request);
             case SetupRequest.Join:
-                int lease = (int)MachineFiles.Lease(machine.Host.Read).TotalMilliseconds;
-                await RequireWholePairAsync(cluster, Admit(cluster, request, self), machine);
-                cluster = await machine.Peers.ChangeAsync(
-                    newest => Admit(newest, request, self) with { LeaseMilliseconds = lease });
-                await BrokerUsers.ImportAsync(cluster, machine);
-                return new() { Cluster = cluster.For(request.Node) };
+                return await new Sponsorship(machine).AdmitAsync(request);
             case SetupRequest.CheckAddress:
                 await HostsFile.RefreshAsync(cluster, machine);
-                SetupException.ThrowIfAny([await CheckNewcomerAsync(MachineRole.Of(cluster, request.Node), request, machine)]);
+                SetupException.ThrowIfAny([await new Sponsorship(machine).CheckNameAsync(MachineRole.Of(cluster, request.Node), request)]);
                 return new();
             case SetupRequest.CheckDatabase:
                 return new() { PostgresVersion = await DatabaseUpgrade.CheckServerAsync(machine) };
@@ -94,31 +86,6 @@ internal static class SetupServer
         using X509Certificate2 certificate = Certificates.Own();
         using Socket connection = new(new SafeSocketHandle(0, ownsHandle: false));
         await SetupChannel.ServeAsync(connection, certificate, request => HandleAsync(request, machine), machine.Cancellation);
-    }
-
-    private static async Task<string?> CheckNewcomerAsync(MachineRole role, SetupRequest request, LocalMachine machine) =>
-        await NetworkChecks.CheckNameAsync(role.Node, machine.Node, isServer: true, machine.Cancellation, role.IsIpv6)
-        ?? (IPAddress.TryParse(request.Address, out IPAddress? address) && request.Address.Contains(':') == role.IsIpv6
-            ? await NetworkChecks.CheckBindingAsync(role.Node, address, machine.Cancellation) : null);
-
-    private static ClusterRecord Admit(ClusterRecord cluster, SetupRequest request, string self)
-    {
-        ClusterRecord after = request.Kind == JoinKind.Server ? cluster.Promote(request.Node, request.Secret, self)
-            : cluster.Admit(request.Node, request.Secret, self, isWitness: request.Kind == JoinKind.Witness);
-        bool isTooOld = after.HasStandbyBrokers && after.RunsReplica(request.Node) && !request.KnowsProxies;
-        SetupException.ThrowIfAny([isTooOld ? "this cluster needs release 0.4.0 or later on the joining machine" : null]);
-        return request.Kind is not null || !(cluster.IsPair || after.IsPair) ? after
-            : throw new SetupException("this cluster needs release 0.3.0 or later on the joining machine");
-    }
-
-    /// <summary>A third etcd member must not be added while one server could still continue alone.</summary>
-    private static async Task RequireWholePairAsync(ClusterRecord before, ClusterRecord after, LocalMachine machine)
-    {
-        string[] voters = before.IsPairWithoutWitness && !after.IsPairWithoutWitness && before.JoinedServers() is [_, _] both ? both : [];
-        if ((await Task.WhenAll(voters.Select(server => new EtcdCluster(server, machine).WorksAsync()))).Contains(false))
-        {
-            throw new SetupException("both servers must be up and in sync; see quorate status") { IsTransient = true };
-        }
     }
 
     private static async Task ApplyLayoutAsync(LocalMachine machine)

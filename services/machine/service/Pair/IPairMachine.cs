@@ -14,6 +14,12 @@ internal interface IPairMachine
     /// <summary>See <see cref="PairSituation.IsUnsure"/>. A boot sets it, and a restart of the process does not.</summary>
     bool IsUnsure { get; set; }
 
+    /// <inheritdoc cref="PairReport.IsUncompared"/>
+    bool IsUncompared { get; }
+
+    /// <inheritdoc cref="PairSituation.IsBehind"/>
+    bool IsBehind { get; }
+
     /// <summary>As of the last read of this server's database.</summary>
     bool IsMaintenance { get; }
 

@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Hosting.Processes;
 using Quorate.Machine.Core.Pair;
 using Quorate.Quorum.Drivers;
 
@@ -16,6 +17,9 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
 
     /// <summary>A server whose loop hangs for this long stops reporting, so that its peer can take over.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
+
+    /// <summary>An action can wait for the node to stop its services.</summary>
+    private static readonly TimeSpan ActionMax = TimeSpan.FromMinutes(15);
 
     private readonly PairSensors _sensors = new(machine, etcd, time);
     private readonly PeerDevice _device = new(new(first.Names, machine, agents, time), machine, time);
@@ -53,6 +57,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     {
         while (true)
         {
+            using IDisposable? round = LoopWatchdog.Watch("a step of the pair", ActionMax);
             TimeSpan pause = Tick;
             try
             {
@@ -77,6 +82,8 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
         {
             WasArmed = machine.WasArmed,
             IsUnsure = machine.IsUnsure,
+            IsUncompared = machine.IsUncompared,
+            IsBehind = machine.IsBehind,
             IsMaintenance = machine.IsMaintenance,
             HasSpace = machine.HasSpace,
             Timing = machine.Timing,

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Quorate.Contracts;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Pair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Engines.Database;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
@@ -14,7 +15,7 @@ internal sealed class PairMachine(
 {
     public const string StateDirectory = "/var/lib/quorate-pair";
 
-    private const string StateFile = $"{StateDirectory}/state.json";
+    public const string StateFile = $"{StateDirectory}/state.json";
     private const string Armed = "armed";
 
     /// <summary>etcd allocates two files of 64 MB for its log.</summary>
@@ -29,6 +30,10 @@ internal sealed class PairMachine(
     public bool WasArmed { get => _armed.IsSet; set => _armed.IsSet = value; }
 
     public bool IsUnsure { get => !_sure.IsSet; set => _sure.IsSet = !value; }
+
+    public bool IsUncompared => machine.Host.Exists(BootFiles.Uncompared);
+
+    public bool IsBehind => machine.Host.Exists(BootFiles.Behind);
 
     public bool IsMaintenance => facts.IsMaintenance;
 

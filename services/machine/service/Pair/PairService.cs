@@ -55,8 +55,8 @@ internal sealed class PairService(LocalMachine machine)
         [
             loop.RunAsync(stop.Token),
             channel.ServeAsync(() => loop.Report is { } own ? gate.Complete(own, loop.Current.IsLeaving) : null, stop.Token),
-            Retry.RepeatAsync(facts.RefreshAsync, CheckInterval, running),
-            Retry.RepeatAsync(new EraWatch(loop, running).ReviewAsync, CheckInterval, running),
+            Retry.RepeatAsync(facts.RefreshAsync, CheckInterval, running, isLong: true),
+            Retry.RepeatAsync(new EraWatch(loop, running).ReviewAsync, CheckInterval, running, isLong: true),
             Retry.RepeatAsync(gate.TestAsync, CheckInterval, running),
             Retry.RepeatAsync(() => ReviewAsync(loop, gate), ReviewInterval, running),
         ];

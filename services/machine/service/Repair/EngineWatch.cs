@@ -8,10 +8,12 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
 {
     private static readonly TimeSpan ReplacedDataKeptFor = TimeSpan.FromHours(1);
 
-    private readonly RepairClock _clock = new(machine.Host.Time, () => machine.Host.DiskPressure);
+    private readonly RepairClock _clock = new(machine.Host.Time, machine.Host.ReadKernel, engine.Unit);
+    private readonly RebuildTurn _turn = new(engine.Unit, machine);
     private Moment _working = machine.Mark();
     private Escalation _escalation = new();
     private bool _wasDown;
+    private bool _hasCorrectedFiles;
     private volatile ServerProblem? _problem;
 
     public ServerProblem? Problem => _problem;
@@ -31,9 +33,16 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
         bool mayRepair = mayChange && _wasDown && !machine.Store.IsLocked(EngineUnit.Lock);
         isStoppedByHand |= !_wasDown && diagnosis.Problem is not null && await IsStoppedByHandAsync();
         _wasDown = diagnosis.Problem is not null;
+        _hasCorrectedFiles &= _wasDown;
         TimeSpan now = _clock.Read();
         Report(isStoppedByHand ? new("is stopped") { Advice = $"Run on {machine.Node}: systemctl start {Unit.Name}" } : diagnosis);
-        (_escalation, Remedy remedy) = _escalation.Decide(mayRepair ? diagnosis : diagnosis with { First = Remedy.None }, now);
+        (Escalation next, Remedy remedy) = _escalation.Decide(mayRepair ? diagnosis : diagnosis with { First = Remedy.None }, now);
+        if (remedy is Remedy.Restart or Remedy.Rebuild && diagnosis.Wait > TimeSpan.Zero)
+        {
+            (next, remedy) = await ReviewAsync(next, remedy);
+        }
+
+        _escalation = next;
         if (_wasDown)
         {
             _working = machine.Mark();
@@ -50,6 +59,26 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
         {
             machine.Host.Delete(Unit.SetAside);
         }
+
+        await _turn.ReleaseAsync();
+    }
+
+    /// <summary>For a remedy that rests only on time. One that is put off remains due.</summary>
+    private async Task<(Escalation, Remedy)> ReviewAsync(Escalation next, Remedy remedy)
+    {
+        if (!_hasCorrectedFiles && await FileOwnership.TryCorrectAsync(Unit, machine))
+        {
+            _hasCorrectedFiles = true;
+            return (new(), Remedy.Restart);
+        }
+
+        if (remedy == Remedy.Rebuild && _clock.IsEngineStarved)
+        {
+            return (_escalation, Remedy.None);
+        }
+
+        await (remedy == Remedy.Rebuild ? _turn.TakeAsync() : Task.CompletedTask);
+        return (next, remedy);
     }
 
     private async Task<bool> IsStoppedByHandAsync() => !Unit.IsSuspended(machine) && await machine.Units.ShowAsync(Unit.Name) == "inactive";
@@ -71,9 +100,10 @@ internal sealed class EngineWatch(IEngineRepair engine, LocalMachine machine)
         string journal = $"journalctl -u quorate-repair -u {Unit.Name}";
         ServerProblem? problem = diagnosis.Problem is null ? null : new(
             Unit.Kind, ServerProblem.Down, $"{Unit.Title} on {machine.Node} {diagnosis.Problem}",
-            diagnosis.Advice ?? (_clock.IsDiskOverloaded
+            diagnosis.Advice ?? (_clock.Shortage == RepairClock.Disks
                 ? $"The disks of {machine.Node} are overloaded, so repairs wait longer. "
                     + $"Reduce their load, or move {Unit.Directory} to another disk"
+                : _clock.Shortage is { } lacking ? $"{machine.Node} lacks {lacking}, so repairs wait longer. Reduce its load"
                 : diagnosis.First == Remedy.None
                 ? $"If this lasts, check the other servers and the network, and run on {machine.Node}: {journal}"
                 : $"Quorate repairs this. If it lasts, run on {machine.Node}: {journal}"));

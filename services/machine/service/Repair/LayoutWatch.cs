@@ -9,11 +9,13 @@ internal sealed class LayoutWatch(LocalMachine machine)
 {
     private const string WitnessKind = "witness";
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan HangTimeMax = TimeSpan.FromSeconds(30);
 
     private Moment _sinceStatus = machine.Mark();
     private volatile ServerProblem? _witness;
     private Task _witnessRepair = Task.CompletedTask;
+
+    /// <summary>True while this server works without the other server of its pair, or without the other two.</summary>
+    public bool LacksPeer => machine.Store.FindPair() is { IsPeerInSync: false } || machine.State.Phase == FounderPhase.Alone;
 
     /// <summary>The command that gives two machines a second server; null if they have one, or cannot use it.</summary>
     public static ServerProblem? OfLayout(ClusterRecord cluster) =>
@@ -31,8 +33,7 @@ internal sealed class LayoutWatch(LocalMachine machine)
     public async Task CheckAsync()
     {
         ClusterRecord cluster = machine.Cluster;
-        await (cluster.IsPair ? RestartIfHungAsync(MachineLayout.PairUnit, PairStatus.Path, machine.Store.FindPair() is not null)
-            : RestartIfHungAsync(MachineLayout.ProxyUnit, MachinePaths.ActiveBrokerFile, machine.Store.FindActiveBroker() is not null));
+        _sinceStatus = machine.Store.FindPair() is null && machine.Store.FindActiveBroker() is null ? _sinceStatus : machine.Mark();
         _witness = cluster.Witness is { } witness ? await CheckWitnessAsync(witness) : null;
     }
 
@@ -58,20 +59,6 @@ internal sealed class LayoutWatch(LocalMachine machine)
             $"Run on {machine.Node}: "
             + (machine.State.Layout == MachineLayout.ProxiesKey ? $"systemctl start {MachineLayout.ProxyUnit}" : "quorate node refresh")),
     ];
-
-    private async Task RestartIfHungAsync(string unit, string statusFile, bool responds)
-    {
-        if (responds)
-        {
-            _sinceStatus = machine.Mark();
-        }
-        else if (_sinceStatus.Elapsed > HangTimeMax && machine.Host.Exists(statusFile))
-        {
-            machine.Host.Log(LogEvent.Repair, $"restarting {unit}, which hangs");
-            machine.Host.Delete(statusFile);
-            await machine.Units.KillAsync(unit);
-        }
-    }
 
     private async Task<ServerProblem?> CheckWitnessAsync(string witness)
     {

@@ -4,6 +4,7 @@ using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Host;
+using Quorate.Machine.Service.Returning;
 using Quorate.Machine.Service.Rotating;
 
 namespace Quorate.Machine.Service.Repair;
@@ -24,7 +25,9 @@ internal static class RepairService
         FlushWatch flushes = new(machine);
         LayoutWatch layout = new(machine);
         DefinitionWatch definitions = new(machine);
+        BelongingWatch belonging = new(machine);
         Lock reporting = new();
+        bool IsEngineDown() => watches.Any(watch => watch.Problem is not null);
         onReady();
 
         async Task CheckAsync(EngineWatch watch)
@@ -45,7 +48,7 @@ internal static class RepairService
             ClusterRecord cluster = machine.Cluster;
             ServerProblem[] problems =
             [
-                .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(),
+                .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(), .. belonging.Problems,
                 .. watches.Select(watch => watch.Problem).Append(definitions.Problem).Append(PasswordWatch.Problem(cluster))
                     .Append(flushes.Problem).OfType<ServerProblem>(),
             ];
@@ -62,15 +65,16 @@ internal static class RepairService
         // Each engine has its own loop, so that a long repair delays no other check.
         Task[] loops =
         [
-            .. watches.Select(watch => Retry.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine)),
+            .. watches.Select(watch => Retry.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine, isLong: true)),
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine),
+            Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
-            Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine),
-            Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine),
+            Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
+            Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
+            Retry.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
             Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(() => checks.CheckAsync(watches.Any(watch => watch.Problem is not null)), MachineInterval, machine),
+            Retry.RepeatAsync(() => checks.CheckAsync(IsEngineDown()), MachineInterval, machine, isLong: true),
+            Retry.RepeatAsync(() => belonging.CheckAsync(IsEngineDown() || layout.LacksPeer), BelongingWatch.Interval, machine),
             Retry.RepeatAsync(ReportAsync, ReportInterval, machine),
         ];
         await await Task.WhenAny(loops);

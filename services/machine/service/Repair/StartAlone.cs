@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Engines.Etcd;
+using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Machine.Service.Repair;
 
@@ -13,6 +14,7 @@ internal static class StartAlone
     /// <summary>False if an ordinary acknowledgement, or that of a pair, is all that is needed.</summary>
     public static async Task<bool> RunAsync(string[] named, string warning, LocalMachine machine)
     {
+        machine.Store.RequireNoExclusion();
         if (!ForcedStart.IsPossibleIn(machine.Cluster) || machine.Cluster.Secrets is null)
         {
             return false;
@@ -54,7 +56,7 @@ internal static class StartAlone
             return null;
         }
 
-        ClusterRecord newest = await TermCheck.NewestAsync(responding.Where(cluster.RunsReplica).Except([state.Node]), machine);
+        ClusterRecord newest = (await Survey.TakeAsync(machine)).Newest;
         return new(newest, state.Node, named)
         {
             Responding = responding,

@@ -6,23 +6,16 @@ namespace Quorate.Machine.Service.Repair;
 /// <remarks>etcd does not start without its bootstrap file, and Patroni does not start PostgreSQL without etcd.</remarks>
 internal static class TermCheck
 {
-    private static readonly TimeSpan ResponseTimeMax = TimeSpan.FromSeconds(15);
-
-    /// <summary>The newest record among this machine and those of the others that respond in time.</summary>
-    public static async Task<ClusterRecord> NewestAsync(IEnumerable<string> others, LocalMachine machine) =>
-        (await Task.WhenAll(others.Select(other => machine.WithinAsync(
-            ResponseTimeMax, limit => (machine with { Cancellation = limit }).Peers.SendAsync(other, SetupRequest.Fetch)).OrNullAsync())))
-        .Aggregate(machine.Cluster, (newest, response) => response?.Cluster?.Revision > newest.Revision ? response.Cluster : newest);
-
-    public static async Task RunAsync(LocalMachine machine)
+    /// <param name="newest">The newest record among the machines that respond.</param>
+    public static async Task RunAsync(ClusterRecord newest, LocalMachine machine)
     {
         TermStanding own = machine.Standing;
-        if (!own.Machine.IsComplete || !ForcedStart.IsPossibleIn(own.Cluster) || own.IsConfirmed)
+        if (!own.Machine.IsComplete || !own.Cluster.RunsEtcd(machine.Node) || own.IsConfirmed)
         {
             return;
         }
 
-        own = own.Obstacle is null ? own with { Cluster = await NewestAsync(own.Others, machine) } : own;
+        own = own.Obstacle is null ? own with { Cluster = newest } : own;
         if (own.Obstacle is { } obstacle)
         {
             machine.Host.Delete(EngineFiles.BootstrapFile);

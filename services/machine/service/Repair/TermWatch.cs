@@ -8,7 +8,10 @@ namespace Quorate.Machine.Service.Repair;
 /// <summary>In quorate-repair: carries out a <see cref="ForcedStart"/>, and brings the other machines into its term.</summary>
 internal sealed class TermWatch(LocalMachine machine)
 {
-    private readonly Dictionary<string, Task> _invitations = [];
+    /// <summary>A machine that has followed can return with an earlier image of its disk.</summary>
+    private static readonly TimeSpan InvitationInterval = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, (Task? Response, Moment Sent)> _invitations = [];
     private bool _needsAllVotes;
 
     public static ServerProblem[] Problems(TermStanding own) =>
@@ -67,16 +70,17 @@ internal sealed class TermWatch(LocalMachine machine)
         (await Task.WhenAll(own.Others.Select(new EtcdCluster(machine.Node, machine).IsVoterAsync))).Contains(true)
         && (own.Cluster.IsPair || await new PatroniCluster(machine).TryRequireStandbyAsync());
 
-    private bool HasFollowed(string other) => _invitations.GetValueOrDefault(other) is { IsCompletedSuccessfully: true };
+    private bool HasFollowed(string other) => _invitations.GetValueOrDefault(other).Response is { IsCompletedSuccessfully: true };
 
     /// <summary>Does not wait, because a machine that ran services needs long to stop them. It logs its own failures.</summary>
     private void Invite(TermStanding own, IEnumerable<string>? except = null)
     {
         foreach (string other in own.Others.Except(except ?? []))
         {
-            if (_invitations.GetValueOrDefault(other) is null or { IsFaulted: true })
+            if (_invitations.GetValueOrDefault(other).Response is null or { IsFaulted: true }
+                || (HasFollowed(other) && _invitations[other].Sent.Elapsed > InvitationInterval))
             {
-                _invitations[other] = machine.Peers.SendAsync(other, SetupRequest.Follow, own.Cluster);
+                _invitations[other] = (machine.Peers.SendAsync(other, SetupRequest.Follow, own.Cluster), machine.Mark());
             }
         }
     }

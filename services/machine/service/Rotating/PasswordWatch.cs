@@ -38,8 +38,8 @@ internal sealed class PasswordWatch(LocalMachine machine)
             _reloadedFor = seed;
         }
 
-        // Root needs no password on the socket. The commit must not wait for a standby, which may need the new password first.
-        string local = $"Host={EngineFiles.SocketDirectory};Port={Ports.Postgres};Username=postgres;Database=postgres";
+        // The commit must not wait for a standby, which may need the new password first.
+        string local = DatabaseAccess.LocalConnection;
         bool isPrimary = await machine.QueryAsync(local, "SELECT pg_is_in_recovery()") is [[false]];
         if (isPrimary && _alteredFor != seed)
         {

@@ -55,7 +55,7 @@ internal sealed class RotationRun(SetupSteps steps, LocalMachine machine)
 
     private async Task<string?> FindObstacleAsync(string server) => await machine.Peers.TrySendAsync(server, SetupRequest.Fetch) switch
     {
-        null => $"{server} does not respond; start it, or run: quorate node remove {server}",
+        null => $"{server} does not respond; start it, replace it, or run: quorate node remove {server}",
         { KnowsProxies: false } => $"upgrade {server} first, and run there: quorate node refresh --restart",
         _ => null,
     };

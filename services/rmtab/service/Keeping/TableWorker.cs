@@ -1,5 +1,6 @@
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
+using Quorate.Hosting.Processes;
 using Quorate.Rmtab.Service.Tables;
 
 namespace Quorate.Rmtab.Service.Keeping;
@@ -25,6 +26,8 @@ internal sealed class TableWorker(RmtabSettings settings, SettingsReader reader,
             using TableWatch watch = new(table, interval, time);
             while (interval == reader.PollInterval && !stoppingToken.IsCancellationRequested)
             {
+                using IDisposable? round = LoopWatchdog.Watch("the check of the exports", 2 * interval);
+
                 // Until the bus is there: whoever exported something before this program started has to tell it again.
                 hasAsked = hasAsked || await bus.TryPublishAsync(new RequestRmtab { RequestedBy = settings.Node }, stoppingToken);
                 // A file system that hangs is waited for once. Whoever looks at it stays there, and the next looks pass it by.

@@ -48,7 +48,8 @@ public static class Doctor
         NodeName name = node.Node.Name;
         Finding[] fencing = configuration.FindNode(name) is { HasFenceDevice: true } configured
             ? [.. OfDevices(configured, devices)]
-            : [OfSelfFencing(node)];
+            : [OfSelfFencing(
+                node, isOnlyOne: configuration.Nodes.Length > 2 && configuration.Nodes.Count(one => !one.HasFenceDevice) == 1)];
         bool lacksTrust = configuration.FindNode(name)?.FenceMethods is [_, ..] methods && methods.All(method => method.Devices.Any(
             device => FenceFindings.IsDistrusted(FenceFindings.AfterCheck(node.Node, devices), device.Name)
                 || (devices ?? []).Any(status => (status.Node, status.Device, status.IsUp) == (name, device.Name, false))));
@@ -155,12 +156,15 @@ public static class Doctor
         }
     }
 
-    private static Finding OfSelfFencing(NodeEvidence node) => node.Inspection switch
+    private static Finding OfSelfFencing(NodeEvidence node, bool isOnlyOne) => node.Inspection switch
     {
         null => new(Warning, $"{node.Node.Name} has no fence device, and its self-fencing is unknown.", "Add a fence device."),
         { IsSelfFencing: false } => new(
             Critical, $"{node.Node.Name} has no fence device and does not fence itself, so a takeover waits for an operator.",
             "Add a fence device or a hardware watchdog."),
+        { HasWatchdog: false } when isOnlyOne => new(
+            Warning, $"{node.Node.Name} is the only node without a fence device, as after it was removed and joined again.",
+            "Add its fence device, and check the failover domains. quorate config history has the earlier versions."),
         { HasWatchdog: false } => new(
             Note, $"{node.Node.Name} fences itself in software, which can fail if the machine hangs.",
             "Add a fence device or a hardware watchdog."),

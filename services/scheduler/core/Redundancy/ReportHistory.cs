@@ -85,6 +85,11 @@ public sealed class ReportHistory
                 ? port with { State = ComponentState.Degraded, Detail = "its own broker is down" } : port),
     ];
 
+    /// <summary>True for a silent replica or scheduler whose name says that it ran on a machine which is no longer a member.</summary>
+    internal bool IsOfRemovedMachine(ComponentView replica) => replica.State == ComponentState.Unknown
+        && Authorities().Any(report => report.Servers.Count > 0) && replica.Name.Split('-', 2) is ["quorum" or "scheduler", var machine]
+        && !Listed().Contains(machine) && Witness()?.Name != machine;
+
     /// <summary>True if the servers are a pair.</summary>
     public bool IsPair() => Authorities().Any(report => report.IsPair);
 

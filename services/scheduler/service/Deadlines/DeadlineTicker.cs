@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Processes;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
@@ -37,6 +38,7 @@ internal sealed class DeadlineTicker(
         {
             try
             {
+                using IDisposable? round = LoopWatchdog.Watch("the check of deadlines", timing.Sweep * LoopWatchdog.LeasesPerRound);
                 await Task.Delay(timing.Tick, time, ct);
                 Task deadlineSet = progress.DeadlineSet.Next;
                 bool isPending = await store.RunAsync(TickAsync, ct);

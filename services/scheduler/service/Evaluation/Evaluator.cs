@@ -6,6 +6,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Processes;
 using Quorate.Hosting.Sagas;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Scheduler.Core;
@@ -93,6 +94,7 @@ internal sealed class Evaluator(
         {
             for (int attempt = 1; ; attempt++)
             {
+                using IDisposable? round = LoopWatchdog.Watch("service placement", timing.Sweep * LoopWatchdog.LeasesPerRound);
                 bool isVerified = await looks.PrepareAsync(store.Sessions, ct);
                 if (await IsIdleSweepAsync(request, ct) || await TryEvaluateLockedAsync(request, ct))
                 {

@@ -22,7 +22,7 @@ internal sealed class StatusQuery(
     {
         Task<IReadOnlyList<ComponentView>> brokerCheck = brokers.ReadAsync();
         Stored stored = await ReadOrRecallAsync(ct);
-        IReadOnlyList<ComponentView> replicas = reports.Replicas();
+        IReadOnlyList<ComponentView> replicas = [.. reports.Replicas().Where(replica => !monitor.Current.IsOfRemovedMachine(replica))];
         IReadOnlyList<NodeName> extended = reports.ExtendedNodes();
         // A replica whose reports do not arrive may still extend leases over HTTP.
         bool isFailsafeKnown = stored.Cluster.Freshness == Freshness.Fresh
@@ -34,7 +34,8 @@ internal sealed class StatusQuery(
         ControlPlaneView plane = new()
         {
             QuorumReplicas = replicas,
-            Schedulers = [.. stored.Schedulers.Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
+            Schedulers = [.. stored.Schedulers.Where(scheduler => !redundancy.IsOfRemovedMachine(scheduler))
+                .Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
                 .DistinctBy(scheduler => scheduler.Name).OrderBy(scheduler => scheduler.Name, StringComparer.Ordinal)],
             Database = DatabaseView(stored),
             Brokers = options.BusNodesAreProxies ? redundancy.BehindProxies(await brokerCheck) : await brokerCheck,

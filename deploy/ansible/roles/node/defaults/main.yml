@@ -4,4 +4,5 @@ quorate_install: true
 quorate_package: ""
 quorate_update_cache: true
 quorate_adopt: false
+quorate_replace: false
 quorate_cluster_name: quorate

@@ -32,6 +32,10 @@ argument_specs:
         description: A machine that joins takes over the services that run on it instead of stopping them.
         type: bool
         default: false
+      quorate_replace:
+        description: A machine that joins takes the place of the one that had its node name, which must be down.
+        type: bool
+        default: false
       quorate_cluster_name:
         description: The name of a new cluster.
         type: str

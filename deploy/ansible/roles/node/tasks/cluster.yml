@@ -57,6 +57,7 @@
     action: join
     node: "{{ _quorate_node }}"
     adopt: "{{ quorate_adopt }}"
+    replace: "{{ quorate_replace }}"
     token: "{{ _quorate_token.stdout | default(omit) }}"
   throttle: 1
   when:
@@ -69,6 +70,7 @@
     action: join
     node: "{{ _quorate_node }}"
     witness: true
+    replace: "{{ quorate_replace }}"
     token: "{{ _quorate_token.stdout | default(omit) }}"
   when:
     - _quorate_is_witness | bool

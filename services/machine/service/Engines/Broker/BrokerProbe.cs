@@ -173,6 +173,6 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     {
         using X509Chain chain = new() { ChainPolicy = Certificates.TrustOnly(machine.Cluster.Authority) };
         return (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == 0 && certificate is X509Certificate2 presented
-            && chain.Build(presented);
+            && Certificates.IsOfFounding(presented, machine.Cluster.Founding) && chain.Build(presented);
     }
 }

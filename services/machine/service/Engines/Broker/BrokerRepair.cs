@@ -13,19 +13,15 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
     private static readonly TimeSpan DoubtInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan StartTimeMax = TimeSpan.FromMinutes(2);
 
-    /// <summary>A broker that waits for the others uses less between two checks.</summary>
-    private static readonly TimeSpan LoadingProcessorMin = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LoadingTimeMax = TimeSpan.FromMinutes(4);
-
     private readonly Dictionary<string, BrokerProbe> _probes = [];
-    private readonly RepairClock _clock = new(machine.Host.Time, () => machine.Host.DiskPressure);
+    private readonly RepairClock _clock = new(machine.Host.Time, machine.Host.ReadKernel, EngineUnit.Broker);
     private Moment _sinceInspection = machine.Mark();
     private BrokerInspection? _inspection;
     private string _inspectedFor = "";
     private BrokerFormation _formation = new(0, "");
     private int _formations;
     private BrokerOutage? _outage;
-    private EngineProcess? _firstStart;
+    private StartProgress? _start;
 
     public EngineUnit Unit => EngineUnit.Broker;
 
@@ -80,6 +76,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
 
     public async Task RebuildAsync()
     {
+        _start = null;
         if (IsIndependent)
         {
             await Unit.ClearAsync(machine);
@@ -127,14 +124,9 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
 
     private async Task<bool> IsLoadingAsync(bool isStarting, BrokerState state)
     {
-        EngineProcess? before = _firstStart = state == BrokerState.Down ? _firstStart : null;
-        if (!isStarting || await Unit.FindProcessAsync(machine) is not { } process || process.Id != (before ?? process).Id)
-        {
-            return false;
-        }
-
-        _firstStart = process;
-        return DateTime.UtcNow - process.Start < LoadingTimeMax && !(process.Processor - before?.Processor < LoadingProcessorMin);
+        _start = state == BrokerState.Down ? _start : null;
+        return isStarting && await Unit.FindProcessAsync(machine) is { } process
+            && (_start = StartProgress.After(_start, process.Id, process.Processor + _clock.EngineStalls, _clock.Read())).IsAdvancing;
     }
 
     /// <summary>Inspects the broker after any change in the tests, and then until nothing is in doubt.</summary>

@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Core.Returning;
 using Quorate.Machine.Service.Engines.Etcd;
 
 namespace Quorate.Machine.Service.Engines.Database;
@@ -26,7 +27,7 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
         DatabaseProbe local = await ProbeAsync(machine.Node);
-        _isSuperseded = await _succession.IsSupersededAsync(local);
+        _isSuperseded = await _succession.IsSupersededAsync(local) || machine.Host.Exists(BootFiles.Obsolete);
         if (local is { Works: true, IsPaused: false } && !_isSuperseded)
         {
             _progress = default;
@@ -47,6 +48,11 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
         }
 
         DatabaseProbe? primary = await FindPrimaryAsync();
+        if (primary is null && local.IsManaged && machine.Store.Read<Diagnosis>(BootFiles.Behind) is { } behind)
+        {
+            return behind;
+        }
+
         if (mayChange && primary is null)
         {
             await new DatabaseUpgrade(machine).ConcludeAsync();
@@ -65,6 +71,7 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
         int version = (await FindPrimaryAsync())?.Version ?? throw new SetupException("no other server is the primary");
         string programs = await DatabasePrograms.RequireAsync(version, machine);
         await Unit.ClearAsync(machine);
+        machine.Host.Delete(BootFiles.Obsolete);
         await (_isSuperseded ? _succession.ForgetAsync() : Task.CompletedTask);
         _progress = default;
         await DatabasePrograms.SelectAsync(programs, machine);

@@ -3,8 +3,6 @@ namespace Quorate.Machine.Service.Engines.Database;
 /// <summary>Gives up what this server did alone while another one was started on an operator's word.</summary>
 internal static class DivergedCopy
 {
-    private const string PositionFile = "/var/lib/quorate-quorum/arbiter.json";
-
     private static readonly string[] Replicas = ["quorate-quorum", "quorate-scheduler"];
 
     /// <summary>Sets this server's database aside, so that Patroni copies the other. Safe to repeat.</summary>
@@ -17,7 +15,7 @@ internal static class DivergedCopy
         await machine.Units.StopAllAsync([.. Replicas, EngineUnit.Database.Name]);
         await (mayHaveContinued ? machine.Units.RestartIfRunningAsync("quorate-node") : Task.CompletedTask);
         await EngineUnit.Database.ClearAsync(machine);
-        machine.Host.Delete(PositionFile);
+        machine.Host.Delete(MachinePaths.PositionFile);
         await EngineUnit.Database.StartAsync(machine);
         await machine.Units.BeginStartAsync([.. Replicas]);
     }

@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+
+namespace Quorate.Hosting.Processes;
+
+/// <summary>Feeds systemd's watchdog for as long as every loop of the process ends its rounds.</summary>
+/// <remarks>
+/// A round that fails has ended too, so an outage of the database or the bus restarts nothing. Time is counted in feedings, and so
+/// passes more slowly for a process that is starved or suspended.
+/// </remarks>
+/// <param name="interval">The time between two calls of <see cref="FindOverdue"/>.</param>
+internal sealed class LoopWatchdog(TimeSpan interval)
+{
+    public const string TimeoutVariable = "WATCHDOG_USEC";
+    public const string ProcessVariable = "WATCHDOG_PID";
+
+    /// <summary>In a container without systemd: a file that is rewritten instead.</summary>
+    public const string FileVariable = "QUORATE_WATCHDOG_FILE";
+
+    /// <summary>Longer than the timeouts of a round together, apart from those that depend on the lease.</summary>
+    public static readonly TimeSpan RoundMax = TimeSpan.FromMinutes(2);
+
+    /// <summary>On a slow database, each statement of a round can take a lease.</summary>
+    public const int LeasesPerRound = 40;
+
+    private const int FeedingsPerTimeout = 8;
+
+    private static readonly string? Socket = Environment.GetEnvironmentVariable(Systemd.NotifyVariable);
+    private static readonly string? SignFile = Environment.GetEnvironmentVariable(FileVariable);
+    private static readonly LoopWatchdog? Shared =
+        long.TryParse(Environment.GetEnvironmentVariable(TimeoutVariable), CultureInfo.InvariantCulture, out long timeout) && timeout > 0
+            ? new(TimeSpan.FromMicroseconds(timeout) / FeedingsPerTimeout) : null;
+
+    private readonly ConcurrentDictionary<Round, long> _deadlines = new();
+    private long _feedings;
+
+    /// <summary>Begins a round of this process, which ends with the result. Null if the process has no watchdog.</summary>
+    /// <param name="work">Names the round in the log.</param>
+    /// <param name="longer">Added to <see cref="RoundMax"/>.</param>
+    public static IDisposable? Watch(string work, TimeSpan longer = default) => Shared?.Begin(work, RoundMax + longer);
+
+    /// <summary>Starts the thread that feeds the watchdog, if there is one.</summary>
+    /// <param name="report">Receives the reason when it stops.</param>
+    /// <param name="probe">Called before each feeding. It blocks if the process cannot work.</param>
+    public static void Start(Action<string> report, Action? probe = null)
+    {
+        if (Shared is { } shared)
+        {
+            new Thread(() => shared.Feed(report, probe)) { IsBackground = true, Name = "unit watchdog" }.Start();
+        }
+    }
+
+    public IDisposable Begin(string work, TimeSpan timeMax)
+    {
+        Round round = new(this, work);
+        _deadlines[round] = Volatile.Read(ref _feedings) + (long)Math.Ceiling(timeMax / interval);
+        return round;
+    }
+
+    /// <summary>Counts one interval. Returns the work of a round that has lasted too long, or null.</summary>
+    public string? FindOverdue()
+    {
+        long now = Interlocked.Increment(ref _feedings);
+        return _deadlines.FirstOrDefault(round => round.Value < now).Key?.Work;
+    }
+
+    private static string? TrySignal()
+    {
+        try
+        {
+            if (SignFile is null)
+            {
+                return Systemd.TryNotify(Socket, "WATCHDOG=1");
+            }
+
+            File.WriteAllText(SignFile, $"{Environment.TickCount64}\n");
+            return null;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return failure.Message;
+        }
+    }
+
+    private void Feed(Action<string> report, Action? probe)
+    {
+        for (string? reported = null; ; Thread.Sleep(interval))
+        {
+            probe?.Invoke();
+            string? problem = FindOverdue() is { } work ? $"{work} has not ended in time" : TrySignal();
+            if (problem is not null && problem != reported)
+            {
+                report($"the unit's watchdog is not fed, so this process will be restarted: {problem}");
+            }
+
+            reported = problem;
+        }
+    }
+
+    private sealed class Round(LoopWatchdog owner, string work) : IDisposable
+    {
+        public string Work => work;
+
+        public void Dispose() => owner._deadlines.TryRemove(this, out _);
+    }
+}

@@ -1,0 +1,63 @@
+using Quorate.Machine.Core.Layout;
+
+namespace Quorate.Machine.Core.Returning;
+
+/// <summary>Decides whether a machine may take part in the cluster (decision 0051). Silence is never a reason to stay out.</summary>
+/// <param name="Cluster">Its record.</param>
+/// <param name="Own">Its facts.</param>
+/// <param name="Responses">Those of the servers and the witness that respond.</param>
+internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadOnlyList<MachineFacts> Responses)
+{
+    /// <summary>The machines that show a certificate of another cluster's authority.</summary>
+    public IReadOnlyList<string> Foreign { get; init; } = [];
+
+    /// <summary>The responding machines of this founding that take part.</summary>
+    public IEnumerable<MachineFacts> Fellows => Active.Where(other => other.Founding == Own.Founding);
+
+    private IEnumerable<MachineFacts> Active => Responses.Where(other => other.Exclusion is null);
+
+    private string Rejoin => $"run quorate node token on a working server, and on {Own.Node}: quorate join --replace "
+        + (Cluster.Witness == Own.Node ? "--witness TOKEN" : "TOKEN");
+
+    /// <summary>Null if it may.</summary>
+    public Exclusion? Decide() => Fellows.Select(OfFellow).Concat(Active.Except(Fellows).Select(OfRival)).Append(OfForeign())
+        .FirstOrDefault(found => found is not null);
+
+    private Exclusion? OfFellow(MachineFacts other) => other switch
+    {
+        { KnowsSender: false } when other.Revision > Own.Revision => Because(
+            Exclusion.Removed, other.HasNamesake ? "another machine has replaced it" : "it was removed",
+            $"To reset it, run on this machine: quorate node remove {Own.Node}"),
+        { NamesakeBoot: { } boot } when boot != Own.Boot => Because(
+            Exclusion.Copy, $"it is a copy: {other.Node} reaches another machine under that name",
+            $"To reset the copy, run on it: quorate node remove {Own.Node}. To use it instead, switch the original off, "
+            + "give the name to the copy, and run there: quorate node resume"),
+        _ when !Own.HasServed && other.Resumptions.Any(resumption => resumption.Omits(Own)) => Because(
+            Exclusion.Diverged, $"{other.Node} has continued from an older copy of the database, so each has changes that the other lacks",
+            $"Both copies are kept. To continue with that of {other.Node}, {Rejoin}. To continue with that of {Own.Node}, switch the "
+            + $"other servers off, and run on {Own.Node}: quorate node resume; quorate fence ack "
+            + $"{string.Join(' ', Cluster.JoinedServers().Except([Own.Node]))} --start-alone"),
+        _ => null,
+    };
+
+    /// <summary>The later founding wins, unless it is a single restored server and the earlier one is still in use.</summary>
+    private Exclusion? OfRival(MachineFacts other) => other.Founding > Own.Founding
+        ? other.IsEstablished || other.HasNamesake || !Fellows.Append(Own).Any(each => each.HasServed)
+            ? Outnumbered($"the cluster was restored from a backup on {other.Node}", other.Node) : null
+        : other.HasServed && !Own.IsEstablished && Cluster.IsServer(Own.Node) && Cluster.Find(other.Node) is null
+            ? Outnumbered($"it was restored from a backup, but the cluster still runs on {other.Node}", other.Node) : null;
+
+    /// <summary>Such a certificate cannot be verified, so it stops no machine that has begun to work.</summary>
+    private Exclusion? OfForeign() => Cluster.KnownServers().Except([Own.Node]).ToArray() is [var first, ..] others
+        && others.All(Foreign.Contains) && !Own.HasServed
+            ? Outnumbered($"{first} has another certificate authority, from a new init or from a rotation that one of them lacks", first)
+            : null;
+
+    private Exclusion Outnumbered(string reason, string rival) => Because(
+        Exclusion.OtherFounding, reason,
+        $"To add it to the cluster of {rival}, {Rejoin}. To keep its own data instead, switch {rival} off, and run on {Own.Node}: "
+        + "quorate node resume");
+
+    private Exclusion Because(string kind, string reason, string remedy) =>
+        new(kind, $"{Own.Node} stays out of the cluster, because {reason}", remedy);
+}

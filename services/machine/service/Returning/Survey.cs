@@ -1,0 +1,29 @@
+using Quorate.Machine.Core.Returning;
+
+namespace Quorate.Machine.Service.Returning;
+
+/// <summary>One round of requests to the servers and the witness, including the servers that have not joined this founding.</summary>
+/// <param name="Belonging">Has the responses.</param>
+/// <param name="Newest">The newest record of this founding.</param>
+internal sealed record Survey(Belonging Belonging, ClusterRecord Newest)
+{
+    /// <summary>For a machine that has accepted the connection.</summary>
+    private static readonly TimeSpan ResponseTimeMax = TimeSpan.FromSeconds(20);
+
+    public static async Task<Survey> TakeAsync(LocalMachine machine, bool seeksNamesake = false)
+    {
+        ClusterRecord cluster = machine.Cluster;
+
+        // A single server asks whichever machine has its name.
+        string[] names =
+            [.. cluster.WithWitness(cluster.Servers).Except([machine.Node, .. cluster.Vacancies]).DefaultIfEmpty(machine.Node)];
+        Task<SetupResponse>[] requests = [.. names.Select(name => machine.Peers.AskAsync(name, ResponseTimeMax, seeksNamesake))];
+        SetupResponse[] responses = [.. (await Task.WhenAll(requests.Select(request => request.OrNullAsync()))).OfType<SetupResponse>()];
+        Belonging belonging = new(cluster, OwnFacts.Read(machine), [.. responses.Select(each => each.Facts).OfType<MachineFacts>()])
+        {
+            Foreign = [.. names.Where((_, index) => requests[index].Exception?.InnerException is SetupException { IsForeign: true })],
+        };
+        return new(belonging, responses.Where(each => belonging.Fellows.Contains(each.Facts))
+            .Aggregate(cluster, (newest, response) => response.Cluster?.Revision > newest.Revision ? response.Cluster : newest));
+    }
+}

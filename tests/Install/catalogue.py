@@ -47,7 +47,7 @@ WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
 NEED_BROKER_CLUSTER = ("broker-loss", "separate-brokers")
-DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over", "replace-address")
+DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over")
 # The areas and the usual seconds of the incidents, by the module that defines them.
 INCIDENT_MODULES = {
     "brokers": (ENGINES, 120), "standby_brokers": (ENGINES, 180), "etcd_stalls": (ENGINES, 45), "upkeep": (SETUP, 150),
@@ -119,7 +119,7 @@ def _upgrades() -> Iterator[Story]:
     versions = run(ROOT / "scripts/build-release", "--list").split()[1:]
     for version in versions:
         yield from (upgrade(released(version, layout), layout) for layout in CLUSTERS if version != "0.2.0" or layout == "three")
-    yield Story(released("0.4.0", "pair"), "backup", restore, SETUP, 240, destroys=True)
+    yield Story(released("0.4.0", "witness"), "backup", restore, SETUP, 240, destroys=True)
     yield upgrade(released(versions[-1], "three"), "debian-13", with_debian=True)
 
 

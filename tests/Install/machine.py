@@ -65,6 +65,7 @@ class Machine:
         self.address = GUEST_ADDRESSES[name]
         self.container = f"{PROJECT}-{name}"
         self.disk = Disk(name)
+        self._address_file = self.disk.directory.with_suffix(".address")  # exists after a change
         self.links = Links(name)
         self.is_switched_on = True
         self.boots = 0
@@ -142,12 +143,13 @@ class Machine:
             if has_new_address:
                 usual = GUEST_ADDRESSES[self.name]
                 self.address = ADDRESSES[self.name] = f"{usual}1" if self.address == usual else usual
+                self._address_file.write_text(self.address)
             self.create(image)
             self.restore_power()
         self.await_boot()
 
     def take_image(self) -> None:
-        self.run(f"tar --create --file {SETTINGS_IMAGE} --directory /etc quorate cluster systemd/system")
+        self.run(f"tar --create --file {SETTINGS_IMAGE} --directory /etc quorate cluster hosts resolv.conf systemd/system")
         self.disk.take_image()
         self.run(f"rm {SETTINGS_IMAGE}; sync --file-system /var/lib")
 
@@ -168,6 +170,8 @@ class Machine:
 
     def attach(self) -> None:
         """Takes over an existing container, and boots it if it is off."""
+        if self._address_file.exists():
+            self.address = ADDRESSES[self.name] = self._address_file.read_text()
         self._pid = self._find_pid()
         if not self.is_running:
             self.disk.unmount()

@@ -40,11 +40,14 @@ internal static class DrainCommands
             && before?.Services.Any(earlier => earlier.Name == guest.Name && earlier.Epoch == guest.Epoch) != true),
     ];
 
-    /// <summary>The services that ran on a node, and now run nowhere.</summary>
+    /// <summary>The services that now run nowhere. One on another node can have lost its dependency or its room.</summary>
     public static IReadOnlyList<ServiceView> Stranded(ClusterView cluster, NodeName node, ClusterView? before) =>
     [
         .. cluster.Services.Where(service => service is { State: ServiceState.Stopped, Name.Type: not CloneMember.CloneType })
-            .IntersectBy(On(before ?? cluster, node).Select(old => old.Name), service => service.Name),
+            .IntersectBy(
+                On(before ?? cluster, node).Concat(before?.Services.Where(old => old.State == ServiceState.Started) ?? [])
+                    .Select(old => old.Name),
+                service => service.Name),
     ];
 
     private static Command Create(string word, bool isOn, string description)

@@ -102,7 +102,8 @@ internal sealed class SiteOperator(Site site)
         site.Commands.AcceptArbiter();
         site.Machines.Where(machine => machine.Power == Power.ShutDown || site.Judge.NeedsOperator(machine)).ToList()
             .ForEach(machine => machine.SwitchOn());
-        if (!site.Plan.HasDevices)
+        // Nothing is fenced while the database is not trusted, and a guard that was rolled back cannot vouch for its later lives.
+        if (!site.Plan.HasDevices || (site.Plan.HasUpkeep && !_cluster.Arbiter.IsTrusted))
         {
             site.Commands.Acknowledge();
         }

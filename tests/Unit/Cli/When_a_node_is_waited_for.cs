@@ -29,10 +29,12 @@ public sealed class When_a_node_is_waited_for
     [Fact]
     public void A_service_that_found_no_other_node_is_named()
     {
-        ServiceView[] ran = [Service("banned", "n2", "n1"), Service("clone:c@n2", "n2", "n2"), Service("unrelated", "n1", "n2")];
+        ServiceView[] ran =
+            [Service("banned", "n2", "n1"), Service("clone:c@n2", "n2", "n2"), Service("needs", "n1", "n2"), Service("down", null, "n1")];
         ClusterView after = Cluster([.. ran.Select(service => service with { Owner = null, State = ServiceState.Stopped })]);
 
-        Assert.Equal("service:banned", Assert.Single(DrainCommands.Stranded(after, new("n2"), Cluster(ran))).Name.Value);
+        Assert.Equal(
+            ["service:banned", "service:needs"], DrainCommands.Stranded(after, new("n2"), Cluster(ran)).Select(down => down.Name.Value));
     }
 
     private static ServiceView Service(string name, string? owner, string last, params string[] flags) => new()

@@ -38,6 +38,7 @@ public sealed class When_the_disks_are_overloaded
     [Theory]
     [InlineData("/proc/pressure/memory", Busy, true, false)]
     [InlineData("/proc/pressure/cpu", "some avg10=99.00 avg60=95.00", true, false)]
+    [InlineData("/sys/fs/cgroup/system.slice/quorate-repair.service/cpu.pressure", Busy, true, false)]
     [InlineData("/proc/pressure/cpu", Busy, false, false)]
     [InlineData("/sys/fs/cgroup/quorate.slice/quorate-rabbitmq.service/cpu.pressure", Calm, true, true)]
     [InlineData("/sys/fs/cgroup/quorate.slice/quorate-rabbitmq.service/memory.pressure", Calm, true, true)]

@@ -132,5 +132,6 @@ public sealed class When_a_machine_returns
         Assert.Equal(["fence_apc", "fence_ilo"], after.Split('"').Where(word => word.StartsWith("fence_", StringComparison.Ordinal)));
     }
 
-    private static string? KindOf(MachineFacts own, params MachineFacts[] others) => new Belonging(Three, own, others).Decide()?.Kind;
+    private static string? KindOf(MachineFacts own, params MachineFacts[] others) =>
+        new Belonging(Three, own, others) { AtBoot = own }.Decide()?.Kind;
 }

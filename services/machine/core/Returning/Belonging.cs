@@ -11,6 +11,9 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
     /// <summary>The machines that show a certificate of another cluster's authority.</summary>
     public IReadOnlyList<string> Foreign { get; init; } = [];
 
+    /// <summary>Its facts from before its quorum replica started, and could see positions of another history; null if unknown.</summary>
+    public MachineFacts? AtBoot { get; init; }
+
     /// <summary>The responding machines of this founding that take part.</summary>
     public IEnumerable<MachineFacts> Fellows => Active.Where(other => other.Founding == Own.Founding);
 
@@ -32,7 +35,7 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
             Exclusion.Copy, $"it is a copy: {other.Node} reaches another machine under that name",
             $"To reset the copy, run on it: quorate node remove {Own.Node}. To use it instead, switch the original off, "
             + "give the name to the copy, and run there: quorate node resume"),
-        _ when !Own.HasServed && other.Resumptions.Any(resumption => resumption.Omits(Own)) => Because(
+        _ when AtBoot is { HasServed: false } && other.Resumptions.Any(resumption => resumption.Omits(AtBoot)) => Because(
             Exclusion.Diverged, $"{other.Node} has continued from an older copy of the database, so each has changes that the other lacks",
             $"Both copies are kept. To continue with that of {other.Node}, {Rejoin}. To continue with that of {Own.Node}, switch the "
             + $"other servers off, and run on {Own.Node}: quorate node resume; quorate fence ack "

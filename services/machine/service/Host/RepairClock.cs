@@ -31,7 +31,7 @@ internal sealed class RepairClock(TimeProvider time, Func<string, string> read, 
         (string before, _processors) = (_processors, read("/proc/stat"));
         Shortage = OfMachine("memory") >= Pressure.PercentMin || IsEngineShortOf("memory") ? "memory"
             : OfMachine("io") >= Pressure.PercentMin ? Disks
-            : OfMachine("cpu") >= Pressure.MachineProcessorPercentMin || IsEngineShortOf("cpu")
+            : AreChecksStarved() || IsEngineShortOf("cpu")
                 || Pressure.StolenPercent(before, _processors) >= Pressure.PercentMin ? "processor time"
             : null;
         long now = time.GetTimestamp();
@@ -39,6 +39,10 @@ internal sealed class RepairClock(TimeProvider time, Func<string, string> read, 
         _readAt = now;
         return _elapsed;
     }
+
+    /// <summary>The checks have no priority. The whole machine counts only if the kernel has no figures for their unit.</summary>
+    private bool AreChecksStarved() => read($"/sys/fs/cgroup/system.slice/{MachineLayout.RepairUnit}.service/cpu.pressure") is [_, ..] own
+        ? Pressure.Field(own, "avg60") >= Pressure.PercentMin : OfMachine("cpu") >= Pressure.MachineProcessorPercentMin;
 
     private double OfMachine(string resource) => Pressure.Field(read($"/proc/pressure/{resource}"), "avg60");
 

@@ -18,7 +18,8 @@ internal sealed class BelongingWatch(LocalMachine machine)
     {
         (ClusterRecord cluster, Resumptions resumptions) = (machine.Cluster, new(machine));
         (bool isLasting, _wasInDoubt) = (_wasInDoubt && lacksRedundancy, lacksRedundancy);
-        if (!isLasting && resumptions.Read() is [] && (cluster.Founding == 0 || cluster.JoinedServers().Length == cluster.Servers.Count))
+        bool isRestoring = cluster.Founding != 0 && cluster.JoinedServers().Length < cluster.Servers.Count;
+        if (machine.Host.Exists(BootFiles.Uncompared) || !(isLasting || isRestoring || resumptions.Read() is not []))
         {
             _problems = [];
             return;

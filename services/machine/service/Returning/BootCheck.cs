@@ -9,16 +9,19 @@ internal sealed class BootCheck(LocalMachine machine)
 {
     public const string Unit = "quorate-check";
 
-    private static readonly TimeSpan SurveyPause = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ComparisonPause = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan SurveyPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ComparisonPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>From before the quorum replica starts, and sees positions of another history.</summary>
     private readonly MachineFacts _atBoot = OwnFacts.Read(machine);
     private readonly CopyWatch _copy = new(machine);
+    private string[]? _unheard;
 
     private bool IsUnconfirmed => machine.Host.Exists(BootFiles.Unconfirmed);
 
     private bool IsUncompared => machine.Host.Exists(BootFiles.Uncompared);
+
+    /// <summary>Any server can be the one that has continued without this database.</summary>
+    private bool AwaitsServer => IsUncompared && _unheard is not [];
 
     private bool IsExcluded => machine.Host.Exists(Exclusion.File);
 
@@ -35,8 +38,7 @@ internal sealed class BootCheck(LocalMachine machine)
 
         onReady();
         await Task.WhenAll(
-            Retry.RepeatAsync(
-                () => SurveyAsync(isFirst: false), SurveyPause, machine, isDone: () => IsExcluded || !(IsUnconfirmed || IsUncompared)),
+            Retry.RepeatAsync(SurveyAsync, SurveyPause, machine, isDone: () => IsExcluded || !(IsUnconfirmed || AwaitsServer)),
             Retry.RepeatAsync(_copy.CheckAsync, ComparisonPause, machine, isDone: () => IsExcluded || !IsUncompared));
     }
 
@@ -47,28 +49,24 @@ internal sealed class BootCheck(LocalMachine machine)
             && await machine.Units.ShowAsync(EngineUnit.Etcd.Name) == "inactive";
         Array.ForEach(isBoot ? [BootFiles.Unconfirmed, BootFiles.Uncompared] : (string[])[], file => machine.Host.Write(new(file, "")));
         machine.Host.Write(new(BootFiles.Id, $"{Guid.NewGuid():N}"));
-        if (isBoot && await SurveyAsync(isFirst: true) is { } newest)
+        if (isBoot && await SurveyAsync() is { } newest)
         {
             await TermCheck.RunAsync(newest, machine);
         }
     }
 
     /// <summary>Returns the newest record; null if this machine stays out.</summary>
-    private async Task<ClusterRecord?> SurveyAsync(bool isFirst)
+    private async Task<ClusterRecord?> SurveyAsync()
     {
         (Belonging found, ClusterRecord newest) = await Survey.TakeAsync(machine, seeksNamesake: IsUnconfirmed);
-        found = found with
-        {
-            Own = found.Own with { Acknowledged = _atBoot.Acknowledged, AcknowledgedAt = _atBoot.AcknowledgedAt },
-            Foreign = isFirst || IsUncompared ? found.Foreign : [],
-        };
+        found = found with { AtBoot = _atBoot, Foreign = IsUncompared ? found.Foreign : [] };
         if (found.Decide() is { } exclusion)
         {
             await MachineExclusion.BeginAsync(exclusion, machine);
             return null;
         }
 
-        _copy.Note(found);
+        _unheard = _copy.Note(found).Unheard;
         machine.Host.Delete(found.Fellows.Any() || machine.Peers.Others(newest) is [] ? [BootFiles.Unconfirmed] : []);
         return newest;
     }

@@ -19,7 +19,7 @@ internal sealed class CopyWatch(LocalMachine machine)
         """;
 
     private static readonly TimeSpan StuckTimeMax = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan WaitingPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitingPause = TimeSpan.FromSeconds(3);
 
     private readonly RepairClock _clock = new(machine.Host.Time, machine.Host.ReadKernel, EngineUnit.Database);
     private readonly Lock _noting = new();

@@ -33,7 +33,8 @@ internal static class MachineExclusion
         }
 
         Belonging now = (await Survey.TakeAsync(machine, seeksNamesake: true)).Belonging;
-        SetupException.ThrowIfAny([(now with { Own = now.Own with { HasServed = false } }).Decide()?.ToString()]);
+        MachineFacts own = now.Own with { HasServed = false };
+        SetupException.ThrowIfAny([(now with { Own = own, AtBoot = own }).Decide()?.ToString()]);
         await steps.RunAsync("start the units; quorate status shows when the cluster has accepted this machine", async () =>
         {
             await machine.Units.StopAllAsync([BootCheck.Unit, .. ControlPlane, "quorate-node"]);

@@ -28,6 +28,9 @@ internal sealed class ClaimedFence(
     /// <summary>Asks the <see cref="FencePolicy"/> again.</summary>
     public required Func<Task<bool>> IsPermittedAsync { get; init; }
 
+    /// <summary>Needs no database, and so is still true when the agent starts.</summary>
+    public required Func<bool> MayCutNow { get; init; }
+
     public required PowerDebts Debts { get; init; }
 
     /// <summary>How long a node that may be off waits for the database, which may need that node.</summary>
@@ -123,6 +126,11 @@ internal sealed class ClaimedFence(
 
         _row = next;
         await (run.Action == FenceAction.Off && !device.StaysOff ? Debts.AddAsync(_row.Node, device) : Task.CompletedTask);
+        if (round.Begins(run) && !MayCutNow())
+        {
+            return false;
+        }
+
         transactions.Deadline = next.SwitchedOff.IsEmpty ? null : DatabaseWait;
         using Activity? span = Traces.Within($"fence agent {FenceProcedure.Text(run.Action)} {device.Name}");
         FenceAttempted attempt = await round.RunAsync(run, cancellation);

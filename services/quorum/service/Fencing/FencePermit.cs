@@ -20,6 +20,10 @@ internal sealed class FencePermit(QuorateOptions options, IServerSurvey survey, 
     public bool IsLeftToOthers(NodeName node) =>
         node.Value == options.Node && (HasTwoServers || (IsServer(node) && survey.Servers.Count > 1));
 
+    /// <summary>True if the node is the other server of a pair, and may be about to fence this one.</summary>
+    public bool IsPeerRacing(NodeName node) => options.PairFenceFile.Length > 0 && HasTwoServers && node.Value != options.Node
+        && !OutlivesPeer();
+
     /// <summary>Adds what the other machines say. Call it before taking a lock, because they may not respond.</summary>
     public async Task<FenceCase> SurveyAsync(FenceCase fence, CancellationToken cancellation) =>
         fence.IsForced ? fence : fence with { DatabaseLoss = await FindDatabaseLossAsync(fence.Target, cancellation) };

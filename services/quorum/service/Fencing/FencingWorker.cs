@@ -127,6 +127,7 @@ internal sealed class FencingWorker(
         {
             IsPermittedAsync = async () =>
                 await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,
+            MayCutNow = () => claim.Seen is { IsForced: true } || !permit.IsPeerRacing(row.Node),
             Debts = debts,
             DatabaseWait = options.PairFenceFile.Length > 0 ? PairTakeoverWait : ClaimedFence.StepMargin,
         };

@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Repair;
+using Quorate.Quorum.Core.Peers;
 
 namespace Quorate.Machine.Service.Engines.Etcd;
 
@@ -8,7 +9,11 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
     /// <summary>etcd allocates two files of 64 MB for its log.</summary>
     private const long RebuildBytesMin = 200 * EngineUnit.Megabyte;
 
+    private static readonly TimeSpan ComparisonInterval = TimeSpan.FromSeconds(30);
+
     private bool _hasWorked;
+    private bool _hasAgreed;
+    private Moment _sinceComparison = machine.Mark();
 
     public EngineUnit Unit => EngineUnit.Etcd;
 
@@ -25,7 +30,8 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
         _hasWorked = await WorksAsync(machine.Node);
         if (_hasWorked)
         {
-            return Diagnosis.Working;
+            return await HasDivergedAsync() ? new("has other keys than the other members", TimeSpan.Zero, Remedy.Rebuild)
+                : Diagnosis.Working;
         }
 
         if (machine.Cluster.IsPairWithoutWitness)
@@ -54,6 +60,29 @@ internal sealed class EtcdRepair(LocalMachine machine) : IEngineRepair
         await new EtcdCluster(peer, machine).RemoveAsync(machine.Node);
         await Unit.ClearAsync(machine);
         await new EtcdEngine(machine).JoinAsync(peer);
+    }
+
+    /// <summary>A member that was rolled back and one that lags can together replace entries that this one has applied.</summary>
+    /// <remarks>The reads are linearizable, so one between two equal ones must be equal too. One agreement ends the comparisons.</remarks>
+    private async Task<bool> HasDivergedAsync()
+    {
+        // After a forced start, the other two can still be a cluster of their own.
+        if (_hasAgreed || _sinceComparison.Elapsed < ComparisonInterval || machine.State.Phase != FounderPhase.None
+            || machine.Layout.PeersOf(Unit) is not [var first, var second])
+        {
+            return false;
+        }
+
+        Task<PatroniKeys?> ReadAsync(string server) => new EtcdCluster(server, machine).TryReadAsync();
+        if (await ReadAsync(first) is { } before && await ReadAsync(machine.Node) is { } own && await ReadAsync(second) is { } after
+            && before.All.SequenceEqual(after.All))
+        {
+            _hasAgreed = !before.All.Except(own.All).Any();
+            return !_hasAgreed;
+        }
+
+        _sinceComparison = machine.Mark();
+        return false;
     }
 
     private Task<bool> RespondsAsync(string server) => new EtcdCluster(server, machine).RespondsAsync();

@@ -220,7 +220,7 @@ def _replace_server(alpha: Console, beta: Console, gamma: Console) -> None:
     alpha.refuses("quorate node remove gamma", "run this command on gamma")
     gamma.run(f"cp /etc/quorate/token.operator {SHARED_MOUNT}/old-token; quorate node remove gamma")
     alpha.await_status("two nodes remain, and run the service", f"(.nodes | length) == 2 and {IS_STARTED}")
-    alpha.await_status("no replica of gamma is listed", ".controlPlane | .schedulers + .quorumReplicas | length == 4")
+    alpha.await_status("no replica of gamma is listed", ".controlPlane | .schedulers + .quorumReplicas + .brokers | length == 6")
     beta.refuses(f"quorate status --token-file {SHARED_MOUNT}/old-token", "token")
     beta.refuses("quorate node remove beta", "only from three")
     with _undisturbed(alpha):

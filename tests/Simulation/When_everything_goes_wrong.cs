@@ -52,6 +52,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(5_007_948UL)] // the fencing server shuts down with both others off
     [InlineData(5_008_254UL)] // the target rejoins before its device acts
     [InlineData(8_000_123UL)] // a counter-fence loses commits that the fenced node had seen
+    [InlineData(9_000_689UL)] // a replica's fence waits for the database while the peer begins its own
     public void Nor_are_these_rare_ones(ulong seed) => Play(seed, 1);
 
     [Fact]
@@ -93,6 +94,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstRideThroughSeed, 30, "plan: Pair", "plan: Witness", "plan: Three", "the switch restarts")]
     [InlineData(Schedule.FirstBrokenAgentSeed, 10, "is broken, and does no Status", "proves nothing", "Syntax error")]
     [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
+    [InlineData(Schedule.FirstUpkeepSeed, 16, "is rolled back", "has an older copy", "operator: replaces", "is starved")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + CommonSchedules, schedules, happenings);
 
@@ -101,6 +103,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstRepairSeed)]
     [InlineData(Schedule.FirstCloneSeed)]
     [InlineData(Schedule.FirstSiteSeed)]
+    [InlineData(Schedule.FirstUpkeepSeed)]
     public void A_seed_gives_the_same_transcript_each_time(ulong seed)
     {
         using StringWriter first = new(CultureInfo.InvariantCulture);

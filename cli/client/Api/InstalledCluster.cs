@@ -28,12 +28,13 @@ internal static class InstalledCluster
     }
 
     /// <param name="token">Null uses root's token, which is sent to no other cluster.</param>
-    /// <exception cref="AccessRefusedException">A file cannot be read, or the machine stays out of the cluster.</exception>
+    /// <exception cref="AccessRefusedException">A file cannot be read.</exception>
+    /// <exception cref="NoAnswerException">The machine stays out of the cluster.</exception>
     public static ClusterApi Connect(string? token)
     {
         if (Local.LocalSurvey.ReadExclusion() is { } exclusion)
         {
-            throw new AccessRefusedException($"{exclusion}");
+            throw new NoAnswerException($"{exclusion}");
         }
 
         try

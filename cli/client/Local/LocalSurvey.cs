@@ -25,7 +25,8 @@ internal static class LocalSurvey
     /// <summary>Null unless commands go to this machine's cluster, and the user may read its files.</summary>
     public static async Task<LocalView?> ReadAsync(CancellationToken cancellation)
     {
-        if (!InstalledCluster.IsSelected() || Read(MachinePaths.StateFile, MachineJson.Default.MachineState) is not { } machine
+        if (!InstalledCluster.IsSelected() || ReadExclusion() is not null
+            || Read(MachinePaths.StateFile, MachineJson.Default.MachineState) is not { } machine
             || Read(MachinePaths.RecordFile, MachineJson.Default.ClusterRecord) is not { } cluster)
         {
             return null;

@@ -28,12 +28,14 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
 
     private Exclusion? OfFellow(MachineFacts other) => other switch
     {
-        { KnowsSender: false } when other.Revision > Own.Revision => Because(
-            Exclusion.Removed, other.HasNamesake ? "another machine has replaced it" : "it was removed",
-            $"To reset it, run on this machine: quorate node remove {Own.Node}"),
+        { KnowsSender: false } when other.Revision > Own.Revision => other.HasNamesake
+            ? Because(
+                Exclusion.Replaced, "another machine has replaced it",
+                $"If that one is gone, {Rejoin}. Otherwise reset this machine with: quorate node remove {Own.Node} --force")
+            : Because(Exclusion.Removed, "it was removed", $"To reset it, run there: quorate node remove {Own.Node} --force"),
         { NamesakeBoot: { } boot } when boot != Own.Boot => Because(
             Exclusion.Copy, $"it is a copy: {other.Node} reaches another machine under that name",
-            $"To reset the copy, run on it: quorate node remove {Own.Node}. To use it instead, switch the original off, "
+            $"To reset the copy, run on it: quorate node remove {Own.Node} --force. To use it instead, switch the original off, "
             + "give the name to the copy, and run there: quorate node resume"),
         _ when AtBoot is { HasServed: false } && other.Resumptions.Any(resumption => resumption.Omits(AtBoot)) => Because(
             Exclusion.Diverged, $"{other.Node} has continued from an older copy of the database, so each has changes that the other lacks",

@@ -12,6 +12,7 @@ internal sealed record Exclusion(string Kind, string Text, string Remedy)
 
     public const string Copy = "copy";
     public const string Removed = "removed";
+    public const string Replaced = "replaced";
     public const string OtherFounding = "other-founding";
     public const string Diverged = "diverged";
 

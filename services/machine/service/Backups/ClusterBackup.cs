@@ -11,10 +11,13 @@ namespace Quorate.Machine.Service.Backups;
 /// <summary><c>quorate backup</c> and <c>restore</c>. A restore is <c>init --adopt</c> with the old secrets and history.</summary>
 internal sealed class ClusterBackup(SetupSteps steps, LocalMachine machine)
 {
+    private static readonly TimeSpan FailoverTimeMax = TimeSpan.FromSeconds(30);
+
     private static Version Release => typeof(ClusterBackup).Assembly.GetName().Version ?? new();
 
     public Task SaveAsync(string path)
     {
+        machine.Store.RequireNoExclusion();
         machine.Cluster.RequireSecrets();
         SetupException.ThrowIfAny(
         [
@@ -26,7 +29,7 @@ internal sealed class ClusterBackup(SetupSteps steps, LocalMachine machine)
         {
             using BackupArchive archive = new();
             await (machine.Layout.Role.RunsBroker ? OperatorDefinitions.SaveAsync(machine) : Task.CompletedTask);
-            await new DatabaseDump(archive, machine).SaveAsync();
+            await Retry.DoAsync("the database", new DatabaseDump(archive, machine).SaveAsync, machine, FailoverTimeMax);
             (archive[BackupArchive.Release], archive[BackupArchive.Record]) = ($"{Release}\n", MachineJson.Write(machine.Cluster));
             Array.ForEach(BackupArchive.Settings, file => archive[file] = machine.Host.Read(file));
             archive.Save(path);

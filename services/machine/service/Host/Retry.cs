@@ -56,11 +56,12 @@ internal static class Retry
     }
 
     /// <summary>Repeats a step until it does not fail.</summary>
-    public static Task DoAsync(string awaited, Func<Task> step, LocalMachine machine) => UntilAsync(awaited, async () =>
-    {
-        await step();
-        return true;
-    }, machine);
+    public static Task DoAsync(string awaited, Func<Task> step, LocalMachine machine, TimeSpan? timeMax = null) =>
+        UntilAsync(awaited, async () =>
+        {
+            await step();
+            return true;
+        }, machine, timeMax);
 
     /// <summary>Repeats a step until cancelled, also after an expected failure.</summary>
     /// <param name="isLong">A step can include repairs, so the watchdog allows it more time than any of those has.</param>

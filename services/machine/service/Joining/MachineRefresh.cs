@@ -13,6 +13,7 @@ internal static class MachineRefresh
     /// <summary><c>quorate node refresh</c>.</summary>
     public static async Task RunAsync(bool restarts, SetupSteps steps, LocalMachine machine)
     {
+        machine.Store.RequireNoExclusion();
         if (restarts)
         {
             await Daemons.CheckRestartAsync(machine);
@@ -53,8 +54,10 @@ internal static class MachineRefresh
             await MachineCleanup.StopAsync(machine);
         }
 
-        machine.Store.RequireNoExclusion();
-        await UpdateServerAsync(await machine.Peers.StoreAsync(newest), adapts: !isInChange, machine);
+        if (machine.Store.FindExclusion() is null)
+        {
+            await UpdateServerAsync(await machine.Peers.StoreAsync(newest), adapts: !isInChange, machine);
+        }
     }
 
     /// <summary><c>quorate node refresh --address</c>. The processes read it at their start.</summary>

@@ -190,6 +190,10 @@ internal sealed class NodeRemoval(string node, LocalMachine machine)
                 .Select(service => $"{service.Name} would stop ({service.Reason}); let it run elsewhere, or disable it first"));
             await steps.RunAsync($"move the services off {node} and stop it", () => StopNodeAsync(running, view.IsQuorate));
         }
+        else if (configured.IsDrained)
+        {
+            await steps.RunAsync($"end the drain of {node}", () => running.SetDrainAsync(node, isOn: false));
+        }
 
         await steps.RunAsync(
             $"remove {node} from cluster.conf, with its fence methods and failover domain entries (join --replace would keep them)",

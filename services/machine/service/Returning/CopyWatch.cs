@@ -18,6 +18,9 @@ internal sealed class CopyWatch(LocalMachine machine)
         FROM quorum_state
         """;
 
+    /// <summary>A starved server may have the newer copy, but one that hangs must not keep the cluster down.</summary>
+    private const int SlowSurveysMax = 6;
+
     private static readonly TimeSpan StuckTimeMax = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan WaitingPause = TimeSpan.FromSeconds(3);
 
@@ -26,6 +29,7 @@ internal sealed class CopyWatch(LocalMachine machine)
     private readonly HashSet<string> _heard = [];
     private CommitPosition _acknowledged;
     private CommitPosition? _target;
+    private int _slowSurveys;
     private (CommitPosition Position, TimeSpan Since)? _stuck;
 
     private string[] Peers => machine.Layout.PeersOf(EngineUnit.Database);
@@ -72,8 +76,14 @@ internal sealed class CopyWatch(LocalMachine machine)
             return;
         }
 
-        Belonging found = (await Survey.TakeAsync(machine)).Belonging;
+        Survey survey = await Survey.TakeAsync(machine);
+        Belonging found = survey.Belonging;
         (CommitPosition acknowledged, string[] unheard) = Note(found);
+        if (survey.HasSlowMachine && unheard is not [] && ++_slowSurveys < SlowSurveysMax)
+        {
+            return;
+        }
+
         Dictionary<string, CommitPosition?> copies = new() { [machine.Node] = own.Position };
         foreach (string peer in own.Position < acknowledged ? Peers : [])
         {

@@ -10,6 +10,9 @@ internal sealed record Survey(Belonging Belonging, ClusterRecord Newest)
     /// <summary>For a machine that has accepted the connection.</summary>
     private static readonly TimeSpan ResponseTimeMax = TimeSpan.FromSeconds(20);
 
+    /// <summary>A machine has accepted the connection, but has not responded in time.</summary>
+    public bool HasSlowMachine { get; private init; }
+
     public static async Task<Survey> TakeAsync(LocalMachine machine, bool seeksNamesake = false)
     {
         ClusterRecord cluster = machine.Cluster;
@@ -24,6 +27,9 @@ internal sealed record Survey(Belonging Belonging, ClusterRecord Newest)
             Foreign = [.. names.Where((_, index) => requests[index].Exception?.InnerException is SetupException { IsForeign: true })],
         };
         return new(belonging, responses.Where(each => belonging.Fellows.Contains(each.Facts))
-            .Aggregate(cluster, (newest, response) => response.Cluster?.Revision > newest.Revision ? response.Cluster : newest));
+            .Aggregate(cluster, (newest, response) => response.Cluster?.Revision > newest.Revision ? response.Cluster : newest))
+        {
+            HasSlowMachine = requests.Any(request => request.Exception?.InnerException is TimeoutException),
+        };
     }
 }

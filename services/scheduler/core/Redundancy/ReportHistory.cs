@@ -90,6 +90,11 @@ public sealed class ReportHistory
         && Authorities().Any(report => report.Servers.Count > 0) && replica.Name.Split('-', 2) is ["quorum" or "scheduler", var machine]
         && !Listed().Contains(machine) && Witness()?.Name != machine;
 
+    /// <summary>True for the HOST:PORT of a broker that the processes still know, although its machine is not a server.</summary>
+    internal bool IsVacantBroker(string? name) => name is not null
+        && Authorities().Any(report => report.Servers.Count > 0 && report.Engines.Contains(Problems.Broker))
+        && !Listed().Contains(name.Split(':')[0], StringComparer.OrdinalIgnoreCase);
+
     /// <summary>True if the servers are a pair.</summary>
     public bool IsPair() => Authorities().Any(report => report.IsPair);
 

@@ -28,7 +28,9 @@ internal sealed class StatusQuery(
         bool isFailsafeKnown = stored.Cluster.Freshness == Freshness.Fresh
             || (replicas.Count > 0 && replicas.All(replica => replica.State != ComponentState.Unknown));
         IReadOnlyList<string> hosts = checks.DatabaseHosts;
-        ReportHistory redundancy = monitor.With(Observations.OfBrokers(await brokerCheck)
+        ComponentView[] ports =
+            [.. (await brokerCheck).Where(port => port.State == ComponentState.Up || !monitor.Current.IsVacantBroker(port.Name))];
+        ReportHistory redundancy = monitor.With(Observations.OfBrokers(ports)
             .Concat(stored.Standbys is { } standbys ? Observations.OfStandbys(hosts, standbys) : []), stored.Reports);
         bool areReplicasKnown = reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh;
         ControlPlaneView plane = new()
@@ -38,7 +40,7 @@ internal sealed class StatusQuery(
                 .Prepend(new ComponentView { Name = options.Replica, State = ComponentState.Up })
                 .DistinctBy(scheduler => scheduler.Name).OrderBy(scheduler => scheduler.Name, StringComparer.Ordinal)],
             Database = DatabaseView(stored),
-            Brokers = options.BusNodesAreProxies ? redundancy.BehindProxies(await brokerCheck) : await brokerCheck,
+            Brokers = options.BusNodesAreProxies ? redundancy.BehindProxies(ports) : ports,
             Failsafe = extended.Count > 0 ? "active" : isFailsafeKnown ? "inactive" : "unknown",
             FailsafeNodes = extended,
             Servers = redundancy.Servers(
@@ -53,7 +55,7 @@ internal sealed class StatusQuery(
         List<WarningView> warnings =
         [
             .. ControlPlaneWarnings.Outages(stored.Cluster, plane),
-            .. redundancy.All().Select(Problems.AsWarning),
+            .. redundancy.All().Select(Problems.AsWarning).DistinctBy(warning => warning.Text),
             .. areReplicasKnown && plane.Servers is null ? ControlPlaneWarnings.LastReplicas(plane) : [],
             .. stored.Cluster.Warnings ?? [],
             .. health.SelectMany(part => part.Degradations).Select(reason =>

@@ -41,5 +41,5 @@ internal sealed record CopyComparison(
 
     private static bool IsInSync(PatroniKeys keys, string server) => new EtcdReading([], [], keys).IsInSync(server);
 
-    private static string StartAlone(string[] absent) => $"quorate fence ack {string.Join(' ', absent)} --start-alone";
+    private static string StartAlone(string[] nodes) => $"quorate fence ack {string.Join(' ', nodes)} --start-alone";
 }

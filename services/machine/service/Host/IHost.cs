@@ -1,5 +1,3 @@
-using Quorate.Machine.Service.Repair;
-
 namespace Quorate.Machine.Service.Host;
 
 /// <summary>The operating system and the network of one machine. Units and accounts are managed through its programs.</summary>

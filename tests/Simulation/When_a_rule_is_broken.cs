@@ -20,6 +20,7 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
         [Mutation.FencesOutOfTurn] = 5_001_417,
         [Mutation.FenceOrderForgotten] = 5_001_864,
         [Mutation.LateLinkIsLost] = 6_000_016,
+        [Mutation.SlowIsBroken] = 9_000_061,
     };
 
     public static TheoryData<string> EveryMutation =>

@@ -37,6 +37,9 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public bool IsEtcdStopped { get; private set; }
 
+    /// <summary>A restart can be over before a test looks.</summary>
+    public bool WasEtcdStopped { get; private set; }
+
     public bool EtcdResponds => Database.Machine is { IsDead: false, IsPaused: false } && !IsEtcdStopped && !IsEtcdDamaged && HasEtcdData;
 
     public bool IsStoppedByHand { get; set; }
@@ -198,7 +201,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
         cluster.JudgeRepair(this, unit, isOn);
         if (unit == EngineUnit.Etcd.Name)
         {
-            IsEtcdStopped = !isOn;
+            (IsEtcdStopped, WasEtcdStopped) = (!isOn, WasEtcdStopped || !isOn);
             HasEtcdData |= isOn && cluster.Members.TryGetValue(Name, out bool votes) && !votes;
         }
         else

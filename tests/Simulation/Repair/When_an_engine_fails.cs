@@ -48,7 +48,7 @@ public sealed class When_an_engine_fails
 
         cluster.Servers.Take(count).ToList().ForEach(server => server.IsEtcdStalled = true);
 
-        Assert.True(cluster.World.RunUntil(() => cluster.Servers[0].IsEtcdStopped, withinMilliseconds + 15_000)); // the slowest stop
+        Assert.True(cluster.World.RunUntil(() => cluster.Servers[0].WasEtcdStopped, withinMilliseconds + 15_000)); // the slowest stop
     }
 
     [Fact]

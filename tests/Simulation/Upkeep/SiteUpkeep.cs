@@ -56,6 +56,7 @@ internal sealed class SiteUpkeep(SiteSchedule schedule)
         }
 
         Wait(2_000, 5_000);
+        schedule.Settle(StepMax, "before a rollback"); // a short cut can cause a fence after its end
         SiteMachine[] down = Chance.PerThousand(250) ? [victim] : [.. _site.Plan.ShutdownOrder.Select(index => _site.Machines[index])];
         bool isOrderly = Chance.PerThousand(500);
         foreach (SiteMachine machine in down.Where(each => each == victim || each.Node is not null || Chance.PerThousand(500)).ToArray())

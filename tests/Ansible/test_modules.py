@@ -64,7 +64,7 @@ class When_a_machine_is_set_up(unittest.TestCase):
         self.assertEqual(secrets, {name: Path(path).read_text() for name, path in options.items()})
 
     def test_only_a_witness_joins_with_its_option(self) -> None:
-        parameters = {"executable": "echo", "action": "join", "node": "c", "token": "PLANTED", "adopt": True}
+        parameters = {"executable": "echo", "action": "join", "node": "c", "token": "PLANTED", "adopt": True, "replace": False}
 
         commands = [machine.run_command({**parameters, "witness": witness}, Machine(), 1).stdout for witness in (True, False)]
 

@@ -1,6 +1,7 @@
 """A machine is installed anew, and takes the place of the old one or restores a backup by mistake."""
 
 import network
+from faults import Fault
 from installation import address_option, operate, prepare_machine
 from layout import SHARED, SHARED_MOUNT, STEADY_SERVICES, TOGGLED_SERVICE
 from machine import Machine
@@ -106,4 +107,4 @@ def left_over(scene: Scene) -> None:
             operate(machine, f"quorate join --replace {kind} {first.run('quorate node token')}")
 
 
-FAMILY = {"replace": replace, "restore-beside-cluster": restore_beside_cluster}
+FAMILY: dict[str, Fault] = {"replace": replace, "restore-beside-cluster": restore_beside_cluster}

@@ -4,6 +4,7 @@ import contextlib
 import time
 
 from engines import LOCAL_PSQL
+from faults import Fault
 from installation import operate
 from layout import CLIENT, WITNESS
 from machine import Machine
@@ -125,4 +126,4 @@ def running_copy(scene: Scene) -> None:
     scene.judge.expect_service()
 
 
-FAMILY = {"rollback": while_running, "rollback-after-blackout": after_blackout, "running-copy": running_copy}
+FAMILY: dict[str, Fault] = {"rollback": while_running, "rollback-after-blackout": after_blackout, "running-copy": running_copy}

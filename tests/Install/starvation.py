@@ -92,7 +92,7 @@ def wrong_owner(scene: Scene) -> None:
         victim.run(f"systemctl stop {engine.unit}; chown -R root: {engine.data}; systemctl start --no-block {engine.unit}")
 
 
-FAMILIES = (
+FAMILIES: tuple[dict[str, faults.Fault], ...] = (
     {f"hang-{unit}": partial(hang, unit) for unit in ("quorum", "scheduler", "repair", "proxy", "node")},
     {"starved-machine": starved_machine},
 )

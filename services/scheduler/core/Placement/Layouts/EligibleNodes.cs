@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
-using Quorate.Model.Domains;
 
 namespace Quorate.Scheduler.Core.Placement.Layouts;
 
@@ -16,8 +15,7 @@ internal static class EligibleNodes
         MembershipView membership = board.Situation.Membership;
         ImmutableArray<Score> scores = board.Census.DomainScoresOf(definition, record);
         (int origin, int last) = (board.IndexOf(record.Journey?.Origin), board.IndexOf(record.StoppedFor?.Node));
-        FailoverDomain? domain = FailoverDomainScore.DomainOf(definition, board.Situation.Configuration);
-        List<(int Kind, int Unmet, int Score, int Rank, int Fullness, int Load, int Node)> found = new(scores.Length);
+        List<(int Kind, int Unmet, int Score, int Load, int Node)> found = new(scores.Length);
         for (int node = 0; node < scores.Length; node++)
         {
             NodeName name = board.Nodes[node].Name;
@@ -26,9 +24,7 @@ internal static class EligibleNodes
             {
                 int kind = node == entry.Home ? 0 : node == entry.First ? 1
                     : node == origin || !membership.IsAvailable(name) ? 4 : node == last ? 2 : 3;
-                found.Add((kind, NodeScorers.UnmetPreferences(board, definition, name), Score.Best - scores[node],
-                    FailoverDomainScore.RankOf(name, definition, domain), board.Room?.Fullness(definition, record, node) ?? 0,
-                    layout.ServicesOn(node), node));
+                found.Add((kind, Preferences.Unmet(board, definition, name), Score.Best - scores[node], layout.ServicesOn(node), node));
             }
         }
 

@@ -82,6 +82,7 @@ internal sealed class LoopWatchdog(TimeSpan interval)
         }
     }
 
+    /// <summary>Runs until the process ends. It has its own thread, so that a busy thread pool does not count as a hang.</summary>
     private void Feed(Action<string> report, Action? probe)
     {
         for (string? reported = null; ; Thread.Sleep(interval))

@@ -110,19 +110,19 @@ def impair_replica(impairment: Impairment, scene: Scene) -> None:
     """No service stops. With three servers, a standby's machine is lost with and without the fault, which must hardly delay that."""
     judge, victim = scene.judge, scene.server_victim()
     lost = [scene.roles[role] for role in THREE.roles[1:] if scene.layout == THREE and scene.roles[role] is not victim][:1]
-    usual = [_time_takeover(scene, machine) for machine in lost]
+    usual = [time_takeover(scene, machine) for machine in lost]
     judge.expect_redundancy()
     judge.spread_services()
     judge.touch()
     with impairment(victim):
         for machine, seconds in zip(lost, usual, strict=True):
-            if (delay := _time_takeover(scene, machine) - seconds) > DELAY_SECONDS_MAX:
+            if (delay := time_takeover(scene, machine) - seconds) > DELAY_SECONDS_MAX:
                 judge.report(f"one impaired replica delayed a takeover by {delay:.1f} s")
         scene.hold(20, 60)
         judge.expect_service()
 
 
-def _time_takeover(scene: Scene, machine: Machine) -> float:
+def time_takeover(scene: Scene, machine: Machine) -> float:
     scene.judge.touch(machine.name)
     lost_at = witness.now()
     machine.lose_power()

@@ -3,16 +3,17 @@
 import contextlib
 import subprocess
 import time
-from dataclasses import replace
 from functools import partial
 
 import faults
 from engines import ENGINES
 from machine import Machine
+from process_faults import time_takeover
 from scene import Scene
 from shell import run
 
 RESTART_SECONDS_MAX = 150  # the node's WatchdogSec, and a start
+TAKEOVER_RATIO_MAX = 2.5  # leaves room for the fence delay, which only one server of a pair has
 BURNERS_PER_PROCESSOR = 6
 OVERLOAD_SECONDS = 180
 OUTAGE_SECONDS = 300  # longer than a round of the daemons may last
@@ -37,9 +38,13 @@ def _hang(scene: Scene, machine: Machine, *units: str) -> None:
 
 def hung_replicas(scene: Scene) -> None:
     """The replicas of a standby hang. When the primary's machine fails later, the takeover takes the usual time."""
-    _hang(scene, scene.roles["standby"], "quorum", "scheduler")
-    scene.judge.expect_recovery()
-    faults.power_loss(replace(scene, roles=scene.judge.redundancy.roles()), "primary")
+    judge = scene.judge
+    usual = time_takeover(scene, scene.roles["primary"])
+    judge.expect_recovery()
+    _hang(scene, judge.redundancy.roles()["standby"], "quorum", "scheduler")
+    judge.expect_recovery()
+    if (seconds := time_takeover(scene, judge.redundancy.roles()["primary"])) > TAKEOVER_RATIO_MAX * usual:
+        judge.report(f"the takeover took {seconds:.1f} s, and {usual:.1f} s before the replicas hung")
 
 
 def hang(unit: str, scene: Scene) -> None:

@@ -34,6 +34,16 @@ public sealed class When_a_machine_returns
     }
 
     [Fact]
+    public void A_cluster_that_works_does_not_give_way_to_a_rehearsed_restore()
+    {
+        MachineFacts restored = new("a") { Founding = Restored.Founding, HasServed = true, IsEstablished = true, HasNamesake = true };
+        MachineFacts old = new("b") { HasServed = true, IsEstablished = true, KnowsSender = true };
+
+        Assert.Null(KindOf(old, restored, old with { Node = "c" }));
+        Assert.Equal(Exclusion.OtherFounding, new Belonging(Restored, restored, [old, old with { Node = "c" }]).Decide()?.Kind);
+    }
+
+    [Fact]
     public void A_server_that_reboots_stays_with_its_running_cluster() =>
         Assert.Null(KindOf(new("b"), new("a") { Founding = 1, HasServed = true }, new("c") { KnowsSender = true, HasServed = true }));
 

@@ -45,12 +45,23 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
         _ => null,
     };
 
+    /// <summary>A founding that works on most servers keeps working. Each name leads to one machine, so only one founding can.</summary>
+    private Exclusion? OfRival(MachineFacts other) => HasMajority(Own.Founding) ? null
+        : other.Founding < Own.Founding && HasMajority(other.Founding) ? RestoredBeside(other)
+        : ByAge(other);
+
+    private bool HasMajority(long founding) =>
+        Active.Append(Own).Count(each => each.Founding == founding && each.HasServed) > Math.Max(1, Cluster.Servers.Count / 2);
+
+    private Exclusion RestoredBeside(MachineFacts other) =>
+        Outnumbered($"it was restored from a backup, but the cluster still runs on {other.Node}", other.Node);
+
     /// <summary>The later founding wins, unless it is a single restored server and the earlier one is still in use.</summary>
-    private Exclusion? OfRival(MachineFacts other) => other.Founding > Own.Founding
+    private Exclusion? ByAge(MachineFacts other) => other.Founding > Own.Founding
         ? other.IsEstablished || other.HasNamesake || !Fellows.Append(Own).Any(each => each.HasServed)
             ? Outnumbered($"the cluster was restored from a backup on {other.Node}", other.Node) : null
         : other.HasServed && !Own.IsEstablished && Cluster.IsServer(Own.Node) && Cluster.Find(other.Node) is null
-            ? Outnumbered($"it was restored from a backup, but the cluster still runs on {other.Node}", other.Node) : null;
+            ? RestoredBeside(other) : null;
 
     /// <summary>Such a certificate cannot be verified, so it stops no machine that has begun to work.</summary>
     private Exclusion? OfForeign() => Cluster.KnownServers().Except([Own.Node]).ToArray() is [var first, ..] others

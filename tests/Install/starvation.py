@@ -43,6 +43,7 @@ def hung_replicas(scene: Scene) -> None:
     judge.expect_recovery()
     _hang(scene, judge.redundancy.roles()["standby"], "quorum", "scheduler")
     judge.expect_recovery()
+    judge.spread_services()
     if (seconds := time_takeover(scene, judge.redundancy.roles()["primary"])) > TAKEOVER_RATIO_MAX * usual:
         judge.report(f"the takeover took {seconds:.1f} s, and {usual:.1f} s before the replicas hung")
 

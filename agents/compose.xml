@@ -9,6 +9,7 @@
   <attribute name="project" />
   <attribute name="engine" default="docker" />
   <action name="start" timeout="300s" />
+  <action name="recover" />
   <action name="stop" timeout="120s" />
   <action name="status monitor" every="10s" timeout="30s" />
 </resource-type>

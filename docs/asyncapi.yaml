@@ -1131,10 +1131,13 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+            checkResult: checkResult in words
+            passedOn: n2
           warnings:
           - kind: kind in words
             subject: subject in words
             text: <cluster name="alpha" config_version="42">...</cluster>
+            code: code in words
           freshness: fresh
           confirmedAt: 2026-01-31T12:00:00+00:00
           controlPlane:
@@ -1177,6 +1180,15 @@ components:
             databaseHosts:
             - 'n1: it runs there already'
             streamingStandbys: 3
+          findings:
+          - severity: severity in words
+            check: check in words
+            node: n2
+            service: service:web
+            text: <cluster name="alpha" config_version="42">...</cluster>
+            remedy: remedy in words
+            code: code in words
+            subject: subject in words
     DoctorView:
       name: DoctorView
       summary: Whether a failover would work now.
@@ -1193,6 +1205,8 @@ components:
             service: service:web
             text: <cluster name="alpha" config_version="42">...</cluster>
             remedy: remedy in words
+            code: code in words
+            subject: subject in words
     NotFound:
       name: NotFound
       summary: The error response to a query.
@@ -1228,6 +1242,8 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+            checkResult: checkResult in words
+            passedOn: n2
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1301,6 +1317,8 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+            checkResult: checkResult in words
+            passedOn: n2
           untriedNodes:
           - n2
     ServiceHistory:
@@ -1372,6 +1390,8 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+            checkResult: checkResult in words
+            passedOn: n2
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1414,6 +1434,8 @@ components:
             healthReason: healthReason in words
             cloneName: cloneName in words
             cloneRole: cloneRole in words
+            checkResult: checkResult in words
+            passedOn: n2
     ServiceView:
       name: ServiceView
       summary: The status of a service.
@@ -1437,6 +1459,8 @@ components:
           healthReason: healthReason in words
           cloneName: cloneName in words
           cloneRole: cloneRole in words
+          checkResult: checkResult in words
+          passedOn: n2
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -2329,7 +2353,7 @@ components:
           type:
           - string
           - "null"
-          description: doctor selects DoctorView as the response, which can take 30 s.
+          description: findings and doctor select DoctorView as the response. The latter can take 30 s.
       description: Query the cluster status. The response is ClusterView, as for GET /api/cluster.
     GetHistory:
       type: object
@@ -2687,6 +2711,17 @@ components:
                 - string
                 - "null"
                 description: "The service's part in that clone: instance or primary. Null outside a clone."
+              checkResult:
+                type:
+                - string
+                - "null"
+                description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+              passedOn:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: The node on which the service last passed its checks; null if it never has.
             required:
             - name
             - state
@@ -2714,6 +2749,11 @@ components:
               text:
                 type: string
                 description: The complete message, including the subject.
+              code:
+                type:
+                - string
+                - "null"
+                description: The Code, where it is more specific than the kind.
             required:
             - kind
             - text
@@ -2897,6 +2937,52 @@ components:
           - failsafe
           - failsafeNodes
           description: Replicas, database and brokers; only for GET /api/status and includeControlPlane.
+        findings:
+          type:
+          - array
+          - "null"
+          items:
+            type: object
+            properties:
+              severity:
+                type: string
+                description: critical, warning, note or ok.
+              check:
+                type: string
+                description: cluster, service, installation, fencing or node-loss.
+              node:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              service:
+                type:
+                - string
+                - "null"
+                minLength: 1
+              text:
+                type: string
+              remedy:
+                type:
+                - string
+                - "null"
+                description: Null if no action is needed, or if Text includes the remedy.
+              code:
+                type:
+                - string
+                - "null"
+                description: A stable identifier of the condition, such as service-down; null from an older scheduler.
+              subject:
+                type:
+                - string
+                - "null"
+                description: The service, node, device or component concerned; null for the whole cluster.
+            required:
+            - severity
+            - check
+            - text
+            description: One entry of the list of findings. See docs/findings.md.
+          description: All problems and notes, with causes before their effects; only together with ControlPlane.
       required:
       - name
       - isQuorate
@@ -2942,11 +3028,21 @@ components:
                 - string
                 - "null"
                 description: Null if no action is needed, or if Text includes the remedy.
+              code:
+                type:
+                - string
+                - "null"
+                description: A stable identifier of the condition, such as service-down; null from an older scheduler.
+              subject:
+                type:
+                - string
+                - "null"
+                description: The service, node, device or component concerned; null for the whole cluster.
             required:
             - severity
             - check
             - text
-            description: One result of quorate doctor.
+            description: One entry of the list of findings. See docs/findings.md.
           description: The most severe first.
       required:
       - status
@@ -3063,6 +3159,17 @@ components:
               - string
               - "null"
               description: "The service's part in that clone: instance or primary. Null outside a clone."
+            checkResult:
+              type:
+              - string
+              - "null"
+              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+            passedOn:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node on which the service last passed its checks; null if it never has.
           required:
           - name
           - state
@@ -3375,6 +3482,17 @@ components:
               - string
               - "null"
               description: "The service's part in that clone: instance or primary. Null outside a clone."
+            checkResult:
+              type:
+              - string
+              - "null"
+              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+            passedOn:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node on which the service last passed its checks; null if it never has.
           required:
           - name
           - state
@@ -3620,6 +3738,17 @@ components:
               - string
               - "null"
               description: "The service's part in that clone: instance or primary. Null outside a clone."
+            checkResult:
+              type:
+              - string
+              - "null"
+              description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+            passedOn:
+              type:
+              - string
+              - "null"
+              minLength: 1
+              description: The node on which the service last passed its checks; null if it never has.
           required:
           - name
           - state
@@ -3809,6 +3938,17 @@ components:
                 - string
                 - "null"
                 description: "The service's part in that clone: instance or primary. Null outside a clone."
+              checkResult:
+                type:
+                - string
+                - "null"
+                description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+              passedOn:
+                type:
+                - string
+                - "null"
+                minLength: 1
+                description: The node on which the service last passed its checks; null if it never has.
             required:
             - name
             - state
@@ -3896,6 +4036,17 @@ components:
           - string
           - "null"
           description: "The service's part in that clone: instance or primary. Null outside a clone."
+        checkResult:
+          type:
+          - string
+          - "null"
+          description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
+        passedOn:
+          type:
+          - string
+          - "null"
+          minLength: 1
+          description: The node on which the service last passed its checks; null if it never has.
       required:
       - name
       - state

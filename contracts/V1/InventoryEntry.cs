@@ -30,4 +30,7 @@ public sealed record InventoryEntry
 
     /// <summary>Why the verification of a stop in progress is still polling; null otherwise.</summary>
     public string? StopWaitReason { get; init; }
+
+    /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node, and from an older executor.</summary>
+    public string? CheckResult { get; init; }
 }

@@ -43,4 +43,7 @@ public sealed record OperationEnded
 
     /// <summary>After a successful condstart: the subtrees that the service runs without, as <c>type:name</c>; null for none.</summary>
     public IReadOnlyList<string>? LeftStopped { get; init; }
+
+    /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node, and from an older executor.</summary>
+    public string? CheckResult { get; init; }
 }

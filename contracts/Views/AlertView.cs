@@ -31,4 +31,8 @@ public sealed record AlertView
     /// <summary>The <see cref="ProblemView.Kind"/> of a problem that began or ended; omitted in other alerts.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
+
+    /// <summary>The <see cref="FindingView.Code"/> of a finding that began or ended; omitted in other alerts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Code { get; init; }
 }

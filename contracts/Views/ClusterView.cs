@@ -42,4 +42,8 @@ public sealed record ClusterView
     /// <summary>Replicas, database and brokers; only for <c>GET /api/status</c> and <c>includeControlPlane</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ControlPlaneView? ControlPlane { get; init; }
+
+    /// <summary>All problems and notes, with causes before their effects; only together with <see cref="ControlPlane"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<FindingView>? Findings { get; init; }
 }

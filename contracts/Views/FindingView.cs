@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.Views;
 
-/// <summary>One result of <c>quorate doctor</c>.</summary>
+/// <summary>One entry of the list of findings. See docs/findings.md.</summary>
 public sealed record FindingView
 {
     /// <summary><c>critical</c>, <c>warning</c>, <c>note</c> or <c>ok</c>.</summary>
@@ -17,4 +17,10 @@ public sealed record FindingView
 
     /// <summary>Null if no action is needed, or if <see cref="Text"/> includes the remedy.</summary>
     public string? Remedy { get; init; }
+
+    /// <summary>A stable identifier of the condition, such as <c>service-down</c>; null from an older scheduler.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>The service, node, device or component concerned; null for the whole cluster.</summary>
+    public string? Subject { get; init; }
 }

@@ -36,4 +36,10 @@ public sealed record ServiceView
 
     /// <summary>The service's part in that clone: <c>instance</c> or <c>primary</c>. Null outside a clone.</summary>
     public string? CloneRole { get; init; }
+
+    /// <summary>A <see cref="Contracts.CheckResult"/>; null if it is stopped as planned, or if its owner runs an older release.</summary>
+    public string? CheckResult { get; init; }
+
+    /// <summary>True from a planned stop during the drain of a node until the service passes its checks again.</summary>
+    public bool IsDisplaced { get; init; }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorate.Contracts.Views;
 
 /// <summary>A current condition that needs an operator's attention. It disappears when its cause is fixed.</summary>
@@ -11,4 +13,8 @@ public sealed record WarningView
 
     /// <summary>The complete message, including the subject.</summary>
     public required string Text { get; init; }
+
+    /// <summary>The <see cref="FindingView.Code"/>, where it is more specific than the kind.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Code { get; init; }
 }

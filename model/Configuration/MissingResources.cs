@@ -99,6 +99,7 @@ internal static class MissingResources
         ProblemCode.UnresolvedReference or ProblemCode.ReferenceToInline => "not defined in <resources>",
         ProblemCode.MissingAttribute => "a required attribute is missing",
         ProblemCode.Collision or ProblemCode.TooManyReferences => "already used elsewhere",
+        ProblemCode.BadValue => "invalid attributes",
         ProblemCode.BadAgentName => "invalid agent name",
         _ => "not allowed there",
     };

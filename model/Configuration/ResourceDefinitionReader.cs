@@ -50,6 +50,13 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
             return null;
         }
 
+        if (type.Name == RequestCheck.Type
+            && (element.HasElements ? "it can have no children" : new RequestCheck(attributes.GetValueOrDefault).Fault) is { } fault)
+        {
+            problems.Error(ProblemCode.BadValue, element, $"{element.Label()}: {fault}");
+            return null;
+        }
+
         AddOthers(element, type, attributes);
         return HasUsableAgentName(element, type, attributes)
             ? new(type, attributes[type.Primary.Name], attributes.ToImmutable(), Overridden(element, type), isShared, ProblemList.LineOf(element))

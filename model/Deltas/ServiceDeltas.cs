@@ -112,5 +112,6 @@ internal sealed class ServiceDeltas(ClusterConfiguration before, ClusterConfigur
 
     private static bool IsLeftAsFound(ResourceNode root) => !root.Type.IsInitializedOnAdd && IsMigratory(root);
 
-    private static bool IsMigratory(ResourceNode root) => root.Children.IsEmpty && root.Type.Actions.Any(action => action.Name == MigrateAction);
+    private static bool IsMigratory(ResourceNode root) =>
+        root.Children.All(RequestCheck.Is) && root.Type.Actions.Any(action => action.Name == MigrateAction);
 }

@@ -9,6 +9,7 @@ import clone_stories
 import container_stories
 import fencing
 import guide_stories
+import honesty
 import host_stories
 import images
 import installation
@@ -53,7 +54,7 @@ INCIDENT_MODULES = {
     "brokers": (ENGINES, 120), "standby_brokers": (ENGINES, 180), "etcd_stalls": (ENGINES, 45), "upkeep": (SETUP, 150),
     "false_fences": (FENCING, 120), "fence_rules": (FENCING, 90), "split_pair": (FENCING, 180), "two_servers": (FENCING, 120),
     "switch": (FENCING, 90), "survivors": (DAEMONS + SETUP[:2], 240), "shutdowns": (DAEMONS + SETUP[:2], 240),
-    "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150),
+    "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
 }
 
@@ -157,6 +158,7 @@ CATALOGUE: list[Story | Suite] = [
     Story(Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:]), "changes",
           lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step), SETUP, 900, destroys=True),
     *_upgrades(),
+    Story(CLONES, "frozen-nginx", lambda stage: stage.storm.play("frozen-nginx", honesty.frozen_nginx, False), RESOURCES, 60),
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),

@@ -1,6 +1,7 @@
 """Docker and Podman run services on installed machines without fence devices. No story may cause two writers or a reboot."""
 
 import contextlib
+import json
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -93,6 +94,43 @@ def unhealthy(alpha: Machine, gamma: Machine) -> None:
     require("container pod is unhealthy" in alpha.run("quorate logs pod"), "logs gives the cause")
 
 
+def restart_policy(alpha: Machine, gamma: Machine) -> None:
+    """One container of a project ends, and only that one is started again."""
+    before, listing = lives("shop"), "docker ps -q | sort; podman ps -q | sort"
+    containers = gamma.run(listing)
+    gamma.run("""kill -KILL $(docker inspect --format '{{.State.Pid}}' shop_web_1 box) \\
+        $(podman inspect --format '{{.State.Pid}}' pod store_writer_1); sleep 1""")
+    wait("the same containers run again", lambda: gamma.run(listing) == containers)
+    require(lives("shop") == before, "the other container keeps running")
+    alpha.run("quorate freeze shop")
+    gamma.run("docker stop shop_web_1; quorate wait shop --for down; docker start shop_web_1; quorate wait shop --for degraded")
+    alpha.run("quorate unfreeze shop")
+
+
+def slow_database(alpha: Machine, gamma: Machine) -> None:
+    """An application exits until its database is ready, which takes longer than the start action."""
+    common: dict[str, object] = {"image": "localhost/writer:1", "volumes": ["/srv/slow:/data"], "stop_signal": "SIGKILL"}
+    services = {
+        "db": common | {"restart": "always", "command": ["sh", "-c", "echo >>/data/starts; sleep 12; touch /data/ready; sleep 9999"]},
+        "app": common | {"deploy": {"restart_policy": {"condition": "on-failure", "max_attempts": 3}},
+                         "command": ["sh", "-c", "sleep 4; test -e /data/ready && touch /data/serving && sleep 9999"]},
+    }
+    gamma.run("rm -rf /srv/slow; mkdir /srv/slow; cat >/srv/slow/compose.yaml", stdin=json.dumps({"services": services}))
+    alpha.run("quorate service add slow autostart=0 --compose /srv/slow; quorate enable slow --node gamma")
+    wait("the application serves", lambda: gamma.succeeds("test -e /srv/slow/serving"))
+    require(gamma.run("wc -l </srv/slow/starts").strip() == "1", "the database has started once")
+    alpha.run("quorate disable slow; quorate service remove slow")
+
+
+def local_volume(alpha: Machine, gamma: Machine) -> None:
+    project = {"services": {"db": {"image": "localhost/writer:1", "volumes": ["stock:/data"]}}, "volumes": {"stock": {"external": True}}}
+    gamma.run("docker volume create stock; mkdir -p /srv/stock; cat >/srv/stock/compose.yaml", stdin=json.dumps(project))
+    report = alpha.run("""quorate service add stock autostart=0 --compose /srv/stock >/dev/null; quorate service add orders autostart=0
+        quorate resource add orders container image=localhost/writer:1 options='-v orders:/data' >/dev/null
+        quorate doctor || true; quorate service remove stock; quorate service remove orders""")
+    require(all(f"the volume {name} stays on its node" in report for name in ("stock", "orders")), f"doctor names both volumes:\n{report}")
+
+
 def partition(alpha: Machine, gamma: Machine) -> None:
     network.drop(gamma.name)
     await_takeover()
@@ -137,7 +175,8 @@ def power_loss(alpha: Machine, gamma: Machine) -> None:
 
 
 STORIES: dict[str, Callable[[Machine, Machine], None]] = {
-    story.__name__.replace("_", "-"): story for story in (paused, unhealthy, partition, hung_engine, stopped_engine, reboot, power_loss)
+    story.__name__.replace("_", "-"): story
+    for story in (restart_policy, slow_database, local_volume, paused, unhealthy, partition, hung_engine, stopped_engine, reboot, power_loss)
 }
 
 

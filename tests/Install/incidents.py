@@ -10,6 +10,7 @@ import etcd_stalls
 import false_fences
 import faults
 import fence_rules
+import honesty
 import network
 import planned
 import process_faults
@@ -195,7 +196,7 @@ NEED_FENCE_DEVICES = (
 
 _FAMILIES: tuple[dict[str, Fault], ...] = (
     *faults.FAMILIES, *process_faults.FAMILIES, {"process-storm": process_storm}, replacements.FAMILY, rollbacks.FAMILY,
-    *starvation.FAMILIES,
+    *starvation.FAMILIES, honesty.FAMILY,
 )
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,

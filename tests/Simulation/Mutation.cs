@@ -290,4 +290,13 @@ internal enum Mutation
 
     /// <summary>Repair does not read for how long an engine waits for a processor.</summary>
     SlowIsBroken,
+
+    /// <summary>A rolling restart continues when a start has returned.</summary>
+    RollingUnchecked,
+
+    /// <summary>A drain succeeds when its node is empty.</summary>
+    DrainUnchecked,
+
+    /// <summary>A drill passes a node on which a start has returned.</summary>
+    DrillUnchecked,
 }

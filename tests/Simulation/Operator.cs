@@ -164,6 +164,9 @@ internal sealed class Operator(SimulatedCluster cluster)
     public void Undrain(NodeName node) =>
         cluster.Bus.Publish(Host.Operator, new Envelope("quorum", new UndrainNode { RequestId = $"undrain{++_requests}", Node = node }));
 
+    /// <summary>The row of the last command; null until it has a result.</summary>
+    public CommandRow? LastResult => cluster.Store.Peek<CommandRow>(CommandRow.KeyOf($"r{_requests}")) is { Answers: > 0 } row ? row : null;
+
     public void Send(ServiceName service, string kind, NodeName? node)
     {
         List<SchedulerReplica> ready = [.. cluster.Schedulers.Where(replica => !replica.Life.IsDead && !replica.Life.IsPaused)];

@@ -3,6 +3,7 @@ using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
+using Quorate.Tests.Simulation.Honesty;
 using Quorate.Tests.Simulation.Pair;
 using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
@@ -49,6 +50,9 @@ internal static class Schedule
     /// <summary>From this seed on, a machine is rolled back, replaced, restored, hung or starved.</summary>
     public const ulong FirstUpkeepSeed = 9_000_001;
 
+    /// <summary>From this seed on, daemons fail as real ones do, and the results of commands and the findings are judged.</summary>
+    public const ulong FirstHonestySeed = 10_000_001;
+
     private const int CalmMin = 2_500;
     private const int CalmMax = 6_000;
     private const int TroubleMin = 8_000;
@@ -59,7 +63,7 @@ internal static class Schedule
     private const int EventsMax = 400_000;
     private const int EventsMin = 500;
 
-    public static bool HasClones(ulong seed) => seed is >= FirstCloneSeed and < FirstFailoverSeed;
+    public static bool HasClones(ulong seed) => seed is (>= FirstCloneSeed and < FirstFailoverSeed) or >= FirstHonestySeed;
 
     /// <summary>Plays the schedule of a seed.</summary>
     /// <param name="seed">Any.</param>
@@ -73,7 +77,8 @@ internal static class Schedule
         {
             TimeSpan ride = seed >= FirstRideThroughSeed ? TimeSpan.FromMinutes(1) : TimeSpan.Zero;
             SitePlan Plan() => SitePlan.Draw(world.Chance) with { RideThrough = ride };
-            Action play = seed >= FirstUpkeepSeed ? new SiteUpkeep(new(world, Plan() with { HasUpkeep = true, RideThrough = default })).Play
+            Action play = seed >= FirstHonestySeed ? new HonestySchedule(world).Play
+                : seed >= FirstUpkeepSeed ? new SiteUpkeep(new(world, Plan() with { HasUpkeep = true, RideThrough = default })).Play
                 : seed >= FirstMiswiredSeed ? new SiteSchedule(world, Plan() with { HasDevices = true }).PlayMiswired
                 : seed >= FirstBrokenAgentSeed ? new SiteSchedule(world, Plan().WithBrokenAgent(world.Chance)).Play
                 : seed >= FirstSiteSeed ? new SiteSchedule(world, Plan()).Play

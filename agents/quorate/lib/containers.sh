@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # OCF_* variables come from the guard
 # Shared by the agents container and compose. The guard runs them only while the engine responds, and verifies their stops.
-# An agent sets "filters", of which a container must match one, and defines may_finish.
+# An agent sets "filters", of which a container must match one, defines may_finish, and also sources restarts.sh.
 
 readonly engine=${OCF_RESKEY_engine:-docker} OCF_DEGRADED=190
 [[ $engine == @(docker|podman) ]] || fail_with "$OCF_ERR_CONFIGURED" "engine must be docker or podman, not '$engine'"
@@ -9,7 +9,8 @@ export HOME=~root # has the credentials of registries
 
 readonly ROW='{{.Name}}|{{.State.Status}}|{{.State.ExitCode}}|{{with .State.Health}}{{.Status}}{{end}}|{{.HostConfig.RestartPolicy.Name}}'\
 '|{{index .Config.Labels "com.docker.compose.oneoff"}}|{{index .Config.Labels "com.docker.compose.service"}}'\
-'|{{len .HostConfig.PortBindings}}|{{index .Config.Labels "quorate.restart"}}'
+'|{{len .HostConfig.PortBindings}}|{{index .Config.Labels "quorate.restart"}}|{{.HostConfig.RestartPolicy.MaximumRetryCount}}'\
+'|{{json .State.StartedAt}}|{{json .State.FinishedAt}}'
 
 # Sets "ids".
 find_containers() {
@@ -23,12 +24,12 @@ find_containers() {
 # for_each FUNCTION: calls it for each container, with the fields of ROW in variables. Those of "compose run" are left out.
 for_each() {
   # shellcheck disable=SC2034 # used by the functions
-  local rows name state code health policy is_one_off service ports former_policy
+  local rows name state code health policy is_one_off service ports former_policy retries started finished
   find_containers
   ((${#ids[@]})) || return 0
   rows=$("$engine" container inspect --format "$ROW" "${ids[@]}") || [[ -n $rows ]] || fail "$engine cannot inspect its containers"
   # shellcheck disable=SC2034
-  while IFS='|' read -r -u 3 name state code health policy is_one_off service ports former_policy; do
+  while IFS='|' read -r -u 3 name state code health policy is_one_off service ports former_policy retries started finished; do
     name=${name#/}
     [[ $is_one_off == True ]] || "$1"
   done 3<<<"$rows"
@@ -36,6 +37,7 @@ for_each() {
 
 # Counts "running", and sets "problem" with its "culprit", "pending" and "warning".
 judge() {
+  note_policy
   # Podman runs health checks from systemd timers, which can be missing or far apart.
   if [[ $engine:$state == podman:running && -n $health ]] && [[ $health == starting || ! -d /run/systemd/system ]]; then
     ! podman healthcheck run "$name" &>/dev/null || health=healthy
@@ -79,6 +81,7 @@ await_health() { # [FUNCTION]
 }
 
 stop_containers() {
+  rm -rf "$restart_directory"
   find_containers
   ((${#ids[@]} == 0)) || must "cannot stop the containers" "$engine" stop "${ids[@]}"
 }
@@ -92,4 +95,25 @@ require_image() { # IMAGE
 refuse_restart_policy() {
   [[ $policy != always || $state == running ]] ||
     fail_with "$OCF_ERR_INSTALLED" "the stopped container $name would start a second copy with its engine; run: $engine rm $name"
+}
+
+# A volume moves with the service if it has another driver, or if the local driver mounts a device or a directory.
+refuse_local_volume() { # NAME [DESCRIPTION]
+  local kind
+  kind=$("$engine" volume inspect --format '{{.Driver}}{{range $key, $_ := .Options}} {{$key}}{{end}}' -- "$1" 2>/dev/null) || kind=local
+  [[ ${kind%% *} != local || $kind == *' device'* ]] || fail_for_volume "${2:-the volume $1}"
+}
+
+fail_for_volume() { # DESCRIPTION
+  echo local-data:
+  fail_with "$OCF_ERR_CONFIGURED" "the data of $1 stays on its node; mount a directory of the service's file system, or a tmpfs"
+}
+
+# Also finds the anonymous volumes, and those that the image declares.
+refuse_local_mounts() {
+  local volume path format='{{range .Mounts}}{{if eq .Type "volume"}}{{println .Name .Destination}}{{end}}{{end}}'
+  [[ $state == running ]] || return 0
+  while read -r volume path; do
+    [[ -z $volume ]] || refuse_local_volume "$volume" "the volume at $path in container $name"
+  done < <("$engine" container inspect --format "$format" "$name")
 }

@@ -70,7 +70,7 @@ internal static class ServiceCommands
 
     private static readonly Option<bool> Rolling = new("--rolling")
     {
-        Description = "For a clone: restart one instance at a time, and switch over before that of the primary.",
+        Description = "For a clone: restart each instance when the previous one works, and switch over before that of the primary.",
     };
 
     private static readonly Option<bool> Hold = new("--hold")
@@ -117,7 +117,7 @@ internal static class ServiceCommands
                 Seconds = verb == "ban" ? parsed.GetValue(Duration) : null,
                 RequestId = waiting.RequestId(parsed),
             };
-            TimeSpan? wait = waiting.Wait(parsed);
+            TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: flag == Rolling.Name);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
             return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait).Print(waiting.IsJson(parsed));

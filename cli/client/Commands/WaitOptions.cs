@@ -9,6 +9,7 @@ namespace Quorate.Cli.Commands;
 internal sealed class WaitOptions
 {
     private const int WaitSecondsDefault = 60;
+    private const int ChecksFactor = 5;
     private const int WaitSecondsMax = 3600;
 
     private readonly Option<int> _wait = new("--wait")
@@ -42,6 +43,10 @@ internal sealed class WaitOptions
 
     /// <summary>The time to wait; null for none.</summary>
     public TimeSpan? Wait(ParseResult parsed) => parsed.GetValue(_noWait) ? null : TimeSpan.FromSeconds(parsed.GetValue(_wait));
+
+    /// <summary>As above, with a longer default for a command that also waits for the first checks.</summary>
+    public TimeSpan? Wait(ParseResult parsed, bool awaitsChecks) =>
+        Wait(parsed) * (awaitsChecks && parsed.GetResult(_wait) is null or { Implicit: true } ? ChecksFactor : 1);
 
     /// <summary>The key given, or a new one.</summary>
     public string RequestId(ParseResult parsed) => parsed.GetValue(_requestId) is { Length: > 0 } given ? given : Guid.NewGuid().ToString("N");

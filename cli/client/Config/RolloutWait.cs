@@ -5,10 +5,10 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Config;
 
-/// <summary>Polls until an applied configuration has taken effect, until all that remain have failed, or until the time is up.</summary>
+/// <summary>Polls until an applied configuration has taken effect, until a service has failed, or until the time is up.</summary>
 internal sealed class RolloutWait(ClusterApi api, CommandReply applied)
 {
-    /// <summary>Consecutive polls that must show only failures. An earlier failure may be about to be retried.</summary>
+    /// <summary>Consecutive polls that must show a failure. An earlier failure may be about to be retried.</summary>
     private const int FailedPollsMin = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -38,7 +38,7 @@ internal sealed class RolloutWait(ClusterApi api, CommandReply applied)
             if (await ReadAsync(cancellation) is { } view && view.Version >= _last.Version)
             {
                 _last = view;
-                failedPolls = view.Services.Count > 0 && view.Services.All(service => service.HasFailed) ? failedPolls + 1 : 0;
+                failedPolls = view.Services.Any(service => service.HasFailed) ? failedPolls + 1 : 0;
                 if (view.IsComplete || failedPolls == FailedPollsMin)
                 {
                     return view;

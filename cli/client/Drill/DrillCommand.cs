@@ -49,6 +49,7 @@ internal static class DrillCommand
                     await report.RunAsync(plan, stopsAtFailure: true, cancellation);
                     await report.RunAsync(fencing?.Restoration() ?? [], stopsAtFailure: false, CancellationToken.None);
                     await report.RunAsync(await moves.RestorationAsync(), stopsAtFailure: false, CancellationToken.None);
+                    await moves.ConcludeAsync();
                 }
             }
             catch (DrillException refusal)

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using Quorate.Cli.Api;
+using Quorate.Cli.Waiting;
 using Quorate.Client.Http;
 using Quorate.Contracts;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Cli.Drill;
 
@@ -15,8 +17,19 @@ internal sealed record DrillStep(string Title, Func<CancellationToken, Task<stri
 
     public static CommandRequest Request(NodeName? node = null) => new() { RequestId = $"drill-{Guid.NewGuid():N}", Node = node?.Value };
 
-    public static void Require(CommandReply reply) =>
-        DrillException.ThrowIf(reply.Result != ResultCode.Success, string.Join("; ", reply.Reasons ?? ["no result in time"]));
+    public static void Require(CommandReply reply)
+    {
+        if (reply.Result != ResultCode.Success)
+        {
+            throw new DrillException(string.Join("; ", reply.Reasons ?? ["no result in time"]))
+            {
+                IsTransient = reply.Result is ResultCode.Again or ResultCode.Deadlock or ResultCode.AlreadyRunning,
+            };
+        }
+    }
+
+    public static async Task RequireAsync(MoveWait wait, CancellationToken cancellation) =>
+        DrillException.ThrowIf(!await wait.RunAsync(TimeMax, cancellation), MoveWatch.Describe(wait.Watch.Open));
 
     /// <summary>Outlasts a failover of the control plane.</summary>
     public static async Task<string> UntilAsync(Func<Task<bool>> isDone, CancellationToken cancellation)
@@ -43,6 +56,9 @@ internal sealed record DrillStep(string Title, Func<CancellationToken, Task<stri
 /// <summary>A drill cannot begin, or has found a fault.</summary>
 internal sealed class DrillException(string message) : Exception(message)
 {
+    /// <summary>The service was busy with another operation.</summary>
+    public bool IsTransient { get; init; }
+
     public static void ThrowIf(bool isFaulty, string message)
     {
         if (isFaulty)

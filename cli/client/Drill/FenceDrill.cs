@@ -73,23 +73,12 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
     {
         _hasDrained = _target is { IsDrained: false };
         DrillStep.Require(await api.SetDrainAsync(node, isOn: true, DrillStep.Request(), DrillStep.TimeMax, token));
-        ServiceName[] moving = [.. DrainCommands.On(before, node).Where(one => one.CloneRole != "instance").Select(one => one.Name)];
-        return await DrillStep.UntilAsync(
-            async () =>
-            {
-                ClusterView now = await api.GetStatusAsync(token);
-                ServiceView[] moved = [.. now.Services.Where(service => moving.Contains(service.Name))];
-                return Array.Find(moved, IsStuck) is { } stuck
-                    ? throw new DrillException($"{stuck.Name}: {stuck.HealthReason}")
-                    : DrainCommands.On(now, node).Count == 0 && moved.All(service => service.State == ServiceState.Started);
-            },
-            token);
+        await DrillStep.RequireAsync(new(api, new(before, node)) { IsStuck = IsStuck }, token);
+        return "its services work on other nodes";
     }
 
-    /// <summary>A service is also stopped for a moment between two nodes.</summary>
-    private static bool IsStuck(ServiceView service) => service.Flags.Any(flag => flag is "frozen" or "held" or "migration-failed")
-        || (service.State is ServiceState.Stopped or ServiceState.Failed or ServiceState.Disabled
-            && TimeProvider.System.GetUtcNow() - service.Since > TimeSpan.FromSeconds(5));
+    private bool IsStuck(ClusterView cluster) =>
+        DrainCommands.On(cluster, node).Any(service => service.Flags.Any(flag => flag is "frozen" or "migration-failed"));
 
     private async Task<string> FenceAsync(CancellationToken token)
     {

@@ -1,8 +1,10 @@
 using Quorate.Cli.Api;
+using Quorate.Cli.Waiting;
 using Quorate.Client.Http;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model.Clones;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Cli.Drill;
 
@@ -12,6 +14,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     private const int TransitionsMax = 100;
     private const int AttemptsMax = 24;
 
+    private static readonly TimeSpan RecoveryTimeMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AttemptPause = TimeSpan.FromSeconds(5);
 
     public async Task<DrillStep[]> PlanAsync(ServiceName? only, DrillReport report, CancellationToken cancellation)
@@ -38,18 +41,40 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     /// <summary>Covers every service that has moved, because followers and drained ones move without a step of their own.</summary>
     public async Task<DrillStep[]> RestorationAsync()
     {
-        ClusterView now = before;
-        await DrillStep.UntilAsync(
-            async () => !(now = await api.GetStatusAsync(default)).Services.Any(service => HomeOf(service) is not null
-                && service.State is ServiceState.Starting or ServiceState.Stopping or ServiceState.Migrating),
-            default);
+        MoveWait settling = new(api, new(before));
+        await settling.RunAsync(DrillStep.TimeMax, default);
+        ClusterView now = settling.Cluster;
         return
         [
             .. from service in now.Services
                let home = HomeOf(service)
                where home is not null && service.Owner != home && service is { Health: not ServiceHealth.Off, CloneRole: not "instance" }
-               select Move(service.Name, home.Value) with { Title = $"restore {service.Name} on {home}" },
+               orderby service.CheckResult != CheckResult.Failed
+            select new DrillStep($"restore {service.Name} on {home}", token => RestoreAsync(service.Name, home.Value, token)),
         ];
+    }
+
+    /// <summary>Names the services that the drill leaves down, after their time to recover.</summary>
+    public async Task ConcludeAsync()
+    {
+        MoveWait wait = new(api, new(before) { StopsAtFailure = false });
+        DrillException.ThrowIf(!await wait.RunAsync(RecoveryTimeMax, default), $"not working: {MoveWatch.Describe(wait.Watch.Open)}");
+    }
+
+    /// <summary>A service that is being recovered refuses to move.</summary>
+    private async Task<string> RestoreAsync(ServiceName name, NodeName home, CancellationToken cancellation)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await MoveAsync(name, home, cancellation);
+            }
+            catch (DrillException refusal) when (refusal.IsTransient && attempt < AttemptsMax)
+            {
+                await Task.Delay(AttemptPause * attempt / AttemptsMax, cancellation);
+            }
+        }
     }
 
     private NodeName? HomeOf(ServiceView service) =>
@@ -78,6 +103,19 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
 
     private DrillStep Move(ServiceName name, NodeName node) => new($"move {name} to {node}", async cancellation =>
     {
+        MoveWait wait = new(api, new(await api.GetStatusAsync(cancellation)));
+        string result = await MoveAsync(name, node, cancellation);
+        await DrillStep.RequireAsync(wait, cancellation);
+        return wait.Cluster.Services.FirstOrDefault(service => service.Name == name) switch
+        {
+            { Owner: var owner } moved when owner != node => throw new DrillException($"it has left {node} again: {moved.Reason}"),
+            { CheckResult: null } => $"{result}; not checked, because {node} runs an older release",
+            _ => result,
+        };
+    });
+
+    private async Task<string> MoveAsync(ServiceName name, NodeName node, CancellationToken cancellation)
+    {
         ServiceView? service = (await api.GetWhyAsync(name, cancellation))?.Service;
         if (service is { State: ServiceState.Started } && service.Owner == node)
         {
@@ -88,10 +126,10 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         long last = (await api.GetHistoryAsync(name, 1, null, cancellation))?.Max(step => (long?)step.Id) ?? 0;
         string verb = service?.Owner is null ? "enable" : name.Type == "vm" ? "migrate" : "relocate";
         CommandReply reply = await OrderAsync(name, verb, node, cancellation);
-        DrillStep.Require(reply.Owner == node ? reply : reply with { Code = (int)ResultCode.Fail });
+        DrillStep.Require(reply.Owner == node || reply.Result != ResultCode.Success ? reply : reply with { Code = (int)ResultCode.Fail });
         IReadOnlyList<TransitionView> history = await api.GetHistoryAsync(name, TransitionsMax, null, cancellation) ?? [];
         DateTimeOffset[] times = [.. history.Where(one => one.Id > last).Select(one => one.At)];
         TimeSpan pause = times.Length > 0 ? times.Max() - times.Min() : default;
         return $"{(verb == "migrate" ? "migrated in" : "paused for")} {pause.TotalSeconds:0.0} s";
-    });
+    }
 }

@@ -2,27 +2,23 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Display;
+using Quorate.Cli.Waiting;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
 using Quorate.Model.Clones;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Cli.Restraints;
 
 /// <summary><c>quorate drain NODE</c> and <c>quorate undrain NODE</c>.</summary>
 internal static class DrainCommands
 {
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
-
-    /// <summary>Just after a switchover, agents need a check to give the replicas a score again.</summary>
-    private static readonly TimeSpan SuccessorWait = TimeSpan.FromSeconds(8);
-
     public static Command Drain() => Create("drain", isOn: true,
-        "Move all services off a node and start none there until it is undrained. Waits until the node is empty.");
+        "Move all services off a node and start none there until it is undrained. Waits until they work on other nodes.");
 
     public static Command Undrain() => Create("undrain", isOn: false, "Allow a drained node to run services again.");
 
@@ -38,16 +34,6 @@ internal static class DrainCommands
     [
         .. On(cluster, node).Where(guest => guest.State == ServiceState.Started && guest.Flags.Contains("migration-failed")
             && before?.Services.Any(earlier => earlier.Name == guest.Name && earlier.Epoch == guest.Epoch) != true),
-    ];
-
-    /// <summary>The services that now run nowhere. One on another node can have lost its dependency or its room.</summary>
-    public static IReadOnlyList<ServiceView> Stranded(ClusterView cluster, NodeName node, ClusterView? before) =>
-    [
-        .. cluster.Services.Where(service => service is { State: ServiceState.Stopped, Name.Type: not CloneMember.CloneType })
-            .IntersectBy(
-                On(before ?? cluster, node).Concat(before?.Services.Where(old => old.State == ServiceState.Started) ?? [])
-                    .Select(old => old.Name),
-                service => service.Name),
     ];
 
     private static Command Create(string word, bool isOn, string description)
@@ -69,7 +55,7 @@ internal static class DrainCommands
         command.SetAction(async (parsed, cancellation) =>
         {
             NodeName name = new(parsed.GetRequiredValue(node));
-            TimeSpan? wait = waiting.Wait(parsed);
+            TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: isOn);
             long began = Stopwatch.GetTimestamp();
             CommandRequest request =
                 new() { RequestId = waiting.RequestId(parsed), AllowsRestart = isOn && parsed.GetValue(restart) ? true : null };
@@ -79,7 +65,7 @@ internal static class DrainCommands
             CommandReply reply = await api.SetDrainAsync(name, isOn, request, wait, cancellation);
             Outcome outcome = Outcome.Of($"{word} {name}", reply, wait);
             bool isJson = waiting.IsJson(parsed);
-            if (!isOn || wait is not { } waitMax || reply.Result != ResultCode.Success)
+            if (before is null || wait is not { } waitMax || reply.Result != ResultCode.Success)
             {
                 return outcome.Print(isJson);
             }
@@ -89,32 +75,29 @@ internal static class DrainCommands
                 outcome.Print();
             }
 
-            ClusterView cluster = await UntilEmptyAsync(api, name, before, began, waitMax, cancellation);
-            (int code, string text) = ResultOfPrimaries(cluster, name, before) ?? ResultOf(cluster, name);
-            text += code == ExitCode.Done && Stranded(cluster, name, before) is [_, ..] down ? $"; running nowhere: {Named(down)}" : "";
+            MoveWait moves = new(api, new(before, name)) { IsStuck = view => StuckOn(view, name, before).Count > 0 };
+            await moves.RunAsync(waitMax - Stopwatch.GetElapsedTime(began), cancellation);
+            (int code, string text) = ResultOf(moves.Cluster, name, moves.Watch);
             await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
-                .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, cluster, name) : text);
+                .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, moves, name) : text);
             return code;
         });
         return command;
     }
 
-    private static IEnumerable<ServiceView> WithoutSuccessor(ClusterView cluster, NodeName node) =>
-        On(cluster, node).Where(service => service.Flags.Contains("no-successor"));
-
-    /// <summary>The roles that have left a node since <paramref name="before"/>, and should run but do not.</summary>
-    private static IEnumerable<ServiceView> VacantRoles(ClusterView cluster, NodeName node, ClusterView? before) =>
-        cluster.Services.Where(
-            role => role is { Name.Type: CloneMember.RoleType, State: not ServiceState.Started, Health: not ServiceHealth.Off }
-            && role.Owner != node && !role.Flags.Contains("held") && before is not null
-            && On(before, node).Any(old => old.Name == role.Name));
-
-    /// <summary>Null unless a primary stays, or no other has taken its place.</summary>
-    private static (int Code, string Text)? ResultOfPrimaries(ClusterView cluster, NodeName node, ClusterView? before) =>
-        WithoutSuccessor(cluster, node).FirstOrDefault() is { } stuck
+    private static (int Code, string Text) ResultOf(ClusterView cluster, NodeName node, MoveWatch watch)
+    {
+        (int code, string text) = On(cluster, node).FirstOrDefault(service => service.Flags.Contains("no-successor")) is { } stuck
             ? (ExitCode.Refused, PlainText.Line($"still on {node}: {stuck.Name} ({stuck.HealthReason}). Repair the replicas, "
                 + $"or stop it with: quorate drain {node} --allow-restart"))
-            : VacantRoles(cluster, node, before).ToList() is [_, ..] vacant ? (ExitCode.Refused, $"no primary: {Named(vacant)}") : null;
+            : ResultOf(cluster, node);
+        ServiceView[] down = [.. watch.Open.Where(service => service.Owner != node).Except(HeldOn(cluster, node))];
+        return down.Length == 0 ? (code, text) : (
+            watch.HasFailed || code == ExitCode.Refused || down.Any(service => service.Owner is null)
+                ? ExitCode.Refused : ExitCode.NoAnswer,
+            $"{(code == ExitCode.Done ? "" : $"{text}\n")}not working: {MoveWatch.Describe(down)}\n"
+            + $"Keep {node} running. To use it again, run: quorate undrain {node}");
+    }
 
     private static (int Code, string Text) ResultOf(ClusterView cluster, NodeName node) => (On(cluster, node), HeldOn(cluster, node)) switch
     {
@@ -126,40 +109,13 @@ internal static class DrainCommands
     };
 
     /// <summary>The response, with the services that run or may still run on the node in <c>remaining</c>.</summary>
-    private static string Json(CommandReply reply, ClusterView cluster, NodeName node)
+    private static string Json(CommandReply reply, MoveWait moves, NodeName node)
     {
+        ClusterView cluster = moves.Cluster;
         JsonNode result = JsonSerializer.SerializeToNode(reply, ApiJson.Default.CommandReply) ?? new JsonObject();
         result["remaining"] = JsonOutput.Array(On(cluster, node).Concat(HeldOn(cluster, node)).Select(service => service.Name.Value));
+        result["notWorking"] = JsonOutput.Array(moves.Watch.Open.Where(one => one.Owner != node).Select(one => one.Name.Value));
         return JsonOutput.Text(result);
-    }
-
-    private static async Task<ClusterView> UntilEmptyAsync(
-        ClusterApi api, NodeName node, ClusterView? before, long began, TimeSpan waitMax, CancellationToken cancellation)
-    {
-        IReadOnlyList<ServiceView> left = [];
-        int patience = 2;
-        return await ProgressLine.WhileAsync(PollAsync(), _ => Task.FromResult($"{left.Count} left: {Named(left)}"));
-
-        bool IsInProgress(ClusterView view)
-        {
-            bool isEarly = Stopwatch.GetElapsedTime(began) < SuccessorWait;
-            left = [.. On(view, node), .. VacantRoles(view, node, before).Where(role => isEarly || role.State != ServiceState.Stopped)];
-            // A service that moves can be stopped for a moment between two nodes.
-            return (left.Count > 0 || (Stranded(view, node, before).Count > 0 && patience-- > 0))
-                && (isEarly || !WithoutSuccessor(view, node).Any());
-        }
-
-        async Task<ClusterView> PollAsync()
-        {
-            ClusterView view;
-            while (IsInProgress(view = await api.GetClusterAsync(waitMax - Stopwatch.GetElapsedTime(began), cancellation))
-                && StuckOn(view, node, before).Count == 0 && Stopwatch.GetElapsedTime(began) <= waitMax)
-            {
-                await Task.Delay(LookAgainAfter, cancellation);
-            }
-
-            return view;
-        }
     }
 
     private static string Named(IEnumerable<ServiceView> services) =>

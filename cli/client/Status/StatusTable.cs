@@ -1,9 +1,8 @@
 using System.Globalization;
-
 using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
-
+using Quorate.Scheduler.Core.Findings;
 using Spectre.Console;
 
 namespace Quorate.Cli.Status;
@@ -27,7 +26,7 @@ internal static class StatusTable
         .. Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
         "",
         .. Terminal.Fit(cluster.ControlPlane is { } plane ? ControlPlaneText.Lines(plane) : [], width),
-        .. Terminal.Fit((cluster.Warnings ?? []).Select(warning => $"Warning: {warning.Text}"), width),
+        .. Terminal.Fit(Warnings(cluster).Select(text => $"Warning: {text}".TrimEnd()), width),
     ];
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
@@ -43,6 +42,11 @@ internal static class StatusTable
         (null, { } last) => $"({last.Value})",
         _ => "-",
     };
+
+    /// <summary>An older scheduler sends no findings.</summary>
+    private static IEnumerable<string> Warnings(ClusterView cluster) =>
+        cluster.Findings?.Where(one => Severity.IsProblem(one) || one.Check == "cluster").Select(one => $"{one.Text} {one.Remedy}")
+        ?? (cluster.Warnings ?? []).Select(warning => warning.Text);
 
     private static string Quorum(ClusterView cluster) => cluster.IsUnconfirmed()
         ? $"{FreshnessText.Word(cluster.Freshness).ToUpperInvariant()}, last known state {(cluster.IsQuorate ? "with" : "without")} quorum"

@@ -43,7 +43,7 @@ public sealed record Hearing
             BuslessFrom = heartbeat.NewestBusAnswer > 0 ? 0 : FirstOf(ear.BuslessFrom, heartbeat.Sequence),
         };
         long answerLag = heartbeat.Sequence - Math.Max(ear.JudgedFrom, Math.Max(heartbeat.NewestAnswer, ear.AnswerlessFrom));
-        long busLag = heartbeat.Sequence - Math.Max(ear.JudgedFrom, Math.Max(heartbeat.NewestBusAnswer, ear.BuslessFrom));
+        long busLag = BusLag(heartbeat, ear);
         string? deafness = answerLag > ttl.TotalMilliseconds
             ? Text($"the node received no heartbeat response for {answerLag} ms, longer than a lease of {ttl.TotalMilliseconds:0} ms")
             : ownBusWorkedFor >= busGrace && busLag > busGrace.TotalMilliseconds
@@ -51,6 +51,12 @@ public sealed record Hearing
                 : null;
         return (this with { Ears = Ears.SetItem(heartbeat.Node, ear) }, deafness);
     }
+
+    /// <summary>For how long the node of a heartbeat that was just judged has received nothing over the bus.</summary>
+    internal TimeSpan BusSilence(NodeHeartbeat heartbeat) => TimeSpan.FromMilliseconds(BusLag(heartbeat, Ears[heartbeat.Node]));
+
+    private static long BusLag(NodeHeartbeat heartbeat, Ear ear) =>
+        heartbeat.Sequence - Math.Max(ear.JudgedFrom, Math.Max(heartbeat.NewestBusAnswer, ear.BuslessFrom));
 
     private static long FirstOf(long known, long sequence) => known > 0 ? Math.Min(known, sequence) : sequence;
 

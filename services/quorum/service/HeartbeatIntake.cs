@@ -61,12 +61,12 @@ internal sealed class HeartbeatIntake : BackgroundService
         if (IsUsual(heartbeat))
         {
             _witness.Hear(heartbeat);
-            heartbeat = _busless.Mark(heartbeat);
         }
 
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
         await _view.WaitForFirstLookAsync(_timing.Ttl, _time, cancellationToken);
-        PendingHeartbeat pending = new(heartbeat);
+        PendingHeartbeat pending = new(!IsUsual(heartbeat) ? heartbeat
+            : _busless.Mark(heartbeat, _view.Rows.GetValueOrDefault(heartbeat.Node), _time.GetElapsedTime(0), _timing.BusGrace));
         if (!_waiting.TryAdd(pending))
         {
             _logger.TooManyHeartbeats(HeartbeatQueue.WaitingMax);
@@ -171,11 +171,15 @@ internal sealed class HeartbeatIntake : BackgroundService
         _busWorksSince = _isBusAlive() ? _busWorksSince ?? _time.GetTimestamp() : null;
         TimeSpan now = _time.GetElapsedTime(0);
         _busEvidence = BusEvidence.Note(_busEvidence, heartbeat, now, _timing.BusGrace);
-        TimeSpan? busWorkedFor = _busless.Excludes(heartbeat) ? null
+        LeaseRow? stored = _view.Rows.GetValueOrDefault(heartbeat.Node);
+        TimeSpan? busWorkedFor = BuslessNodes.Excludes(heartbeat, stored) ? null
             : _busWorksSince is { } since ? _time.GetElapsedTime(since) : _busEvidence?.WorkedFor(now, _timing.BusGrace);
-        TimeSpan ttl = _view.Ttls.GetValueOrDefault(heartbeat.Node, _timing.Ttl);
-        (_hearing, string? deafness) = _hearing.Judge(heartbeat, ttl > _timing.Ttl ? ttl : _timing.Ttl, _timing.BusGrace, busWorkedFor);
-        _busless = _busless.Note(heartbeat, deafness is not null && busWorkedFor >= _timing.BusGrace, _timing.BusGrace);
+        TimeSpan ttl = stored?.Ttl ?? _timing.Ttl;
+        (Hearing next, string? deafness) = _hearing.Judge(heartbeat, ttl > _timing.Ttl ? ttl : _timing.Ttl, _timing.BusGrace, busWorkedFor);
+        // Without another node as evidence, this replica's own bus counts, but only after a longer silence.
+        TimeSpan? workedAt =
+            new[] { _busEvidence?.Until, busWorkedFor >= _timing.BusGrace / 2 ? now - (_timing.BusGrace / 2) : null }.Max();
+        (_hearing, _busless) = (next, _busless.Note(heartbeat, now - next.BusSilence(heartbeat), workedAt, _timing.BusGrace));
         return deafness;
     }
 

@@ -24,7 +24,7 @@ internal sealed class ReplicaView
 
     public MembershipChanged? Membership { get; private set; }
 
-    public ImmutableDictionary<NodeName, TimeSpan> Ttls { get; private set; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
+    public ImmutableDictionary<NodeName, LeaseRow> Rows { get; private set; } = [];
 
     /// <summary>Ends once this replica has compared the database with what it remembers: before that it grants nothing (rule S14).</summary>
     public Task FirstLook => _firstLook.Task;
@@ -103,7 +103,7 @@ internal sealed class ReplicaView
         {
             Arbiter = arbiter;
             Membership = membership;
-            Ttls = rows.ToImmutableDictionary(row => row.Node, row => row.Ttl);
+            Rows = rows.ToImmutableDictionary(row => row.Node);
         }
 
         _firstLook.TrySetResult();

@@ -46,6 +46,8 @@ internal sealed class Draft(ServiceSituation situation)
             Degradation = state == Next.State ? Next.Degradation : null,
             DisabledFor = state is ServiceState.Starting or ServiceState.Started or ServiceState.Stopped ? null : Next.DisabledFor,
             NoSuccessor = state == Next.State ? Next.NoSuccessor : null,
+            NoReplica = state == Next.State ? Next.NoReplica : null,
+            Checks = state == Next.State ? Next.Checks : Next.Checks?.In(state, situation.Membership),
             OutrankedSince = state == Next.State ? Next.OutrankedSince : null,
             Since = state == Next.State ? Next.Since : situation.Now,
             Reason = reason,

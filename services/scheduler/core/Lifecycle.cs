@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Core.Workflows;
 
@@ -81,7 +82,7 @@ public static class Lifecycle
 
     /// <summary>True for a service that can be moved while it runs: its agent migrates, and it has no resources below it.</summary>
     public static bool IsMigratory(ServiceDefinition definition) =>
-        definition.Tree.Children.IsEmpty && definition.Tree.Actions.Any(action => action.Name == "migrate");
+        definition.Tree.Children.All(RequestCheck.Is) && definition.Tree.Actions.Any(action => action.Name == "migrate");
 
     /// <summary>Only our own code runs here, so an exception parks this service and does not end the process.</summary>
     private static Decision Guarded(ServiceSituation situation, Func<Draft, Decision> decide)

@@ -2,25 +2,33 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Scheduler.Core;
 
-/// <summary>The nodes on which a service has run with the resources that <paramref name="Digest"/> stands for.</summary>
+/// <summary>The nodes on which a service has passed a check with the resources that <paramref name="Digest"/> stands for.</summary>
 internal sealed record ProvenNodes(string Digest, ImmutableArray<NodeName> Nodes)
 {
     private const int DigestBytes = 8;
 
+    /// <summary>The node that has started those resources, and counts once they have passed a check.</summary>
+    public NodeName? Candidate { get; init; }
+
+    public ProvenNodes PassedOn(NodeName? node) =>
+        Candidate is { } started && started == node ? new(Digest, [.. Nodes.Union([started]).Order()]) : this;
+
     /// <summary>Call it when the owner has started or changed the service.</summary>
-    public static void Note(Draft draft)
+    public static void Note(Draft draft, OperationEnded report)
     {
         if (draft is { Situation.Definition: { } definition, Next.Owner: { } owner }
             && draft.Next.RunsBy == draft.Situation.Configuration.Digest)
         {
             string digest = DigestOf(definition);
-            draft.Next = draft.Next with { RanOn = new(digest, [.. Of(draft.Next, digest).Union([owner]).Order()]) };
+            ProvenNodes nodes = new(digest, Of(draft.Next, digest)) { Candidate = owner };
+            draft.Next = draft.Next with { RanOn = report.CheckResult is null or CheckResult.Passed ? nodes.PassedOn(owner) : nodes };
         }
     }
 

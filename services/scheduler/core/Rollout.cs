@@ -8,7 +8,7 @@ namespace Quorate.Scheduler.Core;
 
 /// <summary>Finds the services on which a configuration change has not taken effect.</summary>
 /// <remarks>
-/// A service that the change edited must run, unless it is not meant to. A service tied to an edited one must do so only if its state has
+/// A service that the change edited must work, unless it is not meant to. A service tied to an edited one must do so only if its state has
 /// changed since. Any other service counts only while it runs by an older definition, so an unrelated failure does not fail the change.
 /// </remarks>
 /// <param name="situation">The cluster after its active configuration was evaluated.</param>
@@ -61,6 +61,9 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
         ServiceDefinition? definition = Active.FindService(record.Name);
         return record switch
         {
+            { Checks: { } checks, IsSwitchedOff: false } when definition is not null && checks.HasFailedSince(appliedAt)
+                && (!isEdited || checks.FailedWith == Active.Digest) =>
+                Failed(record, $"it has failed since the change; {StateOf(record)}"),
             { Journey: not null } or { IsIdle: false } => Waiting(record, Obstacle(record) ?? StateOf(record)),
             { IsRemoved: true } when definition is null => null,
             { State: ServiceState.Failed } => Failed(record, StateOf(record)),
@@ -83,6 +86,8 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
         _ when !situation.Membership.IsQuorate || Active.ResourceManager.IsDisabled => Waiting(record, Obstacle(record) ?? StateOf(record)),
         { IsPartial: true } or { NotStarted: not null } when isEdited =>
             Failed(record, $"it runs without some of its resources: {record.NotStarted ?? record.Reason}"),
+        { AwaitsCheck: true } when isEdited || record.Since >= appliedAt =>
+            Waiting(record, $"it has not passed a check on {record.Owner} yet"),
         _ => null,
     };
 

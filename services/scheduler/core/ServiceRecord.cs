@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Scheduler.Core;
 
@@ -184,6 +185,18 @@ public sealed record ServiceRecord
     [JsonInclude]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal string? NoSuccessor { get; init; }
+
+    /// <summary>For a role: why none of the running replicas could be promoted.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal string? NoReplica { get; init; }
+
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal CheckHistory? Checks { get; init; }
+
+    /// <summary>True until it has passed its checks after a start or a failure.</summary>
+    internal bool AwaitsCheck => Checks?.Result is CheckResult.Pending or CheckResult.Failed;
 
     /// <summary>Since when <c>move_where</c> ranks another node above its owner.</summary>
     [JsonInclude]

@@ -20,8 +20,7 @@ internal static class Commands
         _ when service.Flags.Contains("frozen") => ["unfreeze"],
         ServiceState.Failed when service.Flags.Contains("held") => ["disable", ConfirmStopped],
         ServiceState.Disabled or ServiceState.Stopped when service.Flags.Contains("held") => ["enable", "disable", ConfirmStopped],
-        ServiceState.Stopping or ServiceState.Recoverable
-            when service.Reason.StartsWith("waiting for the stop", StringComparison.Ordinal) => ["disable", ConfirmStopped],
+        ServiceState.Stopping or ServiceState.Recoverable when service.Flags.Contains("slow-stop") => ["disable", ConfirmStopped],
         ServiceState.Started => new[] { "convalesce", "migrate", "relocate", "restart", "freeze", "disable" }.Where(command =>
             (command != "migrate" || service.Name.Type == "vm") && (command != "convalesce" || service.Flags.Contains("partial"))),
         ServiceState.Disabled => ["enable", "freeze"],

@@ -63,7 +63,7 @@ internal static class Display
             or "isOff" => "good",
         "starting" or "stopping" or "migrating" or "move" or "migrate" or "adjust" or "reconfigure" or "frozen" or "drained" => "busy",
         "recovering" or "degraded" or "partial" or "flapping" or "incomplete" or "warning" or "restart" or "wait" or "silent"
-            or "migration-failed" or "no-successor" or "unknown" => "warn",
+            or "migration-failed" or "no-successor" or "slow-stop" or "unknown" => "warn",
         "failed" or "recoverable" or "lost" or "unreachable" or "held" or "parked" or "unreadable" or "stop" or "unhealthy"
             or "error" or "critical" or "alert" or "emergency" or "down" or "timedOut" or "unstartable" => "bad",
         _ => "idle",

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
+using System.Text.Json;
 using Microsoft.Playwright;
+using Quorate.Contracts.Views;
 
 namespace Quorate.Tests.EndToEnd.Dashboard;
 
@@ -50,6 +52,19 @@ internal sealed class Tab(IPage page) : IAsyncDisposable
         Assertions.Expect(page.Locator(selector).First).ToContainTextAsync(text, new() { UseInnerText = true });
 
     public Task ExpectCountAsync(string selector, int count) => Assertions.Expect(page.Locator(selector)).ToHaveCountAsync(count);
+
+    /// <summary>The list of problems has the warnings and critical findings of this report, and no others.</summary>
+    public async Task ExpectProblemsOfAsync(string doctorJson)
+    {
+        FindingView[] problems = [.. JsonSerializer.Deserialize<DoctorView>(doctorJson, JsonSerializerOptions.Web)!.Findings
+            .Where(finding => finding.Severity is "critical" or "warning")];
+        Assert.Contains(problems, problem => problem.Code == "node-loss");
+        await ExpectCountAsync("#problems li", problems.Length);
+        foreach (FindingView problem in problems)
+        {
+            await Assertions.Expect(page.Locator("#problems li", new() { HasText = problem.Text })).ToContainTextAsync(problem.Code!);
+        }
+    }
 
     public Task FollowAsync(string link, string within = "body") =>
         page.Locator(within).GetByRole(AriaRole.Link, new() { Name = link, Exact = true }).First.ClickAsync();

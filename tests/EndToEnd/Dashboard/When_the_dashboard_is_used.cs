@@ -49,6 +49,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
         await tab.ExpectCountAsync($"{N2} [title='service:web: ok']", 1);
         await Lab.WaitForServiceAsync("web", "n2", LabStory.StepTimeout);
         await tab.ExpectAsync("#problems", "n1");
+        await tab.ExpectProblemsOfAsync((await Lab.QuorateAsync("doctor", "--json")).Output);
         await tab.CheckLayoutAsync("overview-takeover");
         await tab.FollowAsync("Timeline");
         await Lab.RunAsync("start", "n1");
@@ -247,7 +248,7 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
 
         await Lab.RunAsync("kill", "n3");
 
-        await tab.ExpectAsync("#problems li", "fence device pdu did not fence it");
+        await tab.ExpectAsync("#problems li", "Fence device pdu did not fence n3");
         await tab.ExpectCountAsync($"{N3} [title='service:files: unknown']", 1);
         await tab.CheckLayoutAsync("overview-fencing");
         await tab.FollowAsync("quorate fence log n3");

@@ -32,6 +32,14 @@ internal static class CloneConfiguration
         return With(plain, Database(world, options, chance.OneOf(["hard", "hard", "soft"])) + more, plain.Services.Take(chance.Below(2)));
     }
 
+    /// <summary>One clone, and a service. Either can have a service that needs it.</summary>
+    public static ClusterConfiguration WithDependents(World world, ClusterConfiguration plain) => With(plain, string.Concat(
+        world.Chance.PerThousand(250) ? Database(world, "", "hard")
+            : $"<clone name='proxy'>{Resource("proxy")}</clone>{world.Chance.OneOf(["", Follower("site", "clone:proxy", "hard")])}",
+        $"<service name='web' recovery='{world.Chance.OneOf(["restart", "restart", "relocate", "disable", "restart-from-failed"])}'>",
+        $"{Resource("web")}</service>",
+        world.Chance.OneOf(["", Follower("shop", "service:web", "hard")])), []);
+
     /// <summary>For scenarios: only the clone and a hard follower.</summary>
     public static ClusterConfiguration Fixed(World world, ClusterConfiguration plain) => With(plain, Database(world, "", "hard"), []);
 

@@ -18,11 +18,13 @@ namespace Quorate.Tests.Simulation.Nodes;
 internal sealed class NodeMachine
 {
     private const int GuardStartsAfterMax = 200;
+    private const int ShortLifeMax = 2_500;
 
     private static readonly int[] RatesPerMille = [0, -40, -40, -10, 10, 40];
 
     private readonly Dictionary<ServiceName, long> _hangsUntil = [];
     private readonly Dictionary<ServiceName, string> _resources = [];
+    private readonly Dictionary<ServiceName, World.Event> _deaths = [];
     private readonly NodeMachine? _first;
     private Life _life;
     private Life? _startsIn;
@@ -104,6 +106,12 @@ internal sealed class NodeMachine
     /// <summary>On disk: the text of the attribute file.</summary>
     public string? Attributes { get; set; }
 
+    /// <summary>What happens to a service after each further start here.</summary>
+    public Dictionary<ServiceName, DaemonFault> Faults { get; } = [];
+
+    /// <summary>The fault of each service's latest run.</summary>
+    public Dictionary<ServiceName, DaemonFault> RunFaults { get; } = [];
+
     public bool FailsStarts { get; set; }
 
     /// <summary>Milliseconds that each start takes in addition.</summary>
@@ -177,6 +185,11 @@ internal sealed class NodeMachine
         {
             Cluster.World.Note($"{Name}: {service} runs");
             Cluster.CloneJudge.Begins(this, service, incarnation);
+            _deaths.GetValueOrDefault(service)?.Cancel();
+            if ((RunFaults[service] = Faults.GetValueOrDefault(service)) == DaemonFault.Dies)
+            {
+                _deaths[service] = Cluster.World.After(Cluster.World.Chance.Between(1, ShortLifeMax), Life, () => Crash(service));
+            }
         }
 
         (Running[service], _resources[service]) = (incarnation, resource);

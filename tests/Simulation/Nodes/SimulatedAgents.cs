@@ -36,7 +36,15 @@ internal sealed class SimulatedAgents(NodeMachine machine, Life guard, BootClock
         Incarnation incarnation = machine.Incarnation;
         World.Event agent = _world.After(effectAt + (run.Action == "start" ? machine.StartDelay : 0), machine.Life, () =>
         {
-            if ((run.InClone is null ? Act(service, journal, run, incarnation) : machine.CloneAgent.Act(run, incarnation)) is { } code)
+            int? result = run.InClone is null ? Act(service, journal, run, incarnation) : machine.CloneAgent.Act(run, incarnation);
+            DaemonFault fault = machine.Running.ContainsKey(service) ? machine.RunFaults.GetValueOrDefault(service) : default;
+            result = (fault, run.Action) switch
+            {
+                (DaemonFault.Hangs, "monitor") => null,
+                (DaemonFault.Refuses, "start") => Error,
+                _ => result,
+            };
+            if (result is { } code)
             {
                 _world.After(duration - effectAt, guard, () => exit.SetResult(code));
             }

@@ -19,7 +19,7 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public const string NewestMembership = "membership/newest";
     public const string EvaluatedMembership = "membership/evaluated";
     private const string EvaluatedConfiguration = "configuration/evaluated";
-    private const string Attributes = "attributes";
+    public const string Attributes = "attributes";
 
     private readonly World _world = cluster.World;
 

@@ -1,6 +1,7 @@
 using Quorate.Cli.Restraints;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Tests.Unit.Cli;
 
@@ -29,12 +30,26 @@ public sealed class When_a_node_is_waited_for
     [Fact]
     public void A_service_that_found_no_other_node_is_named()
     {
-        ServiceView[] ran =
-            [Service("banned", "n2", "n1"), Service("clone:c@n2", "n2", "n2"), Service("needs", "n1", "n2"), Service("down", null, "n1")];
-        ClusterView after = Cluster([.. ran.Select(service => service with { Owner = null, State = ServiceState.Stopped })]);
+        ServiceView[] ran = [Service("banned", "n2", "n1"), Service("needs", "n1", "n2"), Service("down", null, "n1")];
+        ClusterView after = Cluster([.. ran.Select(service => service with { Owner = null, State = ServiceState.Stopped, Epoch = 2 })]);
 
-        Assert.Equal(
-            ["service:banned", "service:needs"], DrainCommands.Stranded(after, new("n2"), Cluster(ran)).Select(down => down.Name.Value));
+        MoveWatch watch = new MoveWatch(Cluster(ran), new("n2")).After(after, TimeSpan.FromSeconds(1));
+
+        Assert.Equal(["service:banned", "service:needs"], watch.Open.Select(down => down.Name.Value));
+        Assert.Equal((false, true), (watch.IsDone, watch.After(after, TimeSpan.FromSeconds(10)).HasFailed));
+    }
+
+    [Theory]
+    [InlineData(CheckResult.Pending, false, false)]
+    [InlineData(CheckResult.Failed, true, true)]
+    [InlineData(CheckResult.Passed, true, false)]
+    [InlineData(null, true, false)]
+    public void A_moved_service_must_pass_a_check(string? result, bool isDone, bool hasFailed)
+    {
+        MoveWatch watch = new MoveWatch(Cluster(Service("web", "n2", "n1")), new("n2"))
+            .After(Cluster(Service("web", "n1", "n2") with { CheckResult = result }), TimeSpan.FromMinutes(1));
+
+        Assert.Equal((isDone, hasFailed), (watch.IsDone, watch.HasFailed));
     }
 
     private static ServiceView Service(string name, string? owner, string last, params string[] flags) => new()

@@ -130,6 +130,6 @@ public sealed class When_a_page_advises_a_command
         hole == "{journal}" ? "journalctl -u quorate-repair"
         : hole == "{arguments}" ? "status"
         : Regex.IsMatch(hole, "(?i)file|source") ? "/etc/cluster/cluster.conf"
-        : Regex.IsMatch(hole, "(?i)node|target|owner|peer|servers") || path.EndsWith("/ProblemList.cs", StringComparison.Ordinal) ? "n1"
+        : Regex.IsMatch(hole, "(?i)node|target|owner|peer|servers") || path.EndsWith("/FindingCodes.cs", StringComparison.Ordinal) ? "n1"
         : "web";
 }

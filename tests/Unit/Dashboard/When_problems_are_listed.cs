@@ -1,32 +1,40 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
-using Quorate.Scheduler.Dashboard;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Diagnostics;
+using Quorate.Scheduler.Core.Findings;
 
 namespace Quorate.Tests.Unit.Dashboard;
 
 public sealed class When_problems_are_listed
 {
-    private static readonly ClusterView WithLostNode = Views.Cluster(Views.Service("web", ServiceHealth.Unknown)) with
+    private static readonly ClusterView WithLostNode =
+        Views.Cluster(Views.Service("web", ServiceHealth.Unknown) with { Owner = new("n3") }) with
     {
         Nodes = [Views.Node(1), Views.Node(2), Views.Node(3, NodeState.Lost)],
     };
+
+    private static readonly ClusterConfiguration Configuration = ClusterConfigurationReader.Read(
+        "<cluster name='c' config_version='1'><rm><service name='app' depend='service:db'/><service name='db'/></rm></cluster>",
+        ResourceTypeCatalog.BuiltIn).Configuration!;
 
     [Fact]
     public void The_health_of_the_API_decides_whatever_the_state_is()
     {
         ClusterView cluster = Views.Cluster(
             Views.Service("a", ServiceHealth.Degraded, "partial"), Views.Service("b", ServiceHealth.Down, "failed check"),
-            Views.Service("c"), Views.Service("d", ServiceHealth.Off) with { State = ServiceState.Stopped });
+            Views.Service("c"), Views.Service("d", ServiceHealth.Off) with { State = ServiceState.Disabled });
 
-        Assert.Equal(["down failed check", "degraded partial"], ProblemList.Of(cluster, []).Select(one => $"{one.State} {one.Text}"));
+        Assert.Equal(["service-down", "service-degraded"], CodesOf(cluster));
     }
 
     [Theory]
-    [InlineData("now", "failed", "fencing failed")]
-    [InlineData("now", "timedOut", "fencing failed")]
-    [InlineData("now", "done", "lost")]
-    [InlineData("earlier", "failed", "lost")]
+    [InlineData("now", "failed", "fence-failed")]
+    [InlineData("now", "timedOut", "fence-failed")]
+    [InlineData("now", "done", "node-lost")]
+    [InlineData("earlier", "failed", "node-lost")]
     public void A_failed_fence_device_precedes_the_services_that_wait(string incarnation, string outcome, string first)
     {
         FenceAttempted attempt = new()
@@ -45,7 +53,9 @@ public sealed class When_problems_are_listed
             Replica = "quorum1",
         };
 
-        Assert.Equal([first, "unknown"], ProblemList.Of(WithLostNode, [attempt]).Select(problem => problem.State));
+        string[] codes = CodesOf(WithLostNode with { Warnings = [.. FenceFindings.WarningsOf(WithLostNode.Nodes[2], [attempt])] });
+
+        Assert.Equal((first, "service-unknown"), (codes[0], codes[^1]));
     }
 
     [Fact]
@@ -55,12 +65,13 @@ public sealed class When_problems_are_listed
         ClusterView cluster = WithLostNode with
         {
             IsQuorate = false,
-            Warnings = [.. kinds.Select(kind => new WarningView { Kind = kind, Text = "" })],
+            Warnings = [.. kinds.Select(kind => new WarningView
+                { Kind = kind, Text = "", Code = kind is "bus" or "database" ? $"control-plane-{kind}" : null })],
         };
 
         Assert.Equal(
-            ["database", "bus", "unconfirmed", "no quorum", "lost", "unknown", "alert-delivery"],
-            ProblemList.Of(cluster, []).Select(problem => problem.State));
+            ["control-plane-database", "control-plane-bus", "unconfirmed", "no-quorum", "node-lost", "service-unknown", "alert-delivery"],
+            CodesOf(cluster));
     }
 
     [Fact]
@@ -69,8 +80,31 @@ public sealed class When_problems_are_listed
         ClusterView cluster = Views.Cluster(
             Views.Service("app", ServiceHealth.Down, "waits for service:db"), Views.Service("db", ServiceHealth.Down, "stopped"));
 
-        IEnumerable<Problem> problems = ProblemList.Of(cluster with { IsLocked = true }, []);
+        FindingView[] problems = ClusterFindings.Of(Configuration, cluster with { IsLocked = true }, []);
 
-        Assert.Equal(["locked", "db", "app"], problems.Select(problem => problem.Service?.Name ?? problem.State));
+        Assert.Equal(["locked", "db", "app"], problems.Select(problem => problem.Service?.Name ?? problem.Code));
     }
+
+    [Theory]
+    [InlineData("ww..ww..", "")]
+    [InlineData("www.w.w...", "warning end")]
+    [InlineData("wwwccc...", "warning critical end")]
+    [InlineData("cccwww", "critical")]
+    [InlineData("www?????", "warning")]
+    public void A_lasting_change_raises_one_alert(string rounds, string alerts)
+    {
+        (FindingChanges changes, List<string> raised) = (FindingChanges.None, []);
+        foreach (char round in rounds)
+        {
+            ServiceHealth health = round switch { 'w' => ServiceHealth.Degraded, 'c' => ServiceHealth.Down, _ => ServiceHealth.Ok };
+            ClusterView cluster =
+                Views.Cluster(Views.Service("db", health)) with { Freshness = round == '?' ? Freshness.Stale : Freshness.Fresh };
+            changes = changes.After(cluster with { Findings = ClusterFindings.Of(Configuration, cluster, []) }, changes.Alerted);
+            raised.AddRange(changes.Events.Select(change => change.HasEnded ? "end" : change.Finding.Severity));
+        }
+
+        Assert.Equal(alerts, string.Join(' ', raised));
+    }
+
+    private static string[] CodesOf(ClusterView cluster) => [.. ClusterFindings.Of(Configuration, cluster, []).Select(one => one.Code!)];
 }

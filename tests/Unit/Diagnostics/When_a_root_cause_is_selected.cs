@@ -21,13 +21,13 @@ public sealed class When_a_root_cause_is_selected
     }
 
     [Theory]
-    [InlineData("script:app failed on n1", true)]
-    [InlineData("n1 was fenced", false)]
-    public void A_failed_check_is_current_only_if_it_ended_the_run(string reason, bool isCurrent)
+    [InlineData(ServiceState.Recoverable, true)]
+    [InlineData(ServiceState.Stopped, false)]
+    public void A_failed_check_is_current_only_if_it_ended_the_run(ServiceState next, bool isCurrent)
     {
         TransitionView started =
             new() { Id = 1, At = Now, From = ServiceState.Starting, To = ServiceState.Started, Epoch = 3, Reason = "", Cause = "" };
-        TransitionView ended = started with { Id = 2, To = ServiceState.Stopped, Reason = reason };
+        TransitionView ended = started with { Id = 2, To = next };
 
         DiagnosisView view = ServiceDiagnosis.Of(Stopped, Status, [Failure("start", 1), Failure("status", 3)], [started, ended]);
 

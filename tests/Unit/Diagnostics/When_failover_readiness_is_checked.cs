@@ -57,11 +57,11 @@ public sealed class When_failover_readiness_is_checked
     }
 
     [Theory]
-    [InlineData("its recovery policy has disabled it, because a check failed", "critical")]
-    [InlineData("stopped on a; disabled", null)]
-    public void A_disabled_service_is_critical_after_a_failure_but_not_while_it_is_being_enabled(string reason, string? severity)
+    [InlineData(CheckResult.Failed, "critical")]
+    [InlineData(null, "note")]
+    public void A_disabled_service_is_critical_after_a_failure_but_not_while_it_is_being_enabled(string? result, string severity)
     {
-        ServiceView service = Web with { State = ServiceState.Disabled, Health = ServiceHealth.Down, HealthReason = reason };
+        ServiceView service = Web with { State = ServiceState.Disabled, Health = ServiceHealth.Down, CheckResult = result };
 
         DoctorView view = Doctor.Examine(Configuration, Status with { Services = [service] }, [], []);
 

@@ -58,6 +58,8 @@ public sealed class When_the_states_are_documented
         ("no-successor",
             "a [primary](clones.md#when-the-primary-moves) should leave its node, and stays because no replica can be promoted",
             "a replica gets a promotion score, `quorate drain NODE --allow-restart`, or `quorate undrain NODE`"),
+        ("slow-stop", "its stop action has returned, and its node still waits for a resource to end",
+            "the end of that resource, or `quorate disable SERVICE --confirm-stopped NODE`"),
         ("parked", "quarantined after an internal error (#1203)", "`quorate unpark SERVICE`, after checking where it runs"),
         ("unreadable", "its database row is corrupt, or was written by a newer version",
             "run the newest scheduler version that this cluster has used"),

@@ -12,7 +12,8 @@ public sealed class When_types_are_described
     {
         string[] expected =
         [
-            "apache", "ASEHAagent", "bind-mount", "clone", "clusterfs", "compose", "container", "db2", "drbd", "fs", "ip", "lsb", "lvm",
+            "apache", "ASEHAagent", "bind-mount", "check",
+            "clone", "clusterfs", "compose", "container", "db2", "drbd", "fs", "ip", "lsb", "lvm",
             "mysql", "named", "netfs", "nfsclient", "nfsexport", "nfsserver",
             "ocf", "openldap", "oracledb", "oradg", "orainstance", "oralistener", "postgres-8", "samba", "SAPDatabase", "SAPInstance",
             "script", "service", "smb", "systemd", "tomcat-10", "tomcat-5", "tomcat-6", "tomcat-7", "tomcat-8", "tomcat-9", "vm",

@@ -101,6 +101,11 @@ internal sealed class PlayedCluster
         {
             (int logged, bool isSweep) = (Log.Count, _isSweepWanted || (cause is null && _wanted.Count == 0));
             Evaluate(cause, isSweep);
+            if ((cause is not null || Log.Count > logged) && (_wanted.Count > 0 || _isSweepWanted))
+            {
+                continue; // the planner is faster than any agent
+            }
+
             List<ServiceRecord> busy = [.. _records.Values.Where(record => record.Pending is { AwaitedDependents: null })];
             busy.FindAll(record => !isDelayed(record.Name, round)).ForEach(EndOperation);
             if (isSweep && busy.Count == 0 && Log.Count == logged)

@@ -94,10 +94,14 @@ public static class MetricCatalogue
     public static readonly MetricDefinition ServerProblem = new(
         "quorate.server_problem", MetricKind.Gauge, "", "1 while the control plane has this problem", ["server", "kind", "severity"]);
 
+    public static readonly MetricDefinition Finding = new(
+        "quorate.finding", MetricKind.Gauge, "", "1 while the cluster has this warning or critical finding",
+        ["code", "severity", "subject"]);
+
     /// <summary>All of them, by name.</summary>
     public static ImmutableArray<MetricDefinition> All { get; } =
     [
-        AgentDuration, CloneMembers, Failsafe, FailsafeReplicas, FenceWarnings, LeaseMargin, LeaseTime,
+        AgentDuration, CloneMembers, Failsafe, FailsafeReplicas, FenceWarnings, Finding, LeaseMargin, LeaseTime,
         MessagesParked, MessagesRaised, NodeFlapping, Nodes, OutboxAge, OutboxWaiting, Quorate, QueueDepth, ServerProblem,
         ServiceHealth, Services, StatusAge, StatusFreshness, Transitions,
     ];

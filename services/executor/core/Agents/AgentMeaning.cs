@@ -88,6 +88,11 @@ public static class AgentMeaning
     /// <summary>One line for a person: how it ended and what the agent said.</summary>
     public static string Describe(AgentInvocation invocation, AgentResult result)
     {
+        if (RequestCheck.IsLabel(invocation.Resource) && result.End == AgentEnd.Exited)
+        {
+            return result.IsSuccess ? $"{invocation.Resource} passed" : $"{invocation.Resource}: {result.Reason}";
+        }
+
         string end = result.End switch
         {
             AgentEnd.Exited when invocation is { Class: AgentClass.Systemd, Action: "monitor" or "status" } && result.ExitCode == 0 =>

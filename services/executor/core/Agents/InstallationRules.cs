@@ -30,6 +30,12 @@ public static class InstallationRules
             return null;
         }
 
+        // Each instance of a clone has its own data.
+        if (service.InClone is not null && run.Provider == "quorate" && result.Output.Split('\n').Contains("local-data:"))
+        {
+            return null;
+        }
+
         string[] secrets = [.. AgentOutput.SecretsOf(run)];
         string reason = result.Reason.Length > 0
             ? PlainText.Shorten(SecretText.Mask(PlainText.Line(result.Reason), secrets), AgentOutput.LineLengthMax)

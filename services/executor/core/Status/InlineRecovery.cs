@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Quorate.Model.Configuration;
+using Quorate.Model.Deltas;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Core.Status;
@@ -118,11 +119,21 @@ public sealed record InlineRecovery
             return null;
         }
 
+        step = CheckedBy(step);
         int restarts = Within(Root, window, now).Length;
         return window.Max > 0 && restarts >= window.Max
             ? (new InlineStep.Fail($"its resources were restarted {window.Max} times"), this)
             : (new InlineStep.Restart(FailedTail.Of(_tree, step, IsQuiesced), restarts + 1, window.Max),
                 window.Max > 0 ? Count(Root, window, now) : this);
+    }
+
+    /// <summary>A request check stands for its parent. At the top level, it stands for all programs of the service.</summary>
+    private int CheckedBy(int step)
+    {
+        List<ResourceNode> order = [.. ResourceOrder.Start(_tree)];
+        return !RequestCheck.Is(order[step]) ? step
+            : WayTo(step) is [_, .., var parent, _] ? order.FindIndex(node => ReferenceEquals(node, parent.Node))
+            : order.FindIndex(node => ResourceUse.RoleOf(node) == ResourceRole.Program);
     }
 
     /// <summary>The same once a subtree that is not critical could not be started again: it is left stopped. Null for any other subtree.</summary>

@@ -11,7 +11,15 @@ public static class StatusPlan
 {
     /// <summary>The checks of a tree: every depth of <c>status</c> or <c>monitor</c> that has an interval.</summary>
     public static ImmutableArray<(StatusCheck Check, AgentInvocation Run)> Of(ResourceNode tree) =>
-        [.. ResourceOrder.Start(tree).SelectMany(ChecksOf)];
+        [.. ResourceOrder.Start(tree).Select(WithAgent).SelectMany(ChecksOf)];
+
+    /// <summary>A request check has an agent only here, so no start, stop or search for copies runs it.</summary>
+    private static ResourceNode WithAgent(ResourceNode node) => RequestCheck.Of(node) is not { } request ? node : node with
+    {
+        Type = node.Type with { Agent = new() { Class = AgentClass.Ocf, Provider = "quorate", Type = RequestCheck.Type } },
+        Actions = [new("status", 0, request.Timeout, request.Interval)],
+        EnforceTimeouts = true,
+    };
 
     private static IEnumerable<(StatusCheck Check, AgentInvocation Run)> ChecksOf(ResourceNode node, int step)
     {

@@ -154,6 +154,9 @@ internal sealed class HeartbeatLoop(
         }
     }
 
+    /// <summary>Makes the inventory due at the next heartbeat.</summary>
+    public void TellSoon() => Volatile.Write(ref _lastInventory, parts.Clock.Now - (long)lease.Current.Ttl.TotalMilliseconds);
+
     /// <summary>From now on the queue is connected. Ends when it brings nothing although the broker is there (rule S3).</summary>
     public Task UntilDeafAsync(CancellationToken cancellation)
     {

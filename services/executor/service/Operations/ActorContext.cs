@@ -53,6 +53,9 @@ internal sealed record ActorContext
     /// <summary>Sends the inventory ahead of its schedule.</summary>
     public Action InventoryChanged { get; init; } = static () => { };
 
+    /// <summary>Sends the inventory with the next heartbeat, so that many services share one.</summary>
+    public Action ChecksChanged { get; init; } = static () => { };
+
     /// <summary>A status check failed: service, start epoch, resource, exit code, detail.</summary>
     public required StatusFailure Failed { get; init; }
 

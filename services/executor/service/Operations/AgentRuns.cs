@@ -38,7 +38,8 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
     }
 
     private Task<AgentResult> ExecuteAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation) =>
-        run.InClone is not { } clone
+        RequestProbe.Handles(run) ? RequestProbe.RunAsync(run, cancellation)
+        : run.InClone is not { } clone
             ? run.HasTools && Clones is not null ? WithToolsAsync(Clones.Exchange, service, run, cancellation)
                 : guard.RunAsync(service, run, cancellation)
         : Clones?.ActAsync(new(service, run, clone, cancellation))

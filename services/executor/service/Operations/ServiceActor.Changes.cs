@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
+using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
@@ -13,6 +14,9 @@ internal sealed partial class ServiceActor
 
     /// <inheritdoc cref="InventoryEntry.Degradation"/>
     public string? Degradation => _checks?.Degradation;
+
+    /// <inheritdoc cref="InventoryEntry.CheckResult"/>
+    public string? CheckResult => _checks?.Result;
 
     private async Task<OperationResult> CondstopAsync(OperateService order, CancellationToken cancellation)
     {
@@ -72,7 +76,7 @@ internal sealed partial class ServiceActor
         if (result.Outcome == OperationOutcome.Succeeded && !isRename)
         {
             context.LeftStopped(service, [.. result.LeftStopped ?? []]);
-            unproven = unproven.Union(additions.Dispensable);
+            unproven = unproven.Union(additions.Dispensable).Union(delta.Up.Select(step => step.Node.Label).Where(RequestCheck.IsLabel));
         }
 
         BeginChecks();

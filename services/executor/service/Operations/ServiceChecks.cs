@@ -22,6 +22,8 @@ internal sealed class ServiceChecks
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
     private volatile ImmutableDictionary<StatusCheck, string> _degraded = ImmutableDictionary<StatusCheck, string>.Empty;
     private readonly bool _isPunctual;
+    private readonly Dictionary<int, RequestFailures> _requests = [];
+    private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
     private volatile ImmutableHashSet<StatusCheck> _failing = [];
@@ -32,20 +34,28 @@ internal sealed class ServiceChecks
         _steps = ResourceOrder.Start(tree);
         _runs = StatusPlan.Of(tree).DistinctBy(row => row.Check).ToImmutableDictionary(row => row.Check, row => OnNode.Named(row.Run, context.Node));
         _schedule = StatusSchedule.Begin(_runs.Keys, _context.Clock.Now);
-        foreach (StatusCheck check in _runs.Keys.Where(check => _runs[check].InClone is not null))
+        foreach (StatusCheck check in _runs.Keys.Where(check => _runs[check].InClone is not null || RequestCheck.Is(_steps[check.Step])))
         {
-            // These agents publish scores and attributes in their checks, and others wait for them.
+            // Others wait for the scores that the agents of clones publish in their checks. A request check ends its start period.
             _schedule = _schedule.Ended(check, _context.Clock.Now - (long)(check.Interval - StatusPoll.Least).TotalMilliseconds);
             _isPunctual = true;
         }
 
         _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
+        AwaitFirstChecks(_runs.Keys);
     }
 
     public TimeSpan Poll { get; init; } = StatusPoll.Default;
 
-    /// <summary>The time until the next look for due checks. The intervals of a clone's agents apply exactly.</summary>
-    public TimeSpan Pause => _schedule.NextDue is not { } due ? Timeout.InfiniteTimeSpan : StatusPoll.TimerResolution
+    /// <inheritdoc cref="FirstChecks.Result"/>
+    public string Result => _first.Result;
+
+    /// <summary>The time until the next look for due checks.</summary>
+    public TimeSpan Pause => _first.NextDue is { } due && _context.Clock.Until(due) is var wait && wait < PeriodicPause
+        ? StatusPoll.TimerResolution + (wait > TimeSpan.Zero ? wait : StatusPoll.Least) : PeriodicPause;
+
+    /// <summary>With a clone's agent or a request check, the intervals apply exactly.</summary>
+    private TimeSpan PeriodicPause => _schedule.NextDue is not { } due ? Timeout.InfiniteTimeSpan : StatusPoll.TimerResolution
         + (!_isPunctual ? Poll : due > _context.Clock.Now ? _context.Clock.Until(due) : StatusPoll.Least);
 
     /// <summary>True while something non-critical of it is left stopped.</summary>
@@ -56,7 +66,8 @@ internal sealed class ServiceChecks
         _failing.Where(check => !_recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
 
     /// <summary>The report of an agent whose resource is degraded; null for none.</summary>
-    public string? Degradation => _degraded.Values.Min(StringComparer.Ordinal);
+    public string? Degradation =>
+        _degraded.Where(pair => !_recovery.IsQuiesced(pair.Key.Step)).Select(pair => pair.Value).Min(StringComparer.Ordinal);
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
     public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
@@ -67,12 +78,23 @@ internal sealed class ServiceChecks
     /// <summary>Runs what is due; a failure that is not repaired here ends the round and is told each time it is seen again.</summary>
     public async Task RunDueAsync(CancellationToken cancellation)
     {
-        foreach (StatusCheck check in _schedule.Due(_context.Clock.Now))
+        (string, string?) reported = (Result, Degradation);
+        bool continues = true;
+        foreach (StatusCheck check in _schedule.Due(_context.Clock.Now).Where(check => !_recovery.IsQuiesced(check.Step)))
         {
-            if (cancellation.IsCancellationRequested || (!_recovery.IsQuiesced(check.Step) && !await CheckAsync(check, cancellation)))
-            {
-                return;
-            }
+            continues = continues && !cancellation.IsCancellationRequested && await CheckAsync(check, cancellation);
+        }
+
+        _first = _first.Without(_recovery.IsQuiesced);
+        foreach (StatusCheck check in _first.Due(_context.Clock.Now).Where(_ => continues && !cancellation.IsCancellationRequested))
+        {
+            // A daemon may need its whole interval to come up, so a failure of this additional check has no effect.
+            await ObserveAsync(check, isCounted: false, cancellation);
+        }
+
+        if (reported != (Result, Degradation))
+        {
+            _context.ChecksChanged();
         }
     }
 
@@ -121,46 +143,82 @@ internal sealed class ServiceChecks
         };
     }
 
+    private bool HasPassed(StatusCheck check, AgentResult result) =>
+        AgentMeaning.Judge(_runs[check].Class, result) == ResourceRunState.Running;
+
+    /// <summary>Runs a check, and records a success. Null if it has no result.</summary>
+    private async Task<AgentResult?> ObserveAsync(StatusCheck check, bool isCounted, CancellationToken cancellation)
+    {
+        (AgentInvocation run, long began) = (_runs[check], _context.Clock.Now);
+        AgentResult? result = await RunAsync(run, isCounted, cancellation);
+        if (result is null || !HasPassed(check, result))
+        {
+            _first = _first.Postpone(check, _context.Clock.Now);
+            return result is { End: AgentEnd.Cancelled } ? null : result;
+        }
+
+        (_first, _failing, Unproven) = (_first.Pass(check, began), _failing.Remove(check), Unproven.Remove(check.Resource));
+        if (!AgentMeaning.IsDegraded(run.Class, result))
+        {
+            _degraded = _degraded.Remove(check);
+        }
+        else if (NoteDegraded(check, result))
+        {
+            _context.Logger.ResourceDegraded(_service.Value, AgentMeaning.Describe(run, result));
+        }
+
+        return result;
+    }
+
+    /// <summary>Only the first reason is kept, so that one with a changing number causes no writes.</summary>
+    private bool NoteDegraded(StatusCheck check, AgentResult result)
+    {
+        bool isNew = !_degraded.ContainsKey(check);
+        string reason = PlainText.Shorten(AgentMeaning.Describe(_runs[check], result), AgentOutput.LineLengthMax);
+        _degraded = isNew ? _degraded.Add(check, reason) : _degraded;
+        return isNew;
+    }
+
     private async Task<bool> CheckAsync(StatusCheck check, CancellationToken cancellation)
     {
-        AgentInvocation run = _runs[check];
-        if (await RunAsync(run, cancellation) is not { } result)
+        (RequestFailures? request, long began) = (_requests.GetValueOrDefault(check.Step), _context.Clock.Now);
+        if (await ObserveAsync(check, isCounted: !(began < request?.CountsFrom), cancellation) is not { } result)
         {
             return false;
         }
 
         _schedule = _schedule.Ended(check, _context.Clock.Now);
-        if (!AgentMeaning.IsDegraded(run.Class, result))
+        if (request is not null)
         {
-            _degraded = _degraded.Remove(check);
-        }
-        else if (!_degraded.ContainsKey(check))
-        {
-            // Only the first reason is kept, so that one with a changing number causes no writes.
-            _degraded = _degraded.Add(check, PlainText.Shorten(AgentMeaning.Describe(run, result), AgentOutput.LineLengthMax));
-            _context.Logger.ResourceDegraded(_service.Value, AgentMeaning.Describe(run, result));
+            _requests[check.Step] = request = request.After(HasPassed(check, result), began);
         }
 
-        if (result.End == AgentEnd.Cancelled || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running)
+        if (HasPassed(check, result))
         {
-            Unproven = result.End == AgentEnd.Cancelled ? Unproven : Unproven.Remove(check.Resource);
-            _failing = result.End == AgentEnd.Cancelled ? _failing : _failing.Remove(check);
-            return result.End != AgentEnd.Cancelled;
+            return true;
         }
 
-        string detail = AgentMeaning.Describe(run, result);
+        NoteDegraded(check, result);
+        return request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
+    }
+
+    private async Task<bool> RecoverAsync(StatusCheck check, AgentResult result, CancellationToken cancellation)
+    {
+        string detail = AgentMeaning.Describe(_runs[check], result);
         _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
         (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now);
         if (step is InlineStep.Recover recover)
         {
             if (await RecoversAsync(recover.Resource, cancellation))
             {
+                AwaitFirstChecks([check]);
                 return true;
             }
 
             (step, next) = _recovery.FailedAfterRecover(check.Step, _context.Clock.Now);
         }
 
+        _first = step is InlineStep.Tolerate ? _first : _first.Fail(check, _context.Clock.Now);
         try
         {
             // What an operation cut short has not failed.
@@ -239,17 +297,33 @@ internal sealed class ServiceChecks
     /// <summary>What was started just now is checked one interval later.</summary>
     private void BeginAnew(ResourceNode subtree)
     {
-        HashSet<ResourceNode> below = new(ResourceOrder.Start(subtree), ReferenceEqualityComparer.Instance);
+        HashSet<string> below = [.. ResourceOrder.Start(subtree).Select(node => node.Label)];
         long now = _context.Clock.Now;
-        foreach (StatusCheck check in _runs.Keys.Where(check => below.Contains(_steps[check.Step])))
+        StatusCheck[] checks = [.. _runs.Keys.Where(check => below.Contains(check.Resource))];
+        _schedule = checks.Aggregate(_schedule, (schedule, check) => schedule.Ended(check, now));
+        AwaitFirstChecks(checks);
+    }
+
+    /// <summary>A request may depend on any resource, so each start also begins the start periods.</summary>
+    private void AwaitFirstChecks(IEnumerable<StatusCheck> started)
+    {
+        foreach (StatusCheck check in _runs.Keys)
         {
-            _schedule = _schedule.Ended(check, now);
+            if (RequestCheck.Of(_steps[check.Step]) is { } request)
+            {
+                (_requests[check.Step], started) = (RequestFailures.AtStart(request, _context.Clock.Now), started.Append(check));
+            }
         }
+
+        _first = _first.Begin(started, _context.Clock.Now).Without(_recovery.IsQuiesced);
     }
 
     /// <summary>No OCF agent knows <c>recover</c>. One that is started while part of it is gone brings that back.</summary>
     private async Task<bool> RecoversAsync(ResourceNode resource, CancellationToken cancellation) =>
-        InvocationOf.Action(resource, AgentCall.For(resource) is { Class: AgentClass.Ocf } ? "start" : "recover") is { } recover && await RunAsync(OnNode.Named(recover, _context.Node), cancellation) is { IsSuccess: true };
+        InvocationOf.Action(resource, AgentCall.For(resource) is { Class: AgentClass.Ocf } ? "start" : "recover") is { } recover
+        && await RunAsync(
+            OnNode.Named(recover with { Environment = recover.Environment.Add("OCF_RESKEY_CRM_meta_recover", "true") }, _context.Node),
+            isCounted: true, cancellation) is { IsSuccess: true };
 
     private bool Fail(StatusCheck check, AgentResult result, string detail)
     {
@@ -259,14 +333,14 @@ internal sealed class ServiceChecks
     }
 
     /// <returns>Null when an operation came in between, or the guard did not run it.</returns>
-    private async Task<AgentResult?> RunAsync(AgentInvocation run, CancellationToken cancellation)
+    private async Task<AgentResult?> RunAsync(AgentInvocation run, bool isCounted, CancellationToken cancellation)
     {
         try
         {
             AgentResult? result = null;
             await OperationSlots.RunAsync(
                 _context.Checks, _context.Slow,
-                async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: true, cancellation),
+                async () => result = await _context.Agents.RunAsync(_service, run, isPeriodic: isCounted, cancellation),
                 priority: 0, _context.Clock, cancellation);
             return result;
         }

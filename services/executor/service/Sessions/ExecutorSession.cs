@@ -75,6 +75,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Logger = _logger,
             Ended = End,
             InventoryChanged = () => _heartbeats?.TellAgain(),
+            ChecksChanged = () => _heartbeats?.TellSoon(),
             Failed = TellFailure,
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
@@ -258,7 +259,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             return;
         }
 
-        OperationEnded answer = result with { EndedAt = _parts.Clock.Now };
+        OperationEnded answer =
+            result with { EndedAt = _parts.Clock.Now, CheckResult = _actors.GetValueOrDefault(result.Service)?.CheckResult };
         lock (_gate)
         {
             if (_store.Find(answer.Service) is { } newest && newest.Order.Epoch == answer.Epoch)

@@ -20,6 +20,7 @@ internal static class InventoryOf
         IsPartial = actor is { IsPartial: true },
         LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,
         FailedResource = actor?.FailedResource,
+        CheckResult = actor?.CheckResult,
         Degradation = actor?.Degradation,
         NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
     };

@@ -4,6 +4,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Model;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Core.Alerts;
@@ -64,7 +65,20 @@ public sealed class AlertRules(string cluster, EventView source)
             { Problem.Kind: Redundancy.Problems.Node } => Alert("node", "lost", Critical),
             _ => Alert("cluster", "degraded", change.Problem.Severity == Redundancy.Problems.Down ? Critical : Warning),
         };
-        return [alert with { Problem = change.Problem.Kind }];
+        return [alert with { Problem = change.Problem.Kind, Code = Redundancy.Problems.CodeOf(change.Problem) }];
+    }
+
+    /// <summary>The beginning or the end of any other finding.</summary>
+    internal IEnumerable<AlertView> Of(FindingEvent change)
+    {
+        string kind = change.Finding switch
+        {
+            { Check: "service" } => "service",
+            { Check: "fencing" or "fence-proof" } or { Code: "fence-device" or "fence-failed" or "fence-waits" } => "fencing",
+            _ => change.Finding.Node is null ? "cluster" : "node",
+        };
+        AlertView alert = change.HasEnded ? Alert(kind, "resolved", Info) : Alert(kind, "finding", change.Finding.Severity);
+        return [alert with { Code = change.Finding.Code }];
     }
 
     /// <summary>One alert for each node that changed, and one if quorum was lost or formed.</summary>

@@ -17,6 +17,8 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
     /// <summary>Some agents need several checks before they give an instance a score.</summary>
     private static readonly TimeSpan ElectionTimeMax = TimeSpan.FromSeconds(45);
 
+    public DateTimeOffset RequestedAt { get; init; }
+
     /// <summary>The role and the instances; empty if the name is not that of a clone.</summary>
     public static ServiceName[] Members(ClusterConfiguration configuration, ServiceName name) =>
         Members(configuration, name, CommandKind.Freeze);
@@ -57,7 +59,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ServiceName[] members = Members(situation.Configuration, Service, Kind);
         ServiceRecord? role = RoleOf(situation.Configuration, Service) is { } name ? board.Find(name) : null;
         ServiceRecord[] running =
-            [.. members.Select(board.Find).OfType<ServiceRecord>().Where(record => IsRolling && record.Owner is not null)];
+            [.. members.Select(board.Find).OfType<ServiceRecord>().Where(record => IsRolling && TakesPart(record))];
         if (results.Length == 0 && RefusalOf(board, members) is { } refusal)
         {
             return ([], refusal with { IsRefused = true });
@@ -79,11 +81,22 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
             return ([], Combine(results));
         }
 
+        ServiceName[] done =
+            [.. results.Where(one => IsRolling && one.Result == ResultCode.Success).Select(one => one.Service).OfType<ServiceName>()];
+        RestartedServices restarted = new(board, done, RequestedAt);
+        if (!restarted.AllWork)
+        {
+            return ([], restarted.Failures(situation.Now - since) is [_, ..] failures
+                ? new(RequestId, ResultCode.Fail, null, [.. failures, "no further instance was restarted"]) : null);
+        }
+
+        bool IsPrimary(ServiceRecord instance) => instance.Owner is { } node && node == role?.Owner;
         ILookup<bool, ServiceRecord> isDone = running.ToLookup(record => results.Any(result => result.Service == record.Name));
-        if (isDone[false].OrderBy(record => record.Owner == role?.Owner).FirstOrDefault() is { } next)
+        if (isDone[false].OrderBy(IsPrimary).ThenBy(record => record is { Owner: not null, Checks: not { Result: CheckResult.Failed } })
+            .FirstOrDefault() is { } next)
         {
             return isDone[true].Any(record => ClonePlanner.IsCatchingUp(board, record)) ? ([], null)
-                : next.Owner != role?.Owner || HasSuccessor(board, isDone[true]) ? ([next.Name], null)
+                : !IsPrimary(next) || HasSuccessor(board, isDone[true]) ? ([next.Name], null)
                 : ([], new(RequestId, ResultCode.Fail, next.Owner,
                     [$"{next.Name} was not restarted, because no replica is ready to be promoted; see quorate why {role?.Name}"]));
         }
@@ -98,6 +111,11 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ? configuration.FindService(CloneMember.RoleOf(name.Name))?.Name
         : HardDependencies.Reach(name, each => configuration.FindService(each)?.Hosts.Select(host => host.Target) ?? [], passes: null)
             .Where(host => host.Type == CloneMember.RoleType).Cast<ServiceName?>().FirstOrDefault();
+
+    /// <summary>An instance that keeps failing goes first, so that repeating a failed command does not take down the next one.</summary>
+    private static bool TakesPart(ServiceRecord instance) => instance is { Owner: not null }
+        or { IsDormant: false, IsSwitchedOff: false }
+            and ({ Checks.Result: CheckResult.Failed } or { StartFailures: > 0, LastOwner: not null });
 
     private static bool HasFailed(CommandAnswered result) => result.Result is not (ResultCode.Success or ResultCode.AlreadyRunning);
 

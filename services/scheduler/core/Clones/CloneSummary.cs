@@ -8,6 +8,8 @@ namespace Quorate.Scheduler.Core.Clones;
 /// <summary>Shows a whole clone as one service, whose owner is the node of the primary.</summary>
 internal static class CloneSummary
 {
+    private static readonly string?[] CheckRanking = [null, CheckResult.Passed, CheckResult.Pending, CheckResult.Failed];
+
     /// <summary>The service of a name, or the summary of the clone of that name; null if there is neither.</summary>
     public static ServiceView? Find(IReadOnlyList<ServiceView> services, ServiceName name) =>
         services.FirstOrDefault(service => service.Name == name)
@@ -43,6 +45,7 @@ internal static class CloneSummary
             Health = serves && deciding.Health != ServiceHealth.Ok ? ServiceHealth.Degraded : deciding.Health,
             HealthReason = deciding.Health == ServiceHealth.Ok ? reason : $"{reason}; {deciding.Name}: {deciding.HealthReason}",
             CloneRole = null,
+            CheckResult = members.Select(member => member.CheckResult).MaxBy(result => Array.IndexOf(CheckRanking, result)),
         };
     }
 

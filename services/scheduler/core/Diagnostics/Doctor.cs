@@ -3,20 +3,16 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Health;
+using static Quorate.Scheduler.Core.Findings.Severity;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
 /// <summary>Decides whether a failover would work. A check that could not be made is a warning, never a pass.</summary>
 public static class Doctor
 {
-    private const string Critical = "critical";
-    private const string Warning = "warning";
-    private const string Note = "note";
-    private const string Ok = "ok";
     private const int NamesMax = 3;
-
-    private static readonly string[] Severities = [Critical, Warning, Note, Ok];
 
     /// <summary>All findings, the most severe first.</summary>
     /// <param name="configuration">The active configuration.</param>
@@ -25,21 +21,18 @@ public static class Doctor
     /// <param name="devices">The result of checking the fence devices; null if there is none.</param>
     public static DoctorView Examine(
         ClusterConfiguration configuration, ClusterView cluster, IReadOnlyList<NodeEvidence> nodes,
-        IReadOnlyList<FenceDeviceStatus>? devices)
-    {
-        FindingView[] findings =
-        [
-            .. Label("cluster", OfCluster(cluster, devices ?? [])),
-            .. Label("service", cluster.Services.Select(service => OfService(service, cluster)).OfType<Finding>()),
-            .. StrayFindings.Of(cluster, nodes),
-            .. nodes.SelectMany(StarterFindings.Of),
-            .. nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)),
-            .. OutageFindings.Of(configuration, nodes),
-            .. FenceFindings.Of(configuration, cluster.Nodes.Select(node => FenceFindings.AfterCheck(node, devices))),
-        ];
-        findings = [.. findings.OrderBy(finding => Array.IndexOf(Severities, finding.Severity))];
-        return new DoctorView { Status = findings is [{ Severity: not Note } worst, ..] ? worst.Severity : Ok, Findings = findings };
-    }
+        IReadOnlyList<FenceDeviceStatus>? devices) => Summarize(ClusterFindings.Of(
+            configuration, cluster with { Nodes = [.. cluster.Nodes.Select(node => FenceFindings.AfterCheck(node, devices))] },
+            OfEvidence(configuration, cluster, nodes, devices)));
+
+    /// <summary>The findings that need an <see cref="Examination"/>.</summary>
+    internal static IEnumerable<FindingView> OfEvidence(
+        ClusterConfiguration configuration, ClusterView cluster, IReadOnlyList<NodeEvidence> nodes,
+        IReadOnlyList<FenceDeviceStatus>? devices) => StrayFindings.Of(cluster, nodes)
+            .Concat(nodes.SelectMany(StarterFindings.Of))
+            .Concat(nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)))
+            .Concat(OutageFindings.Of(configuration, nodes))
+            .Select(finding => finding with { Code = finding.Code ?? finding.Check, Subject = finding.Subject ?? finding.Node?.Value });
 
     private static IEnumerable<FindingView> OfNode(
         ClusterConfiguration configuration, ClusterView cluster, IReadOnlyList<NodeEvidence> nodes, NodeEvidence node,
@@ -60,72 +53,8 @@ public static class Doctor
         [
             .. Label("installation", OfInstallation(cluster, node), name),
             .. Label("fencing", fencing, name),
-            .. Label("node-loss", cluster.IsQuorate ? loss : [], name),
+            .. Label(Examination.NodeLoss, cluster.IsQuorate ? loss : [], name),
         ];
-    }
-
-    private static IEnumerable<Finding> OfCluster(ClusterView cluster, IReadOnlyList<FenceDeviceStatus> devices)
-    {
-        if (!cluster.IsQuorate)
-        {
-            yield return new(Critical, $"The cluster has no quorum ({cluster.Votes} of {cluster.VotesNeeded} votes).", "Start more nodes.");
-        }
-
-        if (cluster.IsMaintenance)
-        {
-            yield return new(Critical, "Maintenance mode suspends failover.", "Run: quorate maintenance off");
-        }
-
-        if (cluster.IsLocked)
-        {
-            yield return new(Critical, "The cluster is locked, so no service starts.", "Run: quorate unlock");
-        }
-
-        foreach (NodeView node in cluster.Nodes.Where(node => node.State != NodeState.Online || node.IsDrained))
-        {
-            Finding finding = node.State switch
-            {
-                NodeState.Online => new(Warning, $"{node.Name} is drained.", $"Run: quorate undrain {ShellWord.Of(node.Name)}"),
-                NodeState.Lost => new(Critical, $"{node.Name} is lost and not yet fenced.", "Run: quorate fence log"),
-                _ => new(Warning, $"{node.Name} is offline and was not checked.", "Start quorate-node there."),
-            };
-            yield return finding with { Node = node.Name };
-        }
-
-        // A warning about a device that passed just now may come from a replica with another network path.
-        foreach (WarningView warning in (cluster.Warnings ?? []).Where(each => each.Kind != FenceFindings.WarningKind).Where(warning =>
-            warning.Kind != "fence-device" || !devices.Any(device => device.Device == warning.Subject && device.IsUp == false)))
-        {
-            string severity = warning.Kind switch
-            {
-                "database" or "unconfirmed" or "node-lost" => Critical,
-                "single-point-of-failure" or "server-note" or "node-flapping" => Note,
-                _ => Warning,
-            };
-            NodeView? about = warning.Kind is "redundancy" or "server-note" or "node-lost" or "node-flapping"
-                ? cluster.Nodes.FirstOrDefault(node => node.Name.Value == warning.Subject)
-                : null;
-            yield return new(severity, warning.Text, Node: about?.Name);
-        }
-    }
-
-    private static Finding? OfService(ServiceView service, ClusterView cluster)
-    {
-        string remedy = $"Run: quorate why {ShellWord.Of(service.Name)}";
-        return service switch
-        {
-            { State: ServiceState.Failed } => new(Critical, $"{service.Name} has failed and does not fail over.", remedy, service.Name),
-            { Health: ServiceHealth.Down } when service.State == ServiceState.Started || HealthRules.IsDisabledByPolicy(service) =>
-                new(Critical, $"{service.Name} is down: {service.HealthReason}.", remedy, service.Name),
-            { Health: ServiceHealth.Unknown }
-                when cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>
-                new(Critical, $"{service.Name} may be down: {service.HealthReason}.", remedy, service.Name),
-            { Flags.Count: > 0 } => new(Warning, $"{service.Name} is {string.Join(" and ", service.Flags)}.", remedy, service.Name),
-            { CloneName: not null, Health: ServiceHealth.Off } => null,
-            { State: ServiceState.Stopped or ServiceState.Recoverable or ServiceState.Recovering } =>
-                new(Warning, $"{service.Name} is enabled but not running.", remedy, service.Name),
-            _ => null,
-        };
     }
 
     private static IEnumerable<Finding> OfInstallation(ClusterView cluster, NodeEvidence node)
@@ -182,7 +111,7 @@ public static class Doctor
             yield return StatusOf(device) switch
             {
                 { IsUp: true } => new(Ok, $"{subject} responds."),
-                { IsUp: false } down => new(hasMethod ? Warning : Critical, $"{subject}: {down.Reason}."),
+                { IsUp: false } down => new(hasMethod ? Warning : Critical, $"{subject}: {down.Reason}.", Device: device),
                 { IsUp: null } => new(Note, $"{subject} has no status action.", "Test it by fencing the drained node."),
                 null when devices is null =>
                     new(Warning, $"{subject} was not checked in time.", "Check the device and the logs of the quorum replicas."),
@@ -245,16 +174,18 @@ public static class Doctor
     internal static string Names(HashSet<ServiceName> services) =>
         string.Join(", ", services.Order().Take(NamesMax)) + (services.Count > NamesMax ? $" and {services.Count - NamesMax} more" : "");
 
-    private static IEnumerable<FindingView> Label(string check, IEnumerable<Finding> findings, NodeName? node = null) =>
+    private static IEnumerable<FindingView> Label(string check, IEnumerable<Finding> findings, NodeName node) =>
         findings.Select(finding => new FindingView
         {
             Severity = finding.Severity,
             Check = check,
-            Node = node ?? finding.Node,
+            Code = finding.Device is null ? null : "fence-device",
+            Subject = finding.Device,
+            Node = node,
             Service = finding.Service,
             Text = finding.Text,
             Remedy = finding.Remedy,
         });
 
-    private sealed record Finding(string Severity, string Text, string? Remedy = null, ServiceName? Service = null, NodeName? Node = null);
+    private sealed record Finding(string Severity, string Text, string? Remedy = null, ServiceName? Service = null, string? Device = null);
 }

@@ -18,7 +18,7 @@ internal static class DrillFindings
             let only = untried.Count() == 1 ? untried.First() : (ServiceName?)null
             select new FindingView
             {
-                Severity = "note", Check = "drill", Node = untried.Key, Service = only,
+                Code = "drill", Subject = untried.Key.Value, Severity = "note", Check = "drill", Node = untried.Key, Service = only,
                 Text = $"{untried.Key} has never run {Doctor.Names([.. untried])} with the present configuration.",
                 // Without a name, a drill leaves primaries alone.
                 Remedy = only is not null || untried.All(name => name.Type == CloneMember.RoleType)

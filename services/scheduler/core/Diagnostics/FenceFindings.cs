@@ -1,5 +1,6 @@
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 
@@ -30,6 +31,28 @@ internal static class FenceFindings
             Kind = WarningKind, Subject = history.Device, Text = $"Fence device {history.Device} of node {node.Name}: {distrust}",
         };
 
+    /// <param name="lost">A node that waits to be fenced.</param>
+    /// <param name="attempts">Its latest, oldest first.</param>
+    public static IEnumerable<WarningView> WarningsOf(NodeView lost, IEnumerable<FenceAttempted> attempts)
+    {
+        FenceAttempted[] own = [.. attempts.Where(attempt => attempt.Incarnation == lost.Incarnation)];
+        FenceAttempted? failure = own is [.., { Action: "off", Outcome: "done" }, { Outcome: "isOn" } stillOn]
+            ? stillOn : own.LastOrDefault(attempt => attempt.Outcome is "failed" or "timedOut" or "unstartable");
+        string outcome = failure?.Outcome switch
+        {
+            "isOn" => "the node is still on", "timedOut" => "it timed out", "unstartable" => "its agent cannot run", _ => "it failed",
+        };
+        return failure is null ? [] :
+        [
+            new()
+            {
+                Kind = "fence-failed", Subject = lost.Name.Value,
+                Text = $"Fence device {failure.Device} did not fence {lost.Name}: {outcome}"
+                    + $"{(failure.Detail.Length > 0 ? $" ({PlainText.Line(failure.Detail).Trim()})" : "")}. Fencing is retried.",
+            },
+        ];
+    }
+
     public static IEnumerable<FindingView> Of(ClusterConfiguration configuration, IEnumerable<NodeView> nodes) =>
         from node in nodes
         from device in (configuration.FindNode(node.Name)?.FenceMethods ?? []).SelectMany(method => method.Devices)
@@ -38,6 +61,7 @@ internal static class FenceFindings
         let found = Describe(node, HistoryOf(node, device.Name))
         select new FindingView
         {
+            Code = found.Severity == "critical" ? WarningKind : "fence-proof", Subject = device.Name,
             Severity = found.Severity, Check = "fence-proof", Node = node.Name, Remedy = found.Remedy,
             Text = $"Fence device {device.Name} of {node.Name}{found.Text}.",
         };

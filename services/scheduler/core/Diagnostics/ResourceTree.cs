@@ -30,7 +30,7 @@ public static class ResourceTree
             {
                 Resource = node.Label,
                 Depth = depths[node],
-                State = node.Type.Agent?.Class == AgentClass.Group ? "group" : status?.State ?? otherwise,
+                State = node.Type.Agent?.Class == AgentClass.Group && !RequestCheck.Is(node) ? "group" : status?.State ?? otherwise,
                 LastCheckAt = status?.LastCheckAt,
                 StartFailures = counts[node.Label].Where(total => total.Action is not ("stop" or "status")).Sum(total => total.Count),
                 StopFailures = counts[node.Label].Where(total => total.Action == "stop").Sum(total => total.Count),

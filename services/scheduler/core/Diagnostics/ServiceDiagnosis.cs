@@ -39,10 +39,11 @@ public static class ServiceDiagnosis
                 : [.. next.Remedies, NextStep.Remedy($"logs {ShellWord.Of(record.Name)}", "show agent output from all nodes")],
         };
 
-        // A failed check of the last run may have been tolerated or repaired in place. It counts if a later transition names it.
+        // A failed check of the last run may have been tolerated or repaired in place. The last one counts if a recovery followed.
         bool IsCurrent(AgentRun run) => record.State == ServiceState.Started
-            ? record.IsPartial && run.Node == record.Owner && run.Epoch >= startEpoch
+            ? (record.IsPartial || record.Degradation is not null) && run.Node == record.Owner && run.Epoch >= startEpoch
             : run.Epoch > startEpoch || (run.Epoch == startEpoch
-                && history.Any(step => step.Id > started?.Id && step.Reason.Contains(run.Resource, StringComparison.Ordinal)));
+                && run == Array.Find(newestFirst, last => last.Epoch == startEpoch)
+                && history.Any(step => step.Id > started?.Id && step.To == ServiceState.Recoverable));
     }
 }

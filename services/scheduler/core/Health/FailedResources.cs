@@ -23,5 +23,10 @@ internal static class FailedResources
         {
             draft.Next = service with { FailedResource = failed, Degradation = report.Entry?.Degradation };
         }
+
+        if (report.Entry?.CheckResult is { } result)
+        {
+            CheckHistory.Note(draft, result);
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Scheduler.Core.Health;
 
@@ -12,8 +13,6 @@ namespace Quorate.Scheduler.Core.Health;
 /// </remarks>
 internal static class HealthRules
 {
-    private const string DisabledByPolicy = "its recovery policy has disabled it";
-
     /// <summary>From best to worst.</summary>
     public static readonly ImmutableArray<ServiceHealth> Ranking =
         [ServiceHealth.Off, ServiceHealth.Ok, ServiceHealth.Degraded, ServiceHealth.Down, ServiceHealth.Unknown];
@@ -90,7 +89,7 @@ internal static class HealthRules
             { State: ServiceState.Disabled or ServiceState.Stopped, UnverifiedTarget: { } target } =>
                 Unknown($"it may run on {target}, the target of a migration whose result is not verified"),
             { State: ServiceState.Disabled, DisabledFor: { } failure, IsRemoved: false } =>
-                Down($"{DisabledByPolicy}, because {failure}"),
+                Down($"its recovery policy has disabled it, because {failure}"),
             { IsDormant: true, Owner: null, Journey: null } => new(ServiceHealth.Off, reason),
             { State: ServiceState.Uninitialized } => Unknown("it has not been evaluated yet"),
             { State: ServiceState.Stopping } when WillBeOff(record.Journey) => Unknown($"its stop is not complete: {reason}"),
@@ -103,10 +102,6 @@ internal static class HealthRules
             _ => Unknown($"its state {record.State} is not known to this scheduler"),
         };
     }
-
-    /// <summary>A disabled service is also down while it is being enabled, which needs no operator.</summary>
-    public static bool IsDisabledByPolicy(ServiceView service) =>
-        service.HealthReason?.StartsWith(DisabledByPolicy, StringComparison.Ordinal) == true;
 
     /// <summary>Such a service is not called off before its stop is verified, because a program may wait for that.</summary>
     private static bool WillBeOff(Journey? journey) => journey is { Intent: Intent.Disable }
@@ -123,7 +118,9 @@ internal static class HealthRules
         { IsFlapping: true } => Degraded($"it runs on {record.Owner}, but failed {record.ShortRuns} times in a row soon after starting"),
         { Hold: { } hold } => Degraded($"it runs on {record.Owner}, but its stop on {hold.Node} is not verified"),
         { NoSuccessor: { } why } => Degraded(why),
+        { NoReplica: { } why } => Degraded(why),
         { Degradation: { } report } => Degraded($"on {record.Owner}, {report}"),
+        { Checks.Result: CheckResult.Failed } => Degraded($"it was restarted on {record.Owner}, and has passed no check since its failure"),
         { FailedMigration.Rounds: > 0 } => Degraded($"it should leave {record.Owner}, but cannot be migrated"),
         { IsFrozen: true } => Degraded($"it runs on {record.Owner}, but is frozen and would not be recovered"),
         _ => new(ServiceHealth.Ok, reason),
@@ -135,6 +132,7 @@ internal static class HealthRules
         NodeState.Left => Down($"{node.Name} has left the cluster"),
         not NodeState.Online => Unknown($"{node.Name} is lost and not yet fenced"),
         _ when !membership.IsQuorate => Unknown($"the cluster has no quorum, so {node.Name} may have stopped it"),
+        _ when BusProblems.IsSilent(node.Problems) => Unknown($"{node.Name} has lost the bus, so it cannot report a failure"),
         _ when membership.IsMaintenance => Degraded($"maintenance mode is on, so the loss of {node.Name} would not be detected"),
         _ => null,
     };

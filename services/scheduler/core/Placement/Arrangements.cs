@@ -32,6 +32,8 @@ internal sealed class Arrangements
     /// <summary>Where a service shall be; false for one that no arrangement speaks of.</summary>
     public bool TryGet(ServiceName service, out NodeName? node) => _places.TryGetValue(service, out node);
 
+    public bool LeavesOut(ServiceName service) => TryGet(service, out NodeName? node) && node is null;
+
     /// <summary>Why it has no place, or not certainly the best; "" where there is nothing to say.</summary>
     public string NoteOf(ServiceName service) => _notes.GetValueOrDefault(service, "");
 

@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -26,9 +27,10 @@ internal static class ClonePlanner
         NodeName? primary = board.Find(CloneMember.RoleOf(member.Name))?.Owner;
         List<ServiceRecord> managed = [.. Instances(board, member).Where(other => !other.IsFrozen && !board.IsParked(other.Name))];
         ServiceRecord? first = managed.Find(other => other.Name != @case.Record.Name
-                && (IsRestarting(board, other) || (!MustRestart(board, other) && IsCatchingUp(board, other))))
+                && (IsRestarting(board, other)
+                    || (!MustRestart(board, other) && (IsCatchingUp(board, other) || IsUnchecked(board, other)))))
             ?? managed.Where(other => other.State == ServiceState.Started && board.MayRun(other) && MustRestart(board, other))
-                .OrderBy(other => other.Owner == primary).FirstOrDefault();
+                .OrderBy(other => other.Owner == primary).ThenBy(other => other.Checks?.Result != CheckResult.Failed).FirstOrDefault();
         return first is null || first.Name == @case.Record.Name ? null : $"the configuration changed; {first.Name} restarts first";
     }
 
@@ -41,7 +43,8 @@ internal static class ClonePlanner
 
     /// <summary>True if a change stops or starts some of a service's resources.</summary>
     public static bool Interrupts(ServiceChange? change) =>
-        change is { Kind: ServiceChangeKind.Replace } or ({ Kind: ServiceChangeKind.Adjust } and not { Down: [], Up: [] });
+        change is { Kind: ServiceChangeKind.Replace }
+        || (change is { Kind: ServiceChangeKind.Adjust } && !change.Down.Concat(change.Up).All(RequestCheck.IsLabel));
 
     /// <summary>True for a restarted replica, until its agent would promote it again or <see cref="CatchUpTimeMax"/> has passed.</summary>
     public static bool IsCatchingUp(Board board, ServiceRecord instance) =>
@@ -51,6 +54,12 @@ internal static class ClonePlanner
         && configuration.FindService(instance.Name)?.InClone is { } member
         && configuration.FindService(CloneMember.RoleOf(member.Name)) is { } role && board.Find(role.Name) is { Owner: not null } primary
         && !(Promotion.ScoreOf(board, role, node) >= (primary.ElectedWith ?? 0) / 2);
+
+    /// <summary>True until an instance, and its followers on that node, have passed a check.</summary>
+    private static bool IsUnchecked(Board board, ServiceRecord instance) => instance is { Owner: { } node } && board.MayRun(instance)
+        && board.Situation.Configuration.FollowersOf(instance.Name).Select(follower => board.Find(follower.Name)).Append(instance)
+            .Any(record => record is { IsFrozen: false } and ({ AwaitsCheck: true } or { State: ServiceState.Starting })
+                && (record.Owner ?? record.LastOwner) == node);
 
     private static bool MustRestart(Board board, ServiceRecord record) =>
         Interrupts(board.Situation.Changes.GetValueOrDefault(record.Name));

@@ -9,6 +9,10 @@ namespace Quorate.Scheduler.Core.Placement;
 /// <remarks>Source: rgmanager.md 4.3; rule S13.</remarks>
 internal static class Concern
 {
+    private const string Missing = "dependency missing: ";
+
+    public static bool IsAboutMissingDependency(string? reason) => reason?.StartsWith(Missing, StringComparison.Ordinal) == true;
+
     public static IEnumerable<ServiceRecord> Of(PlacementSituation situation, PlacementEvent cause, Board board)
     {
         // The parked ones go first: what is amiss with their records must not be in the way of the others.
@@ -42,7 +46,7 @@ internal static class Concern
                 && board.Situation.Earlier.GetValueOrDefault(other.Name) is not { GivesNode: true }
                 && other is { Journey: null, State: ServiceState.Stopped or ServiceState.Disabled or ServiceState.Failed or ServiceState.Uninitialized })
             {
-                return $"dependency missing: {dependency.Target} does not run";
+                return $"{Missing}{dependency.Target} does not run";
             }
 
             // The row of a parked one is not told when its owner has ended.

@@ -18,6 +18,7 @@ internal sealed class Course
     private readonly List<ServicePlan> _applied = [];
 
     private bool _hasNoDeferredStops;
+    private bool _isSweepWanted;
 
     public Course(ForecastInquiry inquiry)
     {
@@ -51,10 +52,21 @@ internal sealed class Course
         for (int round = 0; round < Forecast.RoundsMax; round++)
         {
             ImmutableArray<PlacementEvent> wanted = _wanted.Count == 0 ? [] : [new PlacementEvent.ServicesNeedPlacement([.. _wanted])];
+            ImmutableArray<PlacementEvent> asked = [.. round == 0 ? causes : [], .. wanted];
+
+            // A scheduler sweeps on request, after an edit, and when it has been idle. More sweeps could change the order of the starts.
+            bool isSweep = _isSweepWanted || asked.IsEmpty || asked.Any(cause => cause is PlacementEvent.ConfigurationChanged);
+            _isSweepWanted = false;
             _wanted.Clear();
             _applied.Clear();
-            bool hasMoved = Look([.. round == 0 ? causes : [], .. wanted, new PlacementEvent.Sweep()]);
-            if (!CarryOut(_records.Values) && !hasMoved)
+            bool hasMoved = Look(isSweep ? asked.Add(new PlacementEvent.Sweep()) : asked);
+            if (hasMoved && (_wanted.Count > 0 || _isSweepWanted))
+            {
+                // A scheduler evaluates its own requests before any node has responded.
+                continue;
+            }
+
+            if (!CarryOut(_records.Values) && !hasMoved && isSweep)
             {
                 return true;
             }
@@ -274,6 +286,9 @@ internal sealed class Course
                     break;
                 case Effect.NeedsPlacement { Services: var services }:
                     _wanted.UnionWith(services);
+                    break;
+                case Effect.NeedsSweep:
+                    _isSweepWanted = true;
                     break;
             }
         }

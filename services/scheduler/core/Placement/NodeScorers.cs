@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Scheduler.Core.Placement;
 
@@ -48,8 +50,10 @@ internal static class NodeScorers
         return penalties;
     }
 
-    private static int Preference(Case @case, int index) => Preferences.Unmet(@case.Board, @case.Definition, @case.Scores[index].Node)
-        + (NodeRequirements.Objection(@case.Board, @case.Definition.PreferWhere, @case.Scores[index].Node) is null ? 0 : 1);
+    public static int UnmetPreferences(Board board, ServiceDefinition definition, NodeName node) =>
+        Preferences.Unmet(board, definition, node) + (NodeRequirements.Objection(board, definition.PreferWhere, node) is null ? 0 : 1);
+
+    private static int Preference(Case @case, int index) => UnmetPreferences(@case.Board, @case.Definition, @case.Scores[index].Node);
 
     private static int FailoverDomain(Case @case, int index) => Score.Best - @case.Scores[index].Score;
 

@@ -51,7 +51,15 @@ public static class Planner
         List<ServicePlan> plans = [.. inOrder
             .Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements, stops))
             .Select(board.Held.MarkWait)];
-        plans.AddRange(board.Displaced.Where(pair => named.Add(pair.Key.Name)).Select(pair => Displaced(board, pair.Key, pair.Value, cause)));
+        foreach ((ServiceRecord record, ServiceName by) in board.Displaced)
+        {
+            if (named.Add(record.Name)
+                || plans.RemoveAll(plan => plan.Service == record.Name && plan.Action == PlacementAction.LeaveAlone) > 0)
+            {
+                plans.Add(Displaced(board, record, by, cause));
+            }
+        }
+
         Evict(board, plans, cause);
         return plans.ConvertAll(stops.WithTimeout);
     }

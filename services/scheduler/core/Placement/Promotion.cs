@@ -79,6 +79,24 @@ internal static class Promotion
             && (@case.Board.Situation.Now - instance.Since).Duration() < AttributeSources.RefreshTimeOf(@case.Definition)
             ? "its instance has only just started" : null);
 
+    /// <summary>Null unless replicas run and their agents would promote none. Agents set the scores in their checks.</summary>
+    public static string? WhyNoReplica(Case @case, NodeName primary)
+    {
+        (Board board, ServiceDefinition role) = (@case.Board, @case.Definition);
+        if (role.InClone is not { IsRole: true } || board.Situation.Attributes is null || @case.Record.Checks?.Result != CheckResult.Passed)
+        {
+            return null;
+        }
+
+        NodeName[] replicas =
+        [
+            .. board.Nodes.Select(node => node.Name).Where(node => node != primary && @case.Membership.IsOnline(node)
+                && board.Find(CloneMember.InstanceOf(role.Name.Name, node)) is { State: ServiceState.Started, AwaitsCheck: false }),
+        ];
+        return replicas.Length == 0 || BestScore(board, role, except: primary) >= 0 ? null
+            : $"no replica could be promoted: the promotion score is negative or missing on {string.Join(" and ", replicas)}";
+    }
+
     /// <summary>Adds to the start of a role what its workflow needs to know about the instances.</summary>
     public static ServicePlan Annotate(Case @case, ServicePlan plan)
     {

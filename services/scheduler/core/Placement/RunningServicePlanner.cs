@@ -27,7 +27,7 @@ internal static class RunningServicePlanner
             ?? @case.Board.Layout?.PlanRunning(@case, owner) ?? Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
         return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
             ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
-            : plan with { IsJudged = true };
+            : plan with { IsJudged = true, NoReplica = Promotion.WhyNoReplica(@case, owner) };
     }
 
     private static string ObjectionOf(Case @case, NodeName node) =>

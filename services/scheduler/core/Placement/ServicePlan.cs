@@ -55,10 +55,12 @@ public sealed record ServicePlan
     /// <summary>True for a promotion that needs no search, because all instances were checked for the demotion just before.</summary>
     internal bool AreInstancesChecked { get; init; }
 
-    /// <summary>True if a running service was judged by its rules, so that the next two values replace those of its record.</summary>
+    /// <summary>True if a running service was judged by its rules, so that the next three values replace those of its record.</summary>
     internal bool IsJudged { get; init; }
 
     internal string? NoSuccessor { get; init; }
+
+    internal string? NoReplica { get; init; }
 
     internal DateTimeOffset? OutrankedSince { get; init; }
 
@@ -105,9 +107,9 @@ public sealed record ServicePlan
             record = record with { Newcomers = newcomers };
         }
 
-        if (IsJudged && (NoSuccessor, OutrankedSince) != (record.NoSuccessor, record.OutrankedSince))
+        if (IsJudged && (NoSuccessor, NoReplica, OutrankedSince) != (record.NoSuccessor, record.NoReplica, record.OutrankedSince))
         {
-            record = record with { NoSuccessor = NoSuccessor, OutrankedSince = OutrankedSince };
+            record = record with { NoSuccessor = NoSuccessor, NoReplica = NoReplica, OutrankedSince = OutrankedSince };
         }
 
         if (ReleasesRoom && record.StoppedFor is { HasReleasedRoom: false } stop)

@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Findings;
 
 namespace Quorate.Scheduler.Core.Redundancy;
 
@@ -62,6 +63,7 @@ public static class Problems
             { Kind: Node } => "node-lost",
             _ => "redundancy",
         },
+        Code = CodeOf(problem),
         Subject = problem.Server,
         Text = Describe(problem),
     };
@@ -71,6 +73,8 @@ public static class Problems
         problems.Any(problem => problem.Kind == Silent) ? ComponentState.Unknown
         : problems.Any(problem => problem.Severity != Note) ? ComponentState.Degraded
         : ComponentState.Up;
+
+    internal static string CodeOf(ProblemView problem) => FindingCodes.ControlPlane + problem.Kind;
 
     internal static string Enumerate(IReadOnlyList<string> words) =>
         words.Count < 2 ? string.Concat(words) : $"{string.Join(", ", words.SkipLast(1))} and {words[^1]}";

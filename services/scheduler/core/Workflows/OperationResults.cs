@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Scheduler.Core.Health;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -78,6 +79,11 @@ internal static class OperationResults
             default:
                 FailedStopWorkflow.OnProbed(draft, report);
                 break;
+        }
+
+        if (draft.Next.State == ServiceState.Started && draft.Next.OwnerIncarnation == report.Incarnation)
+        {
+            CheckHistory.Note(draft, report.CheckResult);
         }
 
         return draft.Done(draft.Next.Reason);

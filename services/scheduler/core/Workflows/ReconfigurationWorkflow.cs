@@ -131,7 +131,7 @@ internal static class ReconfigurationWorkflow
                 };
                 draft.Become(ServiceState.Started, $"runs on {report.Node} by configuration version {order.ConfigurationVersion}");
                 PartialServices.Note(draft, report);
-                ProvenNodes.Note(draft);
+                ProvenNodes.Note(draft, report);
                 if (!draft.Next.Newcomers.IsEmpty || order.ConfigurationDigest != draft.Situation.Configuration.Digest)
                 {
                     draft.SeekPlacement();

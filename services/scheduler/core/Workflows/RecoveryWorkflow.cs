@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Health;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
 namespace Quorate.Scheduler.Core.Workflows;
@@ -58,6 +59,7 @@ internal static class RecoveryWorkflow
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
+        CheckHistory.NoteFailure(draft);
         Flapping.CountFailure(draft);
         draft.Next = draft.Next.IsFlapping ? draft.Next : draft.Next with { FailedOn = null };
         if (journey.HasTried(owner))

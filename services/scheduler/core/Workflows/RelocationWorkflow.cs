@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Model;
 using Quorate.Scheduler.Core.Placement;
 using static Quorate.Scheduler.Core.Workflows.ReasonText;
 
@@ -90,6 +91,8 @@ internal static class RelocationWorkflow
             ServiceState.Failed => (failed, $"the service has failed ({service.Reason}); disable it first"),
             ServiceState.Started when NodeLossWorkflow.IsOwnerLost(draft) =>
                 (ResultCode.FencePending, $"its owner {service.Owner} is lost and not fenced yet"),
+            ServiceState.Started when service.Owner is { } owner && BusProblems.IsSilent(draft.Situation.Membership.ProblemsOf(owner)) =>
+                (ResultCode.Again, $"its owner {owner} has lost the bus; if that lasts, the service moves by itself"),
             ServiceState.Started when draft.Situation.IsDatabaseTooSlow => (ResultCode.Again,
                 $"the database commits too slowly to start a service; it stays on {service.Owner} (see quorate doctor)"),
             ServiceState.Started or ServiceState.Stopped => null,

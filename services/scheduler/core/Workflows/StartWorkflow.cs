@@ -177,7 +177,7 @@ internal static class StartWorkflow
         string how = draft.Next.Pending is { Adopts: true } ? "adopted" : "started";
         draft.Next = draft.Next with { Pending = null, StartFailures = 0, RetryAt = null, StartEndedAt = report.EndedAt };
         draft.Next = draft.Next with { OwedSearch = null, FailedOn = NodeFailures.Without(draft.Next, report.Node) };
-        ProvenNodes.Note(draft);
+        ProvenNodes.Note(draft, report);
         draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
         draft.EndJourney(isBack ? ResultCode.Relocated : ResultCode.Success, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty || ReconfigurationWorkflow.IsBehind(draft) || draft.Situation.Membership.IsDrained(report.Node))

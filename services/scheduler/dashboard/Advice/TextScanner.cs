@@ -46,10 +46,6 @@ internal sealed class TextScanner(ClusterView? cluster)
         yield return new TextPart.Plain(text[done..]);
     }
 
-    /// <summary>The services whose full names occur in a text.</summary>
-    public IEnumerable<ServiceName> ServicesIn(string text) =>
-        Word.Matches(text).Select(word => word.Value).Where(_services.Contains).Select(name => new ServiceName(name));
-
     private TextPart? PartAt(string text, Match word, ServiceName? subject) => word.Value switch
     {
         "quorate" => CommandAt(text, word, subject),

@@ -1,17 +1,19 @@
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Service.Alerts;
 
 /// <summary>A part of the event log that has its own cursor for each target.</summary>
 /// <remarks>
-/// A scheduler of release 0.2.0 moves the main cursor past events of a kind that it does not know. With a cursor of their own, the
-/// alerts about problems are not lost during an upgrade.
+/// An older scheduler moves the main cursor past events of a kind that it does not know. With a cursor of their own, the
+/// alerts about problems and findings are not lost during an upgrade.
 /// </remarks>
-internal sealed record AlertFeed(string Cursor, bool IsOfProblems)
+internal sealed record AlertFeed(string Cursor, string? Kind)
 {
     /// <summary>The feeds of a target. A colon cannot be part of a target's name.</summary>
-    public static AlertFeed[] Of(string target) => [new(target, false), new($"{target}:problems", true)];
+    public static AlertFeed[] Of(string target) =>
+        [new(target, null), new($"{target}:problems", ProblemEvent.Kind), new($"{target}:findings", FindingEvent.Kind)];
 
-    public bool Contains(EventView source) => (source.Kind == ProblemEvent.Kind) == IsOfProblems;
+    public bool Contains(EventView source) => Kind == (source.Kind is ProblemEvent.Kind or FindingEvent.Kind ? source.Kind : null);
 }

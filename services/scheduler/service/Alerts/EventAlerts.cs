@@ -5,6 +5,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Scheduler.Core.Alerts;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Redundancy;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Events;
@@ -25,6 +26,7 @@ internal sealed class EventAlerts(IDatabase database, ConfigurationHolder config
                 "fencing" => rules.Of(Details<FenceAttempted>(source)),
                 "message" => rules.Of(Details<MessageRaised>(source)),
                 ProblemEvent.Kind => rules.Of(Details<ProblemEvent>(source)),
+                FindingEvent.Kind => rules.Of(Details<FindingEvent>(source)),
                 "membership" => rules.Of(await PreviousMembershipAsync(source, ct), Details<MembershipChanged>(source)),
                 _ => [],
             };

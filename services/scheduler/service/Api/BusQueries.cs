@@ -16,7 +16,8 @@ internal sealed class BusQueries(ClusterQueries queries, StatusQuery status, Ser
         null or "" =>
             await (query.IncludeControlPlane == true ? status.ReadAsync(cancellationToken) : queries.ClusterAsync(cancellationToken)),
         "doctor" => await doctor.RunAsync(cancellationToken),
-        _ => UnknownView("doctor"),
+        "findings" => await status.FindingsAsync(cancellationToken),
+        _ => UnknownView("doctor or findings"),
     };
 
     public async Task<object> AnswerAsync(GetService query, CancellationToken cancellationToken) => query.View switch

@@ -70,7 +70,7 @@ internal sealed class ClusterQueries(
     private static bool IsShown(ClusterConfiguration configuration, ServiceView service) =>
         configuration.FindService(service.Name) is not null || service.Owner is not null || service.Flags.Contains("held");
 
-    private static ServiceView WithClone(ClusterConfiguration configuration, ServiceView service) =>
+    internal static ServiceView WithClone(ClusterConfiguration configuration, ServiceView service) =>
         configuration.FindService(service.Name)?.InClone is { } member
             ? service with { CloneName = member.Name, CloneRole = member.Role }
             : service;
@@ -156,7 +156,7 @@ internal sealed class ClusterQueries(
         })];
     }
 
-    private static NodeView[] Nodes(ClusterConfiguration configuration, MembershipChanged? membership)
+    internal static NodeView[] Nodes(ClusterConfiguration configuration, MembershipChanged? membership)
     {
         Dictionary<NodeName, MemberNode> known = membership?.Nodes.ToDictionary(node => node.Name) ?? [];
         return [.. configuration.Nodes.Select(node => known.TryGetValue(node.Name, out MemberNode? member)
@@ -195,7 +195,7 @@ internal sealed class ClusterQueries(
     };
 
     /// <summary>A row as every interface shows it.</summary>
-    private static ServiceView View(StoredService stored, IReadOnlyDictionary<string, HealthVerdict?> hosts)
+    internal static ServiceView View(StoredService stored, IReadOnlyDictionary<string, HealthVerdict?> hosts)
     {
         ServiceRecord record = stored.Record;
         HealthVerdict verdict = HealthRules.Of(record, stored.Parked is not null, hosts);
@@ -211,6 +211,8 @@ internal sealed class ClusterQueries(
             Since = record.Since,
             // As SQL shows it, where no text holds a NUL.
             Reason = SchedulerJson.Storable(stored.Parked ?? IncompleteServices.StatusReason(record)),
+            CheckResult = CheckHistory.ShownFor(record),
+            IsDisplaced = record.Checks is { IsDisplaced: true },
             Health = verdict.Health,
             HealthReason = SchedulerJson.Storable(verdict.Reason),
         };

@@ -10,9 +10,24 @@ namespace Quorate.Scheduler.Service.Api;
 /// <summary>Reports why a fence waits, and the findings of the fence device checks, one warning per device and node.</summary>
 internal sealed class FenceWarnings : IWarningSource
 {
+    private const int AttemptsMax = 20;
+
     public async Task<IEnumerable<WarningView>> ReadAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct) =>
-        FenceFindings.WarningsOf(cluster).Concat(await MembershipStore.NewestAsync(work, ct) is { FenceWarnings: { } warnings } membership
+        FenceFindings.WarningsOf(cluster).Concat(await OfAttemptsAsync(work, cluster, ct))
+        .Concat(await MembershipStore.NewestAsync(work, ct) is { FenceWarnings: { } warnings } membership
             ? [.. OfWaits(warnings, membership.Nodes), .. OfDevices(warnings)] : []);
+
+    private static async Task<List<WarningView>> OfAttemptsAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct)
+    {
+        List<WarningView> warnings = [];
+        foreach (NodeView lost in cluster.Nodes.Where(node => node.State == NodeState.Lost))
+        {
+            warnings.AddRange(FenceFindings.WarningsOf(
+                lost, await FenceAttemptStore.ReadAsync(work.Connection, lost.Name, AttemptsMax, ct, work.Transaction)));
+        }
+
+        return warnings;
+    }
 
     /// <summary>A replica's report can outlast the incarnation.</summary>
     private static IEnumerable<WarningView> OfWaits(IEnumerable<FenceDeviceWarning> warnings, IReadOnlyList<MemberNode> nodes) =>

@@ -12,6 +12,7 @@ internal sealed class NodeWarnings : IWarningSource
         cluster.Nodes.SelectMany(node => node.Problems.Select(problem => new WarningView
         {
             Kind = problem.Check,
+            Code = "node-unhealthy",
             Subject = node.Name.Value,
             Text = $"Node {node.Name}: {problem.Reason.TrimEnd('.')}. {EffectOf(problem)}",
         })));

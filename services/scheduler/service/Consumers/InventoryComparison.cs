@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Deadlines;
 using Quorate.Scheduler.Service.Evaluation;
 using Quorate.Scheduler.Service.Sagas;
@@ -114,6 +115,7 @@ internal sealed class InventoryComparison(
         bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
         if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch
             && (there.IsPartial != record.IsPartial || IncompleteServices.IsNews(record, there) || PartialServices.IsNews(record, there)
+                || (there.CheckResult is { } result && CheckHistory.IsNews(record, result))
                 || there.FailedResource != record.FailedResource || there.Degradation != record.Degradation))
         {
             return true;

@@ -2,7 +2,10 @@ using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Scheduler.Service.Api;
+using Quorate.Scheduler.Service.Findings;
+using Quorate.Scheduler.Service.Status;
 
 namespace Quorate.Scheduler.Service.Diagnostics;
 
@@ -16,6 +19,11 @@ internal static class DiagnosticsApi
         .AddSingleton<FenceChecks>()
         .AddSingleton<ServiceDiagnostics>()
         .AddSingleton<DoctorQuery>()
+        .AddSingleton<FindingStore>()
+        .AddSingleton<ExaminationSchedule>()
+        .AddSingleton<FindingMonitor>()
+        .AddSingleton<IGaugeSource>(static provider => provider.GetRequiredService<FindingMonitor>())
+        .AddHostedService(static provider => provider.GetRequiredService<FindingMonitor>())
         .AddHostedService<DiagnosticsCleaning>();
 
     public static void Map(RouteGroupBuilder api)
@@ -28,6 +36,8 @@ internal static class DiagnosticsApi
             .WithSummary("The resource tree of a service, with states, last checks and failure counts.");
         api.MapGet("/services/{name}/logs", GetLogsAsync)
             .WithSummary("Recent agent output of a service from all nodes, oldest first, with secrets masked.");
+        api.MapGet("/findings", (StatusQuery status, CancellationToken ct) => status.FindingsAsync(ct))
+            .WithSummary("The current problems and notes, including those of the latest examination. Queries no node.");
         api.MapGet("/doctor", (DoctorQuery doctor, CancellationToken ct) => doctor.RunAsync(ct))
             .WithSummary("Checks whether a failover would work. Queries all nodes and fence devices, which can take 30 s.");
     }

@@ -6,8 +6,10 @@ using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Scheduler.Core.Diagnostics;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Evaluation;
+using Quorate.Scheduler.Service.Findings;
 using Quorate.Scheduler.Service.Status;
 using Quorate.Scheduler.Service.Store;
 
@@ -16,8 +18,10 @@ namespace Quorate.Scheduler.Service.Diagnostics;
 /// <summary>Collects the facts for <see cref="Doctor"/>. Concurrent callers share a run, which bounds the load on the devices.</summary>
 internal sealed class DoctorQuery(
     StatusQuery status, ConfigurationHolder configuration, NodeInspections nodes, FenceChecks fencing, Simulation simulation,
-    UnitOfWorkFactory units, ServiceCache cache, QuorateOptions options, IHostApplicationLifetime lifetime)
+    UnitOfWorkFactory units, ServiceCache cache, FindingStore store, QuorateOptions options, TimeProvider time,
+    IHostApplicationLifetime lifetime)
 {
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _gate = new();
@@ -30,6 +34,51 @@ internal sealed class DoctorQuery(
             _run = _run is { IsCompleted: false } ? _run : ExamineAsync(lifetime.ApplicationStopping);
             return _run.WaitAsync(ct);
         }
+    }
+
+    /// <summary>Updates the stored outcomes of the nodes' losses, without asking a node. Returns the time of the simulations.</summary>
+    public async Task<TimeSpan> SimulateAgainAsync(Examination stored, CancellationToken ct)
+    {
+        ClusterView cluster = await status.ReadAsync(ct);
+        long began = time.GetTimestamp();
+        NodeEvidence[] losses = await SimulateAsync(cluster, ct);
+        TimeSpan duration = time.GetElapsedTime(began);
+        // An operator may have run doctor meanwhile.
+        stored = FindingStore.Parse<Examination>((await store.ReadAllAsync(ct)).GetValueOrDefault(FindingStore.Examined)) ?? stored;
+        NodeEvidence[] evidence = [.. losses.Select(one => one with { Inspection = stored.Nodes.GetValueOrDefault(one.Node.Name.Value) })];
+        IEnumerable<FindingView> findings = stored.Findings.Where(finding => finding.Check != Examination.NodeLoss).Concat(
+            Doctor.OfEvidence(configuration.Current, cluster, evidence, stored.Devices).Where(one => one.Check == Examination.NodeLoss));
+        await store.WriteAsync(
+            FindingStore.Examined,
+            stored with { Digest = Examination.DigestOf(cluster), Findings = [.. findings.Where(Severity.IsProblem)] }, ct);
+        return duration;
+    }
+
+    private async Task<NodeEvidence[]> SimulateAsync(ClusterView cluster, CancellationToken ct)
+    {
+        List<NodeEvidence> losses = [];
+        foreach (NodeView node in cluster.Nodes.Where(node => node.State == NodeState.Online))
+        {
+            SimulationRequest request = new([node.Name.Value], null, null, null, null);
+            losses.Add(new(node, Inspection: null, (await simulation.RunAsync(request, ct)).View));
+        }
+
+        return [.. losses];
+    }
+
+    /// <summary>The caller gets its report also from a database that takes no writes.</summary>
+    private async Task TrySaveAsync(
+        ClusterView cluster, NodeEvidence[] evidence, IReadOnlyList<FenceDeviceStatus>? devices, CancellationToken ct)
+    {
+        string digest = Examination.DigestOf(cluster);
+        Examination examination = new(time.GetUtcNow())
+        {
+            Digest = digest, InspectedDigest = digest, Devices = devices,
+            Nodes = evidence.ToDictionary(one => one.Node.Name.Value, one => one.Inspection),
+            Findings = [.. Doctor.OfEvidence(configuration.Current, cluster, evidence, devices).Where(Severity.IsProblem)],
+        };
+        await store.WriteAsync(FindingStore.Examined, examination, ct).WaitAsync(SaveTimeout, time, ct)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<DoctorView> ExamineAsync(CancellationToken ct)
@@ -50,14 +99,9 @@ internal sealed class DoctorQuery(
         Task<IReadOnlyList<FenceDeviceStatus>?> devices = checksDevices
             ? fencing.RunAsync(CheckTimeout, ct)
             : Task.FromResult<IReadOnlyList<FenceDeviceStatus>?>([]);
-        List<SimulationView?> losses = [];
-        foreach (NodeView node in online)
-        {
-            losses.Add((await simulation.RunAsync(new SimulationRequest([node.Name.Value], null, null, null, null), ct)).View);
-        }
-
-        NodeInspection?[] responses = await inspections;
-        NodeEvidence[] evidence = [.. online.Select((node, index) => new NodeEvidence(node, responses[index], losses[index]))];
+        NodeEvidence[] evidence =
+            [.. (await SimulateAsync(cluster, ct)).Zip(await inspections, (node, response) => node with { Inspection = response })];
+        await TrySaveAsync(cluster, evidence, await devices, ct);
         IReadOnlyList<StoredService> rows = await units.Create().RunAsync((work, token) => cache.ReadAllAsync(work, _ => { }, token), ct);
         return DrillFindings.AddTo(Doctor.Examine(current, cluster, evidence, await devices), current, rows.Select(row => row.Record));
     }

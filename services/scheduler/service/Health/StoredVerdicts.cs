@@ -55,7 +55,8 @@ internal static class StoredVerdicts
     {
         HealthVerdict verdict = HealthRules.OfRecord(service.Record, service.Parked is not null);
         return Json(new RowVerdict(
-            verdict.Health, SchedulerJson.Storable(verdict.Reason), HealthRules.HostsOf(service.Record).Select(SchedulerJson.Storable)));
+            verdict.Health, SchedulerJson.Storable(verdict.Reason), HealthRules.HostsOf(service.Record).Select(SchedulerJson.Storable),
+            CheckHistory.ShownFor(service.Record), service.Record.Checks is { IsDisplaced: true }));
     }
 
     /// <summary>The value of <c>scheduler_membership.verdicts</c>.</summary>
@@ -148,5 +149,6 @@ internal static class StoredVerdicts
     /// <summary>The serializer escapes apostrophes, so the text cannot end the literal.</summary>
     private static string Literal(HealthVerdict verdict) => $"'{Json(verdict)}'::jsonb";
 
-    private sealed record RowVerdict(ServiceHealth Health, string Reason, IEnumerable<string> Hosts);
+    private sealed record RowVerdict(
+        ServiceHealth Health, string Reason, IEnumerable<string> Hosts, string? CheckResult, bool IsDisplaced);
 }

@@ -23,6 +23,9 @@ internal sealed class ControlPlaneChecks(
     /// <summary>The hosts of the connection string; empty for SQLite.</summary>
     public IReadOnlyList<string> DatabaseHosts => (database as PostgresDatabase)?.Hosts ?? [];
 
+    /// <summary>The last result of <see cref="OfBrokersAsync"/>.</summary>
+    public IReadOnlyList<ProblemView> BrokerProblems => _brokers;
+
     /// <summary>The outage of the bus, if there is one now.</summary>
     public IReadOnlyList<ProblemView> OfBus() => probe.IsAlive || (probe.SinceRoundTrip is null && reports.Now < FirstRoundTripTimeout)
         ? []

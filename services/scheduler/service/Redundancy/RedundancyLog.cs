@@ -12,4 +12,8 @@ internal static partial class RedundancyLog
     [LoggerMessage(EventId = 1282, Level = LogLevel.Warning,
         Message = "Cannot exchange reports with the other schedulers; status shows their last reports until a retry succeeds: {Reason}")]
     public static partial void ReportsNotExchanged(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1283, Level = LogLevel.Warning,
+        Message = "Cannot record the findings; their alerts and their SQL view wait until a retry succeeds: {Reason}")]
+    public static partial void FindingsNotRecorded(this ILogger logger, string reason);
 }

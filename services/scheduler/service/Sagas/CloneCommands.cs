@@ -36,7 +36,10 @@ internal sealed class CloneCommands(SqlSchedulerStore store, ServiceTransitions 
         ISchedulerTransaction transaction = store.Join(work, ct);
         ClusterConfiguration configuration = await loader.InForceAsync(work, ct);
         CloneCommand command =
-            new(requestId, new(whole.Service), ServiceCommands.KindOf(whole.Command), whole.Command == ServiceCommands.RestartRolling);
+            new(requestId, new(whole.Service), ServiceCommands.KindOf(whole.Command), whole.Command == ServiceCommands.RestartRolling)
+            {
+                RequestedAt = DateTimeOffset.FromUnixTimeMilliseconds(whole.RequestedAt),
+            };
         PlacementSituation situation = new()
         {
             Configuration = configuration,

@@ -1,5 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Findings;
+using Quorate.Scheduler.Core.Redundancy;
 
 namespace Quorate.Scheduler.Service.Status;
 
@@ -13,6 +15,7 @@ internal static class ControlPlaneWarnings
             yield return new WarningView
             {
                 Kind = "database",
+                Code = FindingCodes.ControlPlane + Problems.Database,
                 Text = plane.Database.State == ComponentState.Degraded
                     ? "No quorum replica can commit to the database, so no service is recovered. "
                         + "Check its disk, its synchronous standby and the replicas' logs."
@@ -76,6 +79,7 @@ internal static class ControlPlaneWarnings
         select new WarningView
         {
             Kind = "redundancy",
+            Code = "replica-silent",
             Subject = replica.Name,
             Text = $"Replica {replica.Name} does not report, and only one of its kind is left. "
                 + "Start it again; if it was removed or renamed, this warning ends after an hour.",

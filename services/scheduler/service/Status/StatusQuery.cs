@@ -5,7 +5,10 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry;
+using Quorate.Scheduler.Core.Findings;
 using Quorate.Scheduler.Core.Redundancy;
+using Quorate.Scheduler.Service.Configuration;
+using Quorate.Scheduler.Service.Findings;
 using Quorate.Scheduler.Service.Redundancy;
 
 namespace Quorate.Scheduler.Service.Status;
@@ -13,14 +16,21 @@ namespace Quorate.Scheduler.Service.Status;
 /// <summary>The cluster with its control plane. Without the database it returns the last known state, if there is one.</summary>
 internal sealed class StatusQuery(
     IDatabase database, LastKnownState lastKnown, ConfirmationStore confirmations, QuorumReports reports, BrokerCheck brokers,
-    RedundancyMonitor monitor, ControlPlaneChecks checks, IEnumerable<IDegradation> health, QuorateOptions options, TimeProvider time)
+    RedundancyMonitor monitor, ControlPlaneChecks checks, IEnumerable<IDegradation> health, ConfigurationHolder configuration,
+    QuorateOptions options, TimeProvider time)
 {
     /// <summary>Below the command line's 10 s timeout, so that a hung database still leaves time for a response.</summary>
     private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(5);
 
-    public async Task<ClusterView> ReadAsync(CancellationToken ct)
+    public Task<ClusterView> ReadAsync(CancellationToken ct) => ReadAsync(checksBrokers: true, ct);
+
+    public async Task<DoctorView> FindingsAsync(CancellationToken ct) => Severity.Summarize((await ReadAsync(ct)).Findings ?? []);
+
+    /// <summary>A check of the brokers logs in to each. Without one, their problems are those of the last periodic check.</summary>
+    public async Task<ClusterView> ReadAsync(bool checksBrokers, CancellationToken ct)
     {
-        Task<IReadOnlyList<ComponentView>> brokerCheck = brokers.ReadAsync();
+        Task<IReadOnlyList<ComponentView>> brokerCheck =
+            checksBrokers ? brokers.ReadAsync() : Task.FromResult<IReadOnlyList<ComponentView>>([]);
         Stored stored = await ReadOrRecallAsync(ct);
         IReadOnlyList<ComponentView> replicas = [.. reports.Replicas().Where(replica => !monitor.Current.IsOfRemovedMachine(replica))];
         IReadOnlyList<NodeName> extended = reports.ExtendedNodes();
@@ -30,7 +40,7 @@ internal sealed class StatusQuery(
         IReadOnlyList<string> hosts = checks.DatabaseHosts;
         ComponentView[] ports =
             [.. (await brokerCheck).Where(port => port.State == ComponentState.Up || !monitor.Current.IsVacantBroker(port.Name))];
-        ReportHistory redundancy = monitor.With(Observations.OfBrokers(ports)
+        ReportHistory redundancy = monitor.With((checksBrokers ? Observations.OfBrokers(ports) : checks.BrokerProblems)
             .Concat(stored.Standbys is { } standbys ? Observations.OfStandbys(hosts, standbys) : []), stored.Reports);
         bool areReplicasKnown = reports.IsComplete && stored.Cluster.Freshness == Freshness.Fresh;
         ControlPlaneView plane = new()
@@ -64,7 +74,9 @@ internal sealed class StatusQuery(
             // The servers of a pair report what they lack.
             .. plane.IsPair == true ? [] : ControlPlaneWarnings.SinglePoints(plane, stored.Standbys?.Count, areReplicasKnown),
         ];
-        return stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
+        ClusterView cluster = stored.Cluster with { ControlPlane = plane, Warnings = warnings.Count > 0 ? warnings : null };
+        FindingView[] findings = ClusterFindings.Of(configuration.Current, cluster, stored.Examination?.Findings ?? []);
+        return cluster with { Findings = Array.FindAll(findings, finding => finding.Severity != Severity.Ok) };
     }
 
     private ComponentView DatabaseView(Stored stored)
@@ -97,6 +109,7 @@ internal sealed class StatusQuery(
         IReadOnlyList<(string, bool)> standbys = database.Dialect.IsPostgreSql ? await DatabaseFacts.StandbysAsync(connection, ct) : [];
         return new Stored(cluster, await confirmations.ReadSchedulersAsync(connection, ct), standbys, Failure: null)
         {
+            Examination = FindingStore.Parse<Examination>(await FindingStore.ReadAsync(connection, FindingStore.Examined, ct)),
             Reports = await ReportStore.ReadAsync(connection, ct),
         };
     }
@@ -105,6 +118,8 @@ internal sealed class StatusQuery(
         ClusterView Cluster, IReadOnlyList<ComponentView> Schedulers, IReadOnlyList<(string Name, bool IsStreaming)>? Standbys,
         string? Failure)
     {
+        public Examination? Examination { get; init; }
+
         public SchedulerReport[] Reports { get; init; } = [];
     }
 }

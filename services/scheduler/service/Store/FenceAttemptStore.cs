@@ -35,11 +35,13 @@ internal static class FenceAttemptStore
     /// <param name="node">Of this node; null for all.</param>
     /// <param name="last">How many, from 1.</param>
     /// <param name="ct">Ends the wait.</param>
-    public static async Task<IReadOnlyList<FenceAttempted>> ReadAsync(DbConnection connection, NodeName? node, int last, CancellationToken ct)
+    /// <param name="transaction">The open transaction of the connection, if it has one.</param>
+    public static async Task<IReadOnlyList<FenceAttempted>> ReadAsync(
+        DbConnection connection, NodeName? node, int last, CancellationToken ct, DbTransaction? transaction = null)
     {
         IEnumerable<string> documents = await connection.QueryAsync<string>(new CommandDefinition(
             "SELECT document FROM scheduler_fence_attempt WHERE (CAST(@node AS TEXT) IS NULL OR node = @node) ORDER BY id DESC LIMIT @last",
-            new { node = node?.Value, last }, cancellationToken: ct));
+            new { node = node?.Value, last }, transaction, cancellationToken: ct));
         // Several replicas store what they hear: the order of the rows is not that of the steps.
         return [.. documents.Reverse().Select(document => JsonSerializer.Deserialize<FenceAttempted>(document, JsonSerializerOptions.Web)).OfType<FenceAttempted>().OrderBy(attempt => attempt.At)];
     }

@@ -184,5 +184,6 @@ internal static class SchedulerSchema
         "CREATE INDEX scheduler_operation_parent ON scheduler_operation (parent) WHERE parent IS NOT NULL",
         "ALTER TABLE scheduler_operation ADD COLUMN argument TEXT",
         "CREATE TABLE scheduler_token (hash TEXT PRIMARY KEY, name TEXT NOT NULL, role TEXT NOT NULL, expires_at BIGINT)",
+        "CREATE TABLE scheduler_finding (part TEXT PRIMARY KEY, document TEXT NOT NULL)",
     ];
 }

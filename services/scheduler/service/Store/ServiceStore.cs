@@ -145,6 +145,10 @@ internal static class ServiceStore
         {
             flags.Add("no-successor");
         }
+        if (record.Pending is { IsWaiting: true, AwaitsFencing: false })
+        {
+            flags.Add("slow-stop");
+        }
         if (record.Bans is not null)
         {
             flags.Add("banned");

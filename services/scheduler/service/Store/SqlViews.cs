@@ -31,7 +31,7 @@ internal static class SqlViews
     public const string GrantReader = $"""
         GRANT USAGE ON SCHEMA quorate TO {Reader};
         GRANT SELECT ON quorate.cluster, quorate.nodes, quorate.services, quorate.transitions, quorate.operations TO {Reader};
-        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes TO {Reader}
+        GRANT SELECT ON quorate.events, quorate.configurations, quorate.attributes, quorate.findings TO {Reader}
         """;
 
     /// <summary>The configuration in force.</summary>
@@ -119,16 +119,7 @@ internal static class SqlViews
                digest = (SELECT configuration.digest FROM {InForce}) AS is_in_force
         FROM scheduler_configuration
         """,
-        Services(
-            more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason"
-                + ", clone_name, clone_role",
-            join: Health.StoredVerdicts.Join(CurrentFreshness) + $"""
-
-                LEFT JOIN (
-                    SELECT listed.service, listed.name AS clone_name, listed.role AS clone_role FROM {InForce},
-                        jsonb_to_recordset(configuration.outline -> 'members') AS listed (service text, name text, role text)
-                ) AS in_clone ON in_clone.service = scheduler_service.name
-                """),
+        ServicesWithClones(more: ""),
         // The same rule as AttributeTable.Live: a value until reboot ends with its incarnation.
         $"""
         CREATE OR REPLACE VIEW quorate.attributes AS
@@ -147,7 +138,34 @@ internal static class SqlViews
             + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
             + ", (member ->> 'ridesThroughUntil')::timestamptz AS rides_through_until"
             + ", NULLIF(member -> 'fenceDevices', 'null'::jsonb) AS fence_devices"),
+        ServicesWithClones(
+            more: ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
+                + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced"),
+        // Without a scheduler nobody stores that the state is unconfirmed, and the list must not look empty then.
+        $"""
+        CREATE OR REPLACE VIEW quorate.findings AS
+        SELECT code, severity, subject, node, service, text, remedy
+        FROM (SELECT replace(document, '\u0000', '\ufffd')::jsonb AS list FROM scheduler_finding WHERE part = 'current') AS stored,
+            jsonb_to_recordset(stored.list)
+                AS finding (code text, severity text, subject text, node text, service text, text text, remedy text)
+        WHERE code <> 'unconfirmed'
+        UNION ALL
+        SELECT 'unconfirmed', 'critical', NULL, NULL, NULL, 'No quorum replica confirms this state.', 'Run: quorate status'
+        WHERE {CurrentFreshness} <> 'fresh'
+        """,
     ];
+
+    private static string ServicesWithClones(string more) =>
+        Services(
+            more: Freshness + ", worst.verdict ->> 'health' AS health, worst.verdict ->> 'reason' AS health_reason"
+                + ", clone_name, clone_role" + more,
+            join: Health.StoredVerdicts.Join(CurrentFreshness) + $"""
+
+                LEFT JOIN (
+                    SELECT listed.service, listed.name AS clone_name, listed.role AS clone_role FROM {InForce},
+                        jsonb_to_recordset(configuration.outline -> 'members') AS listed (service text, name text, role text)
+                ) AS in_clone ON in_clone.service = scheduler_service.name
+                """);
 
     /// <summary>One row for each node.</summary>
     /// <param name="more">Columns that came later; the server takes them at the end alone.</param>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Model.Domains;
 
 namespace Quorate.Scheduler.Core.Placement.Layouts;
 
@@ -15,7 +16,8 @@ internal static class EligibleNodes
         MembershipView membership = board.Situation.Membership;
         ImmutableArray<Score> scores = board.Census.DomainScoresOf(definition, record);
         (int origin, int last) = (board.IndexOf(record.Journey?.Origin), board.IndexOf(record.StoppedFor?.Node));
-        List<(int Kind, int Unmet, int Score, int Load, int Node)> found = new(scores.Length);
+        FailoverDomain? domain = FailoverDomainScore.DomainOf(definition, board.Situation.Configuration);
+        List<(int Kind, int Unmet, int Score, int Rank, int Fullness, int Load, int Node)> found = new(scores.Length);
         for (int node = 0; node < scores.Length; node++)
         {
             NodeName name = board.Nodes[node].Name;
@@ -24,7 +26,9 @@ internal static class EligibleNodes
             {
                 int kind = node == entry.Home ? 0 : node == entry.First ? 1
                     : node == origin || !membership.IsAvailable(name) ? 4 : node == last ? 2 : 3;
-                found.Add((kind, Preferences.Unmet(board, definition, name), Score.Best - scores[node], layout.ServicesOn(node), node));
+                found.Add((kind, NodeScorers.UnmetPreferences(board, definition, name), Score.Best - scores[node],
+                    FailoverDomainScore.RankOf(name, definition, domain), board.Room?.Fullness(definition, record, node) ?? 0,
+                    layout.ServicesOn(node), node));
             }
         }
 

@@ -5,9 +5,12 @@ using static Quorate.Scheduler.Core.Placement.Layouts.LayoutEntry;
 namespace Quorate.Scheduler.Core.Placement.Layouts;
 
 /// <summary>Derives from a service's record and its first plan what a search may do with it.</summary>
-/// <param name="allowsMovers">False to disregard the moves and stops that arrangements and exclusive services ask for.</param>
+/// <param name="allowsMovers">False to disregard the moves and stops that are planned for the sake of other services.</param>
 internal sealed class EntryStates(Board board, PlacementEvent cause, Arrangements arrangements, bool allowsMovers)
 {
+    /// <summary>The services whose planned starts give them no claim to their nodes.</summary>
+    public HashSet<ServiceName> Premature { get; init; } = [];
+
     private MembershipView Membership => board.Situation.Membership;
 
     private ILookup<NodeName?, ServiceDefinition> StuckPrimaries => field ??= board.Census.Unsettled
@@ -75,8 +78,9 @@ internal sealed class EntryStates(Board board, PlacementEvent cause, Arrangement
             && FailoverDomainScore.Allows(FailoverDomainScore.DomainOf(entry.Definition, board.Situation.Configuration), owner)
             && NodeRequirements.ObjectionToStay(board, record) is null);
         bool isMover = mayStay && arrangements.Movers.Contains(record);
-        NodeName? first = (isMover || board.Displaced.ContainsKey(record)) && !allowsMovers ? owner
-            : plan?.Action == PlacementAction.Stop ? null
+        bool givesWay = isMover || board.Displaced.ContainsKey(record) || board.Eviction?.Evicted.ContainsKey(record.Name) == true;
+        NodeName? first = givesWay && !allowsMovers ? owner
+            : plan?.Action == PlacementAction.Stop ? (!givesWay && AwaitsDependency(entry) ? owner : null)
             : FirstOf(entry) ?? (isMover && arrangements.TryGet(record.Name, out NodeName? arranged) ? arranged : owner);
         if (!mayStay
             || (entry.Definition.InClone is not null && !isMover && plan is { MustLeave: true } or { Action: PlacementAction.Stop }))
@@ -90,10 +94,13 @@ internal sealed class EntryStates(Board board, PlacementEvent cause, Arrangement
         else
         {
             (entry.Claim, entry.Home, entry.First) = (Claim.Running, board.IndexOf(owner), board.IndexOf(first));
-            entry.IsGivingWay = first != owner && (board.Eviction?.Evicted.ContainsKey(record.Name) == true
-                || board.Displaced.ContainsKey(record) || isMover);
+            entry.IsGivingWay = first != owner && givesWay;
         }
     }
+
+    /// <summary>It keeps its node until the search has shown that the dependency gets none.</summary>
+    private bool AwaitsDependency(LayoutEntry entry) =>
+        !board.Situation.Earlier.ContainsKey(entry.Record.Name) && Concern.IsAboutMissingDependency(entry.Plan?.Reason);
 
     /// <summary>A primary without a successor remains on a drained node, with the instances there and with its followers.</summary>
     private bool StaysWithPrimary(LayoutEntry entry, NodeName owner) => entry.Plan is not { Interrupts: true }
@@ -113,7 +120,7 @@ internal sealed class EntryStates(Board board, PlacementEvent cause, Arrangement
         entry.Claim = record is { StoppedFor.HasReleasedRoom: false }
             or { Journey: { Intent: not Intent.Start } or { Target: not null, RequestIds: [] } }
             ? Claim.Returning
-            : entry.First == Nowhere ? Claim.Waiting : Claim.Chosen;
+            : entry.First == Nowhere || Premature.Contains(record.Name) ? Claim.Waiting : Claim.Chosen;
     }
 
     private bool IsMeantToStart(LayoutEntry entry)

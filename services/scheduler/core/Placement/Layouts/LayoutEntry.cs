@@ -74,6 +74,9 @@ internal sealed class LayoutEntry(ServiceDefinition definition, ServiceRecord re
     /// <summary>The longest chain of other services that have to start before it can.</summary>
     public int StartsAhead { get; set; }
 
+    /// <summary>True if it has no node whatever the others do.</summary>
+    public bool IsHopeless { get; set; }
+
     /// <summary>True if the search for its node ended at a bound.</summary>
     public bool IsUnproven { get; set; }
 
@@ -95,6 +98,8 @@ internal sealed class LayoutEntry(ServiceDefinition definition, ServiceRecord re
     public LayoutEntry[] Dependents { get; set; } = [];
 
     public bool IsPlaced => Node != Nowhere;
+
+    public bool IsLeftOut => !IsPlaced && !IsFixed && !IsHopeless;
 
     public bool IsRunning => Home != Nowhere;
 

@@ -34,8 +34,8 @@ internal sealed class LayoutRepair(Layout layout)
     {
         _stepsLeft = PlanStepsMax + ((long)StepsPerCandidate * layout.Board.Nodes.Length * _entries.Count(entry => !entry.IsRunning));
         _ranks = [.. _entries.Select(entry => entry.Rank).Distinct().OrderDescending()];
-        HashSet<LayoutEntry> hopeless = Hopeless();
-        _entries.FindAll(hopeless.Contains).ForEach(Abandon);
+        MarkHopeless();
+        _entries.FindAll(entry => entry.IsHopeless).ForEach(Abandon);
         MarkUnsupported();
         foreach (IGrouping<long, LayoutEntry> equals in _entries.GroupBy(entry => entry.Rank).OrderBy(group => group.Key))
         {
@@ -44,7 +44,7 @@ internal sealed class LayoutRepair(Layout layout)
                 .ThenBy(entry => entry.Definition.Exclusive is > 0 and int number ? number : Unlimited)
                 .ThenBy(entry => layout.Board.Situation.Configuration.PreferenceDepthOf(entry.Record.Name) ?? 0)
                 .ThenBy(entry => layout.Board.Situation.Configuration.PositionOf(entry.Record.Name))];
-            ILookup<bool, LayoutEntry> byPlaced = missing.Where(entry => !hopeless.Contains(entry)).ToLookup(entry => entry.IsPlaced);
+            ILookup<bool, LayoutEntry> byPlaced = missing.Where(entry => !entry.IsHopeless).ToLookup(entry => entry.IsPlaced);
             AdmitAll([.. byPlaced[true]]);
             AdmitAll([.. byPlaced[false]]);
         }
@@ -54,24 +54,32 @@ internal sealed class LayoutRepair(Layout layout)
 
     private static bool IsMissing(LayoutEntry entry) => !entry.IsPlaced || entry.LacksSupport;
 
-    /// <summary>The services that have no node whatever the others do, or need such a service, or need each other.</summary>
-    private HashSet<LayoutEntry> Hopeless()
+    /// <summary>Marks the services that have no node whatever the others do, or need such a service, or need each other.</summary>
+    private void MarkHopeless()
     {
-        HashSet<LayoutEntry> hopeless = [.. layout.Entries.Values.Where(entry => entry.IsOff || entry is { IsTied: true, IsFixed: false })];
-        Queue<LayoutEntry> next = new(_entries.Where(hopeless.Contains));
+        foreach (LayoutEntry entry in layout.Entries.Values)
+        {
+            entry.IsHopeless = entry.IsOff || entry is { IsTied: true, IsFixed: false };
+        }
+
+        Queue<LayoutEntry> next = new(_entries.Where(entry => entry.IsHopeless));
         while (next.TryDequeue(out LayoutEntry? entry))
         {
-            if (!entry.IsOff && entry.Needs.All(need => !hopeless.Contains(need.Entry) || (entry.IsRunning && !need.IsHard))
-                && entry.Hosts.All(hosts => !hosts.All(hopeless.Contains))
-                && (entry.IsPlaced || EligibleNodes.Of(layout, entry).Length > 0) && hopeless.Remove(entry))
+            if (entry is { IsOff: false, IsHopeless: true }
+                && entry.Needs.All(need => !need.Entry.IsHopeless || (entry.IsRunning && !need.IsHard))
+                && entry.Hosts.All(hosts => !hosts.All(host => host.IsHopeless || CannotJoin(entry, host)))
+                && (entry.IsPlaced || EligibleNodes.Of(layout, entry).Length > 0))
             {
+                entry.IsHopeless = false;
                 entry.StartsAhead = entry.Needs.Select(need => StartsUntil(need.Entry))
                     .Concat(entry.Hosts.Select(hosts => hosts.Min(StartsUntil))).DefaultIfEmpty().Max();
                 Array.ForEach(entry.Dependents, next.Enqueue);
             }
         }
 
-        return hopeless;
+        static bool CannotJoin(LayoutEntry follower, LayoutEntry host) =>
+            follower is { IsPlaced: false, IsRunning: false, Definition: { Exclusive: > 0, InClone: null } }
+            && host.Definition.InClone is null;
 
         static int StartsUntil(LayoutEntry needed) =>
             needed is { IsRunning: true, Record.State: ServiceState.Started } ? 0 : needed.StartsAhead + 1;
@@ -104,12 +112,23 @@ internal sealed class LayoutRepair(Layout layout)
         missing.RemoveAll(entry => new LayoutSearch(layout, entry, new(Depth: 0, MayReturn: false), FitStepsMax).Run());
         missing.RemoveAll(entry => entry.IsTied && Deepen(entry, new(Unlimited, MayReturn: false, KeepsPlans: true), keepsResult: true));
         missing.RemoveAll(Admit);
+        if (missing.RemoveAll(Supplant) > 0)
+        {
+            _failed.Clear();
+            missing.RemoveAll(Admit);
+        }
+
         while (missing.FindLast(entry => entry is { IsPlaced: true, IsUnproven: false }) is { } unsupported)
         {
             Abandon(unsupported);
             missing.RemoveAll(Admit);
         }
     }
+
+    /// <summary>Once its dependencies run, an exclusive service displaces one with a higher number, so that one need not start.</summary>
+    private bool Supplant(LayoutEntry entry) =>
+        entry is { Definition.Exclusive: > 0, StartsAhead: > 0, IsPlaced: false, IsUnproven: false, MayDisturb: true }
+        && Deepen(entry, new(Unlimited, entry.Rank + 1, Supplants: true), keepsResult: true);
 
     private bool Admit(LayoutEntry entry)
     {

@@ -9,8 +9,10 @@ namespace Quorate.Scheduler.Core.Placement.Layouts;
 /// <param name="MayStop">False if each of those must get another node.</param>
 /// <param name="MayReturn">False if no relocation may end where it began.</param>
 /// <param name="KeepsPlans">True if the starts and moves of the first choice must stand.</param>
+/// <param name="Supplants">True if exclusive services that do not run yet may lose their nodes to one with a lower number.</param>
 internal readonly record struct SearchLimits(
-    int Depth, long DropsFrom = long.MaxValue, int Disturbances = 0, bool MayStop = false, bool MayReturn = true, bool KeepsPlans = false);
+    int Depth, long DropsFrom = long.MaxValue, int Disturbances = 0, bool MayStop = false, bool MayReturn = true, bool KeepsPlans = false,
+    bool Supplants = false);
 
 /// <summary>Finds a node for one service and for all that it needs, by backtracking.</summary>
 /// <remarks>
@@ -251,7 +253,7 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
             return false;
         }
 
-        if (affected.TrueForAll(other => other == seeker || other.Rank >= limits.DropsFrom)
+        if (affected.TrueForAll(other => other == seeker || Yields(other))
             && WithDependents(entry, onlyStopping: true) is var stopping && stopping.TrueForAll(MayDrop))
         {
             stopping.ForEach(other => Set(other, Nowhere, isDecided: false));
@@ -304,8 +306,12 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
     private bool MayDisturb(LayoutEntry entry) => limits.Disturbances > 0 && entry is { IsFixed: false, Definition.InClone: null }
         && entry.Priority > seeker.Priority && entry.Rank >= limits.DropsFrom;
 
-    private bool MayDrop(LayoutEntry entry) => entry is { IsFixed: false, IsDecided: false } && entry.Rank >= limits.DropsFrom
+    private bool MayDrop(LayoutEntry entry) => entry is { IsFixed: false, IsDecided: false } && Yields(entry)
         && (!entry.IsRunning || (limits.MayStop && MayDisturb(entry)));
+
+    private bool Yields(LayoutEntry entry) => entry.Rank >= limits.DropsFrom
+        || (limits.Supplants && entry.Claim >= Claim.Chosen && entry.Node == seeker.Node
+            && entry.Definition.Exclusive > seeker.Definition.Exclusive);
 
     private void Set(LayoutEntry entry, int node, bool isDecided)
     {

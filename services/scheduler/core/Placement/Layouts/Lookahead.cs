@@ -34,6 +34,7 @@ internal static class Lookahead
 
         Dictionary<ServiceName, ServicePlan> plans = new(situation.Earlier);
         first.ForEach(plan => plans.TryAdd(plan.Service, plan));
+        HashSet<ServiceName> premature = [];
         Layout layout = Repaired(allowsMovers: true);
         if (layout.Entries.Values.Any(AwaitsArrangement))
         {
@@ -46,13 +47,15 @@ internal static class Lookahead
             return Repaired(allowsMovers: false);
         }
 
-        // An arrangement knows nothing of followers and exclusivity, so its moves may gain nothing.
-        return arrangements.Movers.Count > 0 && !arrangements.MendsConstraint && Repaired(allowsMovers: false) is var unmoved
-            && IsBetter(unmoved, layout) ? unmoved : layout;
+        // Arrangements and evictions know nothing of followers and exclusivity, so their moves may gain nothing.
+        premature.UnionWith(Forestalling(layout).Where(arrangements.LeavesOut));
+        return (arrangements.Movers.Count > 0 || premature.Count > 0 || EvictsAmongFollowers(layout)) && !arrangements.MendsConstraint
+            && Repaired(allowsMovers: false) is var unmoved && IsBetter(unmoved, layout) ? unmoved : layout;
 
         Layout Repaired(bool allowsMovers)
         {
-            Layout read = new LayoutReader(board, new(board, cause, arrangements, allowsMovers), plans).Read(unsettled);
+            EntryStates states = new(board, cause, arrangements, allowsMovers) { Premature = premature };
+            Layout read = new LayoutReader(board, states, plans).Read(unsettled);
             new LayoutRepair(read).Run();
             return read;
         }
@@ -65,8 +68,27 @@ internal static class Lookahead
     public static bool Corrects(Layout layout, List<ServicePlan> first)
     {
         bool isStalled = !first.Exists(plan => plan.GivesNode || plan.Interrupts);
-        return layout.Entries.Values.Any(entry => !entry.IsFixed && Corrects(layout, entry, isStalled));
+
+        // A dependent that becomes ready can take the node of a service whose start is put off. The nodes of the others were not
+        // chosen for that outcome, and can then keep a further service down.
+        bool isContested = layout.Entries.Values.Where(entry => entry.IsLeftOut).ToList() is { Count: > 1 } leftOut
+            && leftOut.Exists(entry => entry.StartsAhead > 0);
+        return layout.Entries.Values.Any(entry => !entry.IsFixed && Corrects(layout, entry, isStalled, isContested));
     }
+
+    /// <summary>The services that exclude an equally important follower, which is always planned after them.</summary>
+    private static IEnumerable<ServiceName> Forestalling(Layout layout) =>
+        from follower in layout.Entries.Values
+        where follower is { IsLeftOut: true, Hosts.Length: > 0, Plan.AwaitedNode: not null }
+        from other in follower.Relations
+        where other.Entry is { IsPlaced: true, Claim: Claim.Chosen } && other.Entry.Priority == follower.Priority
+        select other.Entry.Record.Name;
+
+    /// <summary>True if a follower has no node after an eviction of its host, or after one for another follower.</summary>
+    private static bool EvictsAmongFollowers(Layout layout) => layout.Board.Eviction is { Evicted: { Count: > 0 } evicted }
+        && layout.Entries.Values.Any(entry => entry is { IsLeftOut: true, Hosts.Length: > 0 })
+        && evicted.Any(pair => layout.Board.Situation.Configuration.FollowersOf(pair.Key).Any()
+            || layout.Entries.GetValueOrDefault(pair.Value) is { Hosts.Length: > 0 });
 
     /// <summary>After its stop, an arrangement moves other services for it. A layout without it would give its place away.</summary>
     private static bool AwaitsArrangement(LayoutEntry entry) => entry is
@@ -74,12 +96,13 @@ internal static class Lookahead
         IsPlaced: false, IsFixed: false, Relations.Length: > 0, Record: { State: ServiceState.Stopping, Journey.Intent: Intent.Relocate },
     };
 
-    private static bool Corrects(Layout layout, LayoutEntry entry, bool isStalled) => entry.Plan switch
+    private static bool Corrects(Layout layout, LayoutEntry entry, bool isStalled, bool isContested) => entry.Plan switch
     {
         { GivesNode: true } => entry.Node != layout.Board.IndexOf(entry.Plan.Node),
         { Action: PlacementAction.Stop, StoppedFor: null } => entry.IsPlaced,
         _ when entry.IsRunning => !entry.IsAtHome,
-        { AwaitedNode: not null } => !entry.IsPlaced || isStalled || (entry.Claim == Claim.Returning && entry.Node != entry.First),
+        { AwaitedNode: not null } => !entry.IsPlaced || isStalled
+            || (entry.Node != entry.First && (entry.Claim == Claim.Returning || (isContested && layout.IsReady(entry)))),
         { Action: PlacementAction.GiveUp } => entry.IsPlaced,
         { HasNoNode: true } => entry.IsPlaced && layout.IsReady(entry),
         _ => false,

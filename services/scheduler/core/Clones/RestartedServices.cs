@@ -1,0 +1,41 @@
+using Quorate.Contracts;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Placement;
+
+namespace Quorate.Scheduler.Core.Clones;
+
+/// <summary>The instances that a rolling restart has restarted so far, and the services that have restarted with them.</summary>
+internal sealed class RestartedServices
+{
+    /// <summary>For this long, a stopped service may be waiting for a promotion or for the planner.</summary>
+    private static readonly TimeSpan IdleTimeMax = TimeSpan.FromSeconds(45);
+
+    private readonly ServiceRecord[] _open;
+    private readonly DateTimeOffset _beganAt;
+
+    public RestartedServices(Board board, ServiceName[] instances, DateTimeOffset beganAt)
+    {
+        ClusterConfiguration configuration = board.Situation.Configuration;
+        IEnumerable<ServiceName> UsersOf(ServiceName used) => configuration.FollowersOf(used).Select(follower => follower.Name)
+            .Concat(configuration.TiedTo(used).Where(other => configuration.FindService(other)?.Needs.Contains(used) == true));
+        _beganAt = beganAt;
+        _open =
+        [
+            .. instances.Union(instances.SelectMany(instance => HardDependencies.Reach(instance, UsersOf, passes: null)))
+                .Select(board.Find).OfType<ServiceRecord>()
+                .Where(record => record is { IsSwitchedOff: false, IsDormant: false } or { DisabledFor: not null }
+                    && (instances.Contains(record.Name) || record.Since >= beganAt || record.Checks?.HasFailedSince(beganAt) == true)
+                    && (record.State != ServiceState.Started || record.AwaitsCheck)),
+        ];
+    }
+
+    public bool AllWork => _open.Length == 0;
+
+    /// <summary>One line for each service that does not work, once any has failed; otherwise empty.</summary>
+    /// <param name="waited">The time since the last restart.</param>
+    public string[] Failures(TimeSpan waited) =>
+        _open.Any(record => record.State is ServiceState.Failed or ServiceState.Disabled
+            || record.Checks?.HasFailedSince(_beganAt) == true)
+        || waited.Duration() > (_open.All(record => record.Owner is null) ? IdleTimeMax : OperationTimeouts.ActionMax)
+            ? [.. _open.Select(record => $"{record.Name} has passed no check since the restart: {record.Reason}")] : [];
+}

@@ -1,0 +1,44 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorate.Contracts.V1;
+using Quorate.Contracts.Views;
+using Quorate.Scheduler.Core.Diagnostics;
+
+namespace Quorate.Scheduler.Core.Findings;
+
+/// <summary>The stored part of a run of <see cref="Doctor"/>: what takes too long to find out for each status.</summary>
+/// <param name="InspectedAt">When the nodes and the fence devices were last asked.</param>
+internal sealed record Examination(DateTimeOffset InspectedAt)
+{
+    public const string NodeLoss = "node-loss";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan IntervalWithProblems = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan IntervalAfterChange = TimeSpan.FromSeconds(20);
+
+    /// <summary>The <see cref="DigestOf"/> the cluster for which the loss of each node was simulated.</summary>
+    public string Digest { get; init; } = "";
+
+    /// <summary>The same for the time of the inspection.</summary>
+    public string InspectedDigest { get; init; } = "";
+
+    public IReadOnlyDictionary<string, NodeInspection?> Nodes { get; init; } = new Dictionary<string, NodeInspection?>();
+
+    public IReadOnlyList<FenceDeviceStatus>? Devices { get; init; }
+
+    /// <summary>Only the problems.</summary>
+    public IReadOnlyList<FindingView> Findings { get; init; } = [];
+
+    /// <summary>Changes with whatever the outcome of a node's loss depends on.</summary>
+    public static string DigestOf(ClusterView cluster) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n',
+    [
+        $"{cluster.Generation} {cluster.ConfigurationDigest}",
+        .. cluster.Services.Select(service => $"{service.Epoch} {service.Health} {service.CheckResult} {service.Flags.Count}"),
+        .. (cluster.Warnings ?? []).Where(warning => warning.Code is not null).Select(warning => $"{warning.Code} {warning.Subject}"),
+    ]))));
+
+    /// <summary>An inspection runs agents on every node, so it is repeated soon only to see whether a problem has ended.</summary>
+    public bool IsInspectionDue(string digest, DateTimeOffset now) => (now - InspectedAt).Duration()
+        >= (Findings.All(finding => finding.Check == NodeLoss) ? Interval
+            : digest == InspectedDigest ? IntervalWithProblems : IntervalAfterChange);
+}

@@ -1,0 +1,70 @@
+using Quorate.Contracts;
+using Quorate.Contracts.Views;
+using Quorate.Model;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Diagnostics;
+using static Quorate.Scheduler.Core.Findings.Severity;
+
+namespace Quorate.Scheduler.Core.Findings;
+
+/// <summary>Turns the health of each service into at most one finding.</summary>
+internal static class ServiceFindings
+{
+    /// <summary>A start or stop is only a note until it has taken this long.</summary>
+    private static readonly TimeSpan OperationTimeUsual = TimeSpan.FromSeconds(30);
+
+    /// <summary>A service comes after those that it needs or follows.</summary>
+    public static IEnumerable<FindingView> Of(ClusterConfiguration configuration, ClusterView cluster)
+    {
+        Dictionary<ServiceName, FindingView> findings = [];
+        foreach (ServiceView service in cluster.Services)
+        {
+            if (Judge(service, cluster) is var (code, severity, text))
+            {
+                findings[service.Name] = new()
+                {
+                    Code = code, Severity = severity, Check = "service", Service = service.Name, Subject = service.Name.Value,
+                    Text = $"{service.Name} {text.TrimEnd('.')}.", Remedy = $"Run: quorate why {ShellWord.Of(service.Name)}",
+                };
+            }
+        }
+
+        return findings.OrderBy(pair => configuration.FindService(pair.Key) is { } service
+            && service.Needs.Concat(service.Hosts.SelectMany(host => host.Hosts)).Any(findings.ContainsKey)).Select(pair => pair.Value);
+    }
+
+    private static (string Code, string Severity, string Text)? Judge(ServiceView service, ClusterView cluster)
+    {
+        string reason = service.HealthReason ?? service.Reason;
+        string flags = string.Join(" and ", service.Flags);
+        return service switch
+        {
+            { State: ServiceState.Failed } => ("service-failed", Critical, $"has failed and does not fail over: {reason}"),
+            { Health: ServiceHealth.Down } and ({ State: ServiceState.Started }
+                or { State: ServiceState.Disabled, CheckResult: CheckResult.Failed }) => ("service-down", Critical, $"is down: {reason}"),
+            { Health: ServiceHealth.Unknown } when cluster.Nodes.Any(node => node.Name == service.Owner
+                && (node.State != NodeState.Online || BusProblems.IsSilent(node.Problems))) =>
+                ("service-unknown", Critical, $"may be down: {reason}"),
+            { Flags.Count: > 0 } => service.Health switch
+            {
+                ServiceHealth.Down => ("service-down", Warning, $"is {flags}: {reason}"),
+                ServiceHealth.Degraded => ("service-degraded", Warning, $"is {flags}: {reason}"),
+                _ => ("service-flagged", Warning, $"is {flags}"),
+            },
+            { CloneName: not null, Health: ServiceHealth.Off } => null,
+            { State: ServiceState.Stopped or ServiceState.Recoverable or ServiceState.Recovering } =>
+                (service.Health == ServiceHealth.Off ? "service-stopped" : "service-down", Warning,
+                    $"is enabled but not running: {reason}"),
+            { Health: null or ServiceHealth.Ok or ServiceHealth.Off } => null,
+            // A finding about the cluster explains the health of all services.
+            _ when cluster is { IsQuorate: false } or { Freshness: Freshness.Stale or Freshness.Unknown } => null,
+            { State: ServiceState.Started, Health: ServiceHealth.Degraded } =>
+                cluster.IsMaintenance ? null : ("service-degraded", Warning, $"is degraded: {reason}"),
+            { CheckResult: CheckResult.Failed } => ("service-down", Warning, $"is down: {reason}"),
+            { State: ServiceState.Started or ServiceState.Disabled, Health: ServiceHealth.Unknown } =>
+                ("service-unknown", Warning, $"is in an unknown state: {reason}"),
+            _ => ("service-busy", service.State is ServiceState.Starting or ServiceState.Stopping
+                && cluster.ConfirmedAt - service.Since > OperationTimeUsual ? Warning : Note, $"is busy: {reason}"),
+        };
+    }
+}

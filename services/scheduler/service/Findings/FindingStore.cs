@@ -1,0 +1,73 @@
+using System.Data.Common;
+using System.Text.Json;
+using Dapper;
+using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Core.Findings;
+using Quorate.Scheduler.Service.Events;
+using Quorate.Scheduler.Service.Store;
+
+namespace Quorate.Scheduler.Service.Findings;
+
+/// <summary>Three documents: the latest examination, the current findings for the SQL view, and those that have been alerted.</summary>
+internal sealed class FindingStore(IDatabase database, UnitOfWorkFactory units, TimeProvider time)
+{
+    public const string Examined = "examined";
+    public const string Current = "current";
+    public const string Alerted = "alerted";
+
+    private const string Upsert = """
+        INSERT INTO scheduler_finding (part, document) VALUES (@part, @document)
+        ON CONFLICT (part) DO UPDATE SET document = excluded.document
+        """;
+
+    /// <summary>A damaged document counts as missing, and is replaced.</summary>
+    public static T? Parse<T>(string? document) where T : class
+    {
+        try
+        {
+            return document is null ? null : JsonSerializer.Deserialize<T>(document, SchedulerJson.Options);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static Task<string?> ReadAsync(DbConnection connection, string part, CancellationToken ct) =>
+        connection.ExecuteScalarAsync<string>(
+            new CommandDefinition("SELECT document FROM scheduler_finding WHERE part = @part", new { part }, cancellationToken: ct));
+
+    public async Task<Dictionary<string, string>> ReadAllAsync(CancellationToken ct)
+    {
+        await using DbConnection connection = await database.OpenAsync(ct);
+        return (await connection.QueryAsync<(string, string)>(
+            new CommandDefinition("SELECT part, document FROM scheduler_finding", cancellationToken: ct))).ToDictionary();
+    }
+
+    /// <summary>Does not wait for the disk, because a lost document is computed again.</summary>
+    public async Task WriteAsync<T>(string part, T value, CancellationToken ct)
+    {
+        await using DbConnection connection = await database.OpenAsync(ct);
+        await connection.ExecuteAsync(new CommandDefinition(
+            $"{database.Dialect.WithoutFlush} {Upsert}", new { part, document = JsonSerializer.Serialize(value, SchedulerJson.Options) },
+            cancellationToken: ct));
+    }
+
+    /// <summary>Stores the events, unless another scheduler has changed the alerted findings since they were read.</summary>
+    public Task RecordAsync(FindingChanges changes, string read, CancellationToken ct) => units.Create().RunAsync(
+        async (work, token) =>
+        {
+            int rows = await work.Connection.ExecuteAsync(new CommandDefinition(
+                $"{Upsert} WHERE scheduler_finding.document = @read",
+                new { part = Alerted, document = JsonSerializer.Serialize(changes.Alerted, SchedulerJson.Options), read },
+                work.Transaction, cancellationToken: token));
+            foreach (FindingEvent change in rows == 1 ? changes.Events : [])
+            {
+                await EventStore.AppendAsync(
+                    work, time.GetUtcNow(), FindingEvent.Kind, change.Finding.Service, change.Finding.Node, change.Describe(), change,
+                    token);
+            }
+        },
+        ct);
+}

@@ -100,6 +100,7 @@ refuse_restart_policy() {
 # A volume moves with the service if it has another driver, or if the local driver mounts a device or a directory.
 refuse_local_volume() { # NAME [DESCRIPTION]
   local kind
+  # shellcheck disable=SC2016 # variables of the template
   kind=$("$engine" volume inspect --format '{{.Driver}}{{range $key, $_ := .Options}} {{$key}}{{end}}' -- "$1" 2>/dev/null) || kind=local
   [[ ${kind%% *} != local || $kind == *' device'* ]] || fail_for_volume "${2:-the volume $1}"
 }

@@ -44,6 +44,19 @@ start_again() {
   echo "restarted container $name, which had exited with $code"
 }
 
+# Applies the policy during a start, under await_health.
+restart_or_judge() { # [POLICY_BY_DEFAULT]
+  local total quick
+  if wants_restart "$1"; then
+    pending="container $name keeps exiting"
+    sleep "$quick"
+    start_again
+    sleep 1
+  else
+    judge
+  fi
+}
+
 recover_container() {
   local total quick
   if wants_restart; then

@@ -12,4 +12,7 @@ public sealed record InstallationProblem
 
     /// <summary>True if software is missing; false if the agent rejects the configuration or did not finish.</summary>
     public required bool IsCertain { get; init; }
+
+    /// <summary>True if the resource would start, but without the data that it has on another node.</summary>
+    public bool IsLocalData { get; init; }
 }

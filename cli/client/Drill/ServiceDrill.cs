@@ -17,6 +17,8 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     private static readonly TimeSpan RecoveryTimeMax = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan AttemptPause = TimeSpan.FromSeconds(5);
 
+    private readonly HashSet<ServiceName> _moved = [];
+
     public async Task<DrillStep[]> PlanAsync(ServiceName? only, DrillReport report, CancellationToken cancellation)
     {
         List<DrillStep> plan = [];
@@ -41,7 +43,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     /// <summary>Covers every service that has moved, because followers and drained ones move without a step of their own.</summary>
     public async Task<DrillStep[]> RestorationAsync()
     {
-        MoveWait settling = new(api, new(before));
+        MoveWait settling = new(api, new(before), _moved);
         await settling.RunAsync(DrillStep.TimeMax, default);
         ClusterView now = settling.Cluster;
         return
@@ -49,7 +51,8 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
             .. from service in now.Services
                let home = HomeOf(service)
                where home is not null && service.Owner != home && service is { Health: not ServiceHealth.Off, CloneRole: not "instance" }
-               orderby service.CheckResult != CheckResult.Failed
+               where service.CheckResult != CheckResult.Failed || settling.Watch.Open.Contains(service)
+            orderby service.CheckResult != CheckResult.Failed
             select new DrillStep($"restore {service.Name} on {home}", token => RestoreAsync(service.Name, home.Value, token)),
         ];
     }
@@ -57,7 +60,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
     /// <summary>Names the services that the drill leaves down, after their time to recover.</summary>
     public async Task ConcludeAsync()
     {
-        MoveWait wait = new(api, new(before) { StopsAtFailure = false });
+        MoveWait wait = new(api, new(before) { StopsAtFailure = false }, _moved);
         DrillException.ThrowIf(!await wait.RunAsync(RecoveryTimeMax, default), $"not working: {MoveWatch.Describe(wait.Watch.Open)}");
     }
 
@@ -103,7 +106,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
 
     private DrillStep Move(ServiceName name, NodeName node) => new($"move {name} to {node}", async cancellation =>
     {
-        MoveWait wait = new(api, new(await api.GetStatusAsync(cancellation)));
+        MoveWait wait = new(api, new(await api.GetStatusAsync(cancellation)), name);
         string result = await MoveAsync(name, node, cancellation);
         await DrillStep.RequireAsync(wait, cancellation);
         return wait.Cluster.Services.FirstOrDefault(service => service.Name == name) switch
@@ -123,6 +126,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         }
 
         DrillException.ThrowIf(service is null or { Health: ServiceHealth.Off }, "an operator has stopped or removed it");
+        _moved.Add(name);
         long last = (await api.GetHistoryAsync(name, 1, null, cancellation))?.Max(step => (long?)step.Id) ?? 0;
         string verb = service?.Owner is null ? "enable" : name.Type == "vm" ? "migrate" : "relocate";
         CommandReply reply = await OrderAsync(name, verb, node, cancellation);

@@ -26,7 +26,7 @@ internal static class StatusTable
         .. Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
         "",
         .. Terminal.Fit(cluster.ControlPlane is { } plane ? ControlPlaneText.Lines(plane) : [], width),
-        .. Terminal.Fit(Warnings(cluster).Select(text => $"Warning: {text}".TrimEnd()), width),
+        .. Terminal.Fit(Warnings(cluster).Select(text => $"Warning: {text}"), width),
     ];
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
@@ -45,7 +45,8 @@ internal static class StatusTable
 
     /// <summary>An older scheduler sends no findings.</summary>
     private static IEnumerable<string> Warnings(ClusterView cluster) =>
-        cluster.Findings?.Where(one => Severity.IsProblem(one) || one.Check == "cluster").Select(one => $"{one.Text} {one.Remedy}")
+        cluster.Findings?.Where(one => Severity.IsProblem(one) || one.Check == "cluster")
+            .Select(one => $"{one.Text} {one.Remedy}".TrimEnd() + (one.Severity == Severity.Warning ? "" : $" [{one.Severity}]"))
         ?? (cluster.Warnings ?? []).Select(warning => warning.Text);
 
     private static string Quorum(ClusterView cluster) => cluster.IsUnconfirmed()

@@ -3,12 +3,14 @@ using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Cli.Waiting;
 
 /// <summary>Polls the cluster for a <see cref="MoveWatch"/>, and shows what it waits for.</summary>
-internal sealed class MoveWait(ClusterApi api, MoveWatch watch)
+internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerable<ServiceName> moved)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
@@ -29,21 +31,26 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch)
     {
         for (long began = Stopwatch.GetTimestamp(); ; await Task.Delay(Interval, cancellation))
         {
+            await ReadContextAsync(cancellation);
             Cluster = await api.GetClusterAsync(timeout - Stopwatch.GetElapsedTime(began), cancellation);
             Watch = Watch.After(Cluster, Stopwatch.GetElapsedTime(began));
             if (Watch.IsDone || IsStuck(Cluster) || Stopwatch.GetElapsedTime(began) > timeout)
             {
                 return Watch.Open.IsEmpty;
             }
-
-            await NoteLaterCommandsAsync(cancellation);
         }
     }
 
-    private async Task NoteLaterCommandsAsync(CancellationToken cancellation)
+    private async Task ReadContextAsync(CancellationToken cancellation)
     {
         try
         {
+            if (_earlierCommands is null && await api.GetConfigurationAsync(null, cancellation) is { Text: { } text }
+                && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } configuration)
+            {
+                Watch = Watch.About(configuration, moved);
+            }
+
             IReadOnlyList<OperationView> commands = (await api.GetOperationsAsync([], cancellation)).Operations ?? [];
             _earlierCommands ??= [.. commands.Select(command => command.RequestId)];
             IEnumerable<OperationView> later = commands.Where(command => !_earlierCommands.Contains(command.RequestId)

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
+using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Scheduler.Core;
@@ -23,10 +24,12 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
     {
         HashSet<ServiceName> edited = [.. Edited()];
         HashSet<ServiceName> tied = edited.Count == 0 ? [] : [.. new PlacementScope(Active).Tied(edited)];
+        HashSet<ServiceName> users = ServiceUsers.With(Active, edited);
         IEnumerable<RolloutServiceView?> all =
             from record in situation.Services.OrderBy(service => service.Name)
             let isConcerned = edited.Contains(record.Name)
-                || (tied.Contains(record.Name) && (record.Since >= appliedAt || record.State == ServiceState.Started))
+                || (tied.Contains(record.Name) && (users.Contains(record.Name) || record.Checks?.Result != CheckResult.Failed)
+                    && (record.Since >= appliedAt || record.State == ServiceState.Started))
             select Behind(record) ?? (isConcerned ? StatusOf(record, edited.Contains(record.Name)) : null);
         return all.OfType<RolloutServiceView>();
     }
@@ -63,7 +66,7 @@ public sealed class Rollout(PlacementSituation situation, ClusterConfiguration? 
         {
             { Checks: { } checks, IsSwitchedOff: false } when definition is not null && checks.HasFailedSince(appliedAt)
                 && (!isEdited || checks.FailedWith == Active.Digest) =>
-                Failed(record, $"it has failed since the change; {StateOf(record)}"),
+                Failed(record, $"it has failed since the change: {checks.Cause}"),
             { Journey: not null } or { IsIdle: false } => Waiting(record, Obstacle(record) ?? StateOf(record)),
             { IsRemoved: true } when definition is null => null,
             { State: ServiceState.Failed } => Failed(record, StateOf(record)),

@@ -71,7 +71,7 @@ public sealed class When_the_control_plane_has_problems(RealEngines engines) : I
     {
         await using WebhookReceiver receiver = await WebhookReceiver.StartAsync();
         await using SchedulerCluster cluster = await StartAsync(null, receiver);
-        await PassAsync(cluster, "the cursors", async () => await cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_alert") == 2);
+        await PassAsync(cluster, "the cursors", async () => await cluster.ScalarAsync<int>("SELECT COUNT(*) FROM scheduler_alert") == 3);
         await cluster.ExecuteAsync("UPDATE scheduler_alert SET last_event = '9999-9999', version = version + 1 WHERE target = 'a'");
 
         _reports["n3"] = [new() { Kind = "disk", Severity = "warning", Text = "n3 has 30 MB free" }];

@@ -18,7 +18,7 @@ internal sealed class WaitingCommands(SimulatedCluster cluster, Operator person,
 
     public string? Drain(NodeName node)
     {
-        MoveWatch watch = new(report.Status(), node);
+        MoveWatch watch = new MoveWatch(report.Status(), node).About(cluster.Configuration);
         person.Drain(node);
         return !_world.Breaks(Mutation.DrainUnchecked) ? Await(watch)
             : _world.RunUntil(() => report.Status().Services.All(service => service.Owner != node), TimeMax) ? null : "not empty";
@@ -27,7 +27,7 @@ internal sealed class WaitingCommands(SimulatedCluster cluster, Operator person,
     /// <summary>One move of a drill.</summary>
     public string? Drill(ServiceName service, NodeName node)
     {
-        MoveWatch watch = new(report.Status());
+        MoveWatch watch = new MoveWatch(report.Status()).About(cluster.Configuration, service);
         return Send(service, ServiceCommands.Relocate, node) is not ResultCode.Success and var result ? $"{service}: {result}"
             : _world.Breaks(Mutation.DrillUnchecked) ? null : Await(watch);
     }

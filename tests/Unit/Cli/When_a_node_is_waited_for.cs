@@ -1,6 +1,8 @@
 using Quorate.Cli.Restraints;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Tests.Unit.Cli;
@@ -50,6 +52,22 @@ public sealed class When_a_node_is_waited_for
             .After(Cluster(Service("web", "n1", "n2") with { CheckResult = result }), TimeSpan.FromMinutes(1));
 
         Assert.Equal((isDone, hasFailed), (watch.IsDone, watch.HasFailed));
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("depend='service:db' depend_mode='soft'", true)]
+    public void The_crash_of_another_service_counts_only_if_it_needs_a_moved_one(string attributes, bool hasFailed)
+    {
+        ClusterConfiguration configuration = ClusterConfigurationReader.Read(
+            $"<cluster name='c' config_version='1'><rm><service name='app' {attributes}/><service name='db'/></rm></cluster>",
+            ResourceTypeCatalog.BuiltIn).Configuration!;
+        ServiceView app = Service("app", "n3", "n3");
+
+        MoveWatch watch = new MoveWatch(Cluster(app, Service("db", "n2", "n1")), new("n2")).About(configuration)
+            .After(Cluster(app with { Epoch = 3, CheckResult = CheckResult.Failed }, Service("db", "n1", "n2")), default);
+
+        Assert.Equal((true, hasFailed), (watch.IsDone, watch.HasFailed));
     }
 
     private static ServiceView Service(string name, string? owner, string last, params string[] flags) => new()

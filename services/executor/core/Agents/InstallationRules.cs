@@ -31,7 +31,8 @@ public static class InstallationRules
         }
 
         // Each instance of a clone has its own data.
-        if (service.InClone is not null && run.Provider == "quorate" && result.Output.Split('\n').Contains("local-data:"))
+        bool isLocalData = run.Provider == "quorate" && result.Output.Split('\n').Contains("local-data:");
+        if (isLocalData && service.InClone is not null)
         {
             return null;
         }
@@ -47,7 +48,7 @@ public static class InstallationRules
                 ?? (AgentCall.For(node)?.Type == "Filesystem" ? node.Attributes.GetValueOrDefault("directory") : null))
             .Any(mount => mount is { Length: > 1 } && reason.Split(' ', '"', '\'', '[', ']', ',')
                 .Any(word => $"{word}/".StartsWith($"{mount.TrimEnd('/')}/", StringComparison.Ordinal)));
-        if (isOnStorage)
+        if (isOnStorage && !isLocalData)
         {
             // An agent can say what it was unable to check without that file.
             return result.Output.Split(':', 2) is ["unchecked", var gap] && run.Provider == "quorate"
@@ -60,6 +61,7 @@ public static class InstallationRules
             Service = service.Name,
             Resource = run.Resource,
             Reason = reason.Length > 0 ? reason : AgentMeaning.Describe(run with { Action = "validation" }, result),
+            IsLocalData = isLocalData,
             IsCertain = result.ExitCode == (int)OcfExitCode.NotInstalled,
         };
     }

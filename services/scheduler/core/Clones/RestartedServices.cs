@@ -1,5 +1,5 @@
 using Quorate.Contracts;
-using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Core.Placement;
 
 namespace Quorate.Scheduler.Core.Clones;
@@ -15,14 +15,10 @@ internal sealed class RestartedServices
 
     public RestartedServices(Board board, ServiceName[] instances, DateTimeOffset beganAt)
     {
-        ClusterConfiguration configuration = board.Situation.Configuration;
-        IEnumerable<ServiceName> UsersOf(ServiceName used) => configuration.FollowersOf(used).Select(follower => follower.Name)
-            .Concat(configuration.TiedTo(used).Where(other => configuration.FindService(other)?.Needs.Contains(used) == true));
         _beganAt = beganAt;
         _open =
         [
-            .. instances.Union(instances.SelectMany(instance => HardDependencies.Reach(instance, UsersOf, passes: null)))
-                .Select(board.Find).OfType<ServiceRecord>()
+            .. ServiceUsers.With(board.Situation.Configuration, instances).Order().Select(board.Find).OfType<ServiceRecord>()
                 .Where(record => record is { IsSwitchedOff: false, IsDormant: false } or { DisabledFor: not null }
                     && (instances.Contains(record.Name) || record.Since >= beganAt || record.Checks?.HasFailedSince(beganAt) == true)
                     && (record.State != ServiceState.Started || record.AwaitsCheck)),
@@ -37,5 +33,6 @@ internal sealed class RestartedServices
         _open.Any(record => record.State is ServiceState.Failed or ServiceState.Disabled
             || record.Checks?.HasFailedSince(_beganAt) == true)
         || waited.Duration() > (_open.All(record => record.Owner is null) ? IdleTimeMax : OperationTimeouts.ActionMax)
-            ? [.. _open.Select(record => $"{record.Name} has passed no check since the restart: {record.Reason}")] : [];
+            ? [.. _open.Select(record => $"{record.Name} has passed no check since the restart: {record.Checks?.Cause ?? record.Reason}")]
+            : [];
 }

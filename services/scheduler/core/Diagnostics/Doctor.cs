@@ -76,12 +76,13 @@ public static class Doctor
             HashSet<ServiceName> services = [.. same.Select(problem => problem.Service)];
             bool isCertain = same.First().IsCertain;
             bool isEnabled = cluster.Services.Any(service => services.Contains(service.Name) && service.State != ServiceState.Disabled);
-            yield return new(
+            ServiceName? only = services.Count == 1 ? services.First() : null;
+            yield return same.First().IsLocalData ? new(Warning, $"{Names(services)} on {name}: {same.Key}.", Service: only) : new(
                 isCertain && isEnabled ? Critical : Warning,
                 $"{Names(services)} {(isCertain ? "cannot" : "may not")} start on {name}: "
                 + $"{same.First().Resource}: {same.Key.TrimEnd('.')}.",
                 isCertain ? $"Fix that on {name}, or exclude the node with a restricted failover domain." : "Check its attributes.",
-                services.Count == 1 ? services.First() : null);
+                only);
         }
     }
 
@@ -142,7 +143,8 @@ public static class Doctor
         // A service that is stopping, and would start nowhere, does not stop because of the loss.
         SimulatedServiceView[] affected =
         [
-            .. loss.Services.Where(service => service is { Owner: { } owner } and not { State: ServiceState.Stopping, Node: null }
+            .. loss.Services.Where(service => service is { Owner: { } owner }
+                and not { State: ServiceState.Stopping or ServiceState.Recoverable, Node: null }
                 && (owner == node.Node.Name || service.Node != owner) && !IsSpareInstance(configuration, service, loss, node.Node.Name)),
         ];
         Finding[] stranded =

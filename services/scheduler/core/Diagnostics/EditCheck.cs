@@ -52,7 +52,8 @@ public sealed class EditCheck
             let line = Find(same.Key)?.Line ?? 0
             orderby line, same.Key.Resource
             select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotInstalled, line,
-                $"{same.Key.Resource} of {same.Key.Service} {(same.Key.IsCertain ? "cannot" : "may not")} start on "
+                same.Key.IsLocalData ? $"{same.Key.Resource} of {same.Key.Service}: {same.Key.Reason}"
+                : $"{same.Key.Resource} of {same.Key.Service} {(same.Key.IsCertain ? "cannot" : "may not")} start on "
                 + $"{string.Join(", ", same)}: {same.Key.Reason.TrimEnd('.')}; a start or failover of the service there would fail");
         IEnumerable<ConfigProblem> gaps =
             from asked in responses

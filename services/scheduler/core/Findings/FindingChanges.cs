@@ -56,5 +56,5 @@ internal sealed record FindingChanges
 
     /// <summary>A service that keeps failing has one problem, although its code changes with each restart.</summary>
     private static string KeyOf(FindingView finding) =>
-        $"{(finding.Check == "service" ? finding.Check : finding.Code)}/{finding.Subject}/{finding.Node}";
+        $"{(finding.Check == "service" ? finding.Check : finding.Code)}/{finding.Subject}/{finding.Node}/{finding.Service}";
 }

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
 using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 using Quorate.Scheduler.Core.Diagnostics;
 using static Quorate.Scheduler.Core.Findings.Severity;
 
@@ -19,7 +20,7 @@ internal static class ServiceFindings
         Dictionary<ServiceName, FindingView> findings = [];
         foreach (ServiceView service in cluster.Services)
         {
-            if (Judge(service, cluster) is var (code, severity, text))
+            if (Judge(service, configuration.FindService(service.Name), cluster) is var (code, severity, text))
             {
                 findings[service.Name] = new()
                 {
@@ -33,7 +34,7 @@ internal static class ServiceFindings
             && service.Needs.Concat(service.Hosts.SelectMany(host => host.Hosts)).Any(findings.ContainsKey)).Select(pair => pair.Value);
     }
 
-    private static (string Code, string Severity, string Text)? Judge(ServiceView service, ClusterView cluster)
+    private static (string Code, string Severity, string Text)? Judge(ServiceView service, ServiceDefinition? definition, ClusterView cluster)
     {
         string reason = service.HealthReason ?? service.Reason;
         string flags = string.Join(" and ", service.Flags);
@@ -58,6 +59,8 @@ internal static class ServiceFindings
             { Health: null or ServiceHealth.Ok or ServiceHealth.Off } => null,
             // A finding about the cluster explains the health of all services.
             _ when cluster is { IsQuorate: false } or { Freshness: Freshness.Stale or Freshness.Unknown } => null,
+            { State: ServiceState.Started, Health: ServiceHealth.Degraded, CheckResult: CheckResult.Pending }
+                when cluster.ConfirmedAt - service.Since < StartPeriodOf(definition) => ("service-busy", Note, $"is starting: {reason}"),
             { State: ServiceState.Started, Health: ServiceHealth.Degraded } =>
                 cluster.IsMaintenance ? null : ("service-degraded", Warning, $"is degraded: {reason}"),
             { CheckResult: CheckResult.Failed } => ("service-down", Warning, $"is down: {reason}"),
@@ -67,4 +70,7 @@ internal static class ServiceFindings
                 && cluster.ConfirmedAt - service.Since > OperationTimeUsual ? Warning : Note, $"is busy: {reason}"),
         };
     }
+
+    private static TimeSpan? StartPeriodOf(ServiceDefinition? service) =>
+        service is null ? null : ResourceOrder.Start(service.Tree).Max(resource => RequestCheck.Of(resource)?.StartPeriod);
 }

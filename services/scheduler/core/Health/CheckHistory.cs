@@ -11,6 +11,9 @@ internal sealed record CheckHistory
     /// <summary>It was stopped as planned while a node was drained, and has not passed its checks since.</summary>
     public bool IsDisplaced { get; init; }
 
+    /// <summary>The description of the failure.</summary>
+    public string? Cause { get; init; }
+
     public DateTimeOffset? FailedAt { get; init; }
 
     /// <summary>The digest of the configuration with which it failed.</summary>
@@ -37,7 +40,7 @@ internal sealed record CheckHistory
 
         if (reported == CheckResult.Failed)
         {
-            NoteFailure(draft);
+            NoteFailure(draft, service.Degradation ?? $"a check failed on {service.Owner}");
             return;
         }
 
@@ -54,12 +57,12 @@ internal sealed record CheckHistory
         }
     }
 
-    public static void NoteFailure(Draft draft) => draft.Next = draft.Next with
+    public static void NoteFailure(Draft draft, string cause) => draft.Next = draft.Next with
     {
         Checks = new()
         {
             Result = CheckResult.Failed, IsDisplaced = draft.Next.Checks is { IsDisplaced: true }, FailedAt = draft.Situation.Now,
-            FailedWith = draft.Next.RunsBy,
+            FailedWith = draft.Next.RunsBy, Cause = cause,
         },
     };
 

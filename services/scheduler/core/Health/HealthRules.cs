@@ -120,7 +120,7 @@ internal static class HealthRules
         { NoSuccessor: { } why } => Degraded(why),
         { NoReplica: { } why } => Degraded(why),
         { Degradation: { } report } => Degraded($"on {record.Owner}, {report}"),
-        { Checks.Result: CheckResult.Failed } => Degraded($"it was restarted on {record.Owner}, and has passed no check since its failure"),
+        { Checks.Cause: { } cause } => Degraded($"it was restarted on {record.Owner}, and has passed no check since this failure: {cause}"),
         { FailedMigration.Rounds: > 0 } => Degraded($"it should leave {record.Owner}, but cannot be migrated"),
         { IsFrozen: true } => Degraded($"it runs on {record.Owner}, but is frozen and would not be recovered"),
         _ => new(ServiceHealth.Ok, reason),

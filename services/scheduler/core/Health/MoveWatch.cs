@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
+using Quorate.Model.Configuration;
+using Quorate.Scheduler.Core.Clones;
+using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Scheduler.Core.Health;
 
@@ -18,6 +21,9 @@ internal sealed record MoveWatch(ClusterView Before, NodeName? Drained = null)
 
     /// <summary>False to wait for the recovery of a service that fails.</summary>
     public bool StopsAtFailure { get; init; } = true;
+
+    /// <summary>The services whose failure can be an effect of the command; null for all.</summary>
+    private HashSet<ServiceName>? Related { get; init; }
 
     /// <summary>The services for which someone has given a later command. That command reports whether they start.</summary>
     public ImmutableHashSet<ServiceName> Superseded { get; init; } = [];
@@ -40,7 +46,16 @@ internal sealed record MoveWatch(ClusterView Before, NodeName? Drained = null)
     public static string Describe(IEnumerable<ServiceView> services) => PlainText.Line(string.Join("; ", services.Select(service =>
         service is { Health: ServiceHealth.Ok, CheckResult: CheckResult.Pending }
             ? $"{service.Name} (no check has passed on {service.Owner} yet)"
+            : service is { CheckResult: CheckResult.Failed, State: ServiceState.Starting or ServiceState.Stopping }
+                ? $"{service.Name} (it has failed, and is tried again on {service.Owner}; see quorate why {ShellWord.Of(service.Name)})"
             : $"{service.Name} ({service.State.ToString().ToLowerInvariant()}: {service.HealthReason ?? service.Reason})")));
+
+    /// <summary>Ignores the failures of services that have nothing to do with the moved ones, or with those of the drained node.</summary>
+    public MoveWatch About(ClusterConfiguration configuration, params IEnumerable<ServiceName> moved) => this with
+    {
+        Related = ServiceUsers.With(configuration, moved.Concat(Before.Services.Where(Stays).Select(service => service.Name))
+            .Concat(moved.SelectMany(service => CloneCommand.Members(configuration, service, CommandKind.Relocate)))),
+    };
 
     /// <param name="cluster">The current status.</param>
     /// <param name="elapsed">The time since the command.</param>
@@ -77,7 +92,8 @@ internal sealed record MoveWatch(ClusterView Before, NodeName? Drained = null)
 
     /// <summary>A repeated drain also answers for the services that the first one has left down.</summary>
     private bool IsDisturbed(ServiceView old, ServiceView now) => Stays(old)
-        || (old is { State: ServiceState.Started or ServiceState.Starting, CheckResult: not CheckResult.Failed } && now.Epoch != old.Epoch)
+        || (old is { State: ServiceState.Started or ServiceState.Starting, CheckResult: not CheckResult.Failed } && now.Epoch != old.Epoch
+            && (now.CheckResult != CheckResult.Failed || now.IsDisplaced || Related?.Contains(now.Name) != false))
         || (old.IsDisplaced && Before.Nodes.Any(node => node.Name == Drained && node.IsDrained));
 
     private bool IsUnsettled(ServiceView old, ServiceView now) =>

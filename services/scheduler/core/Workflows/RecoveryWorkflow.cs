@@ -59,7 +59,7 @@ internal static class RecoveryWorkflow
         };
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
-        CheckHistory.NoteFailure(draft);
+        CheckHistory.NoteFailure(draft, failure);
         Flapping.CountFailure(draft);
         draft.Next = draft.Next.IsFlapping ? draft.Next : draft.Next with { FailedOn = null };
         if (journey.HasTried(owner))

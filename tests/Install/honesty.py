@@ -137,7 +137,8 @@ def drain(scene: Scene) -> None:
 
 
 def drill(scene: Scene) -> None:
-    with _deployed(scene, WITH_DEPENDENT) as console:
+    """The attribute makes the resources new to every node."""
+    with _deployed(scene, WITH_DEPENDENT.replace("<ocf ", f'<ocf edition="{time.time()}" ')) as console:
         homes = _serving("store"), _serving("till")
         broken = min(set(scene.layout.nodes) - set(homes[0]))
         _break("store", [broken], "dies")

@@ -10,17 +10,20 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
     /// <summary>Seeds that spare a long search. If one is outdated, the search runs, and the output names a new one.</summary>
     private static readonly Dictionary<Mutation, ulong> KnownSeeds = new()
     {
-        [Mutation.AcknowledgedByName] = 100,
-        [Mutation.ArbiterForgets] = 42,
-        [Mutation.MembershipUnchecked] = 178,
+        [Mutation.AcknowledgedByName] = 30,
+        [Mutation.ArbiterForgets] = 33,
+        [Mutation.MembershipUnchecked] = 44,
         [Mutation.VersionUnchecked] = 44,
-        [Mutation.RestartSkipsWait] = 1_000_030,
-        [Mutation.NewSetAlone] = 1_000_150,
+        [Mutation.RestartSkipsWait] = 1_000_038,
+        [Mutation.NewSetAlone] = 1_000_054,
+        [Mutation.StartInFailsafe] = 1_000_040,
+        [Mutation.RefusalIgnored] = 1_000_042,
         [Mutation.ReleaseUncompared] = 2_000_178,
-        [Mutation.FencesOutOfTurn] = 5_001_417,
+        [Mutation.FencesOutOfTurn] = 5_001_087,
         [Mutation.FenceOrderForgotten] = 5_001_864,
         [Mutation.LateLinkIsLost] = 6_000_016,
-        [Mutation.SlowIsBroken] = 9_000_061,
+        [Mutation.SlowIsBroken] = 9_000_121,
+        [Mutation.PromotedUncompared] = 9_000_028,
     };
 
     public static TheoryData<string> EveryMutation =>

@@ -34,7 +34,8 @@ internal sealed record ApplyReport(string Path, bool IsDryRun, bool IsJson)
             return unfinished ?? (reply.Result == ResultCode.Success ? ExitCode.Done : ExitCode.Refused);
         }
 
-        int code = Outcome.Of($"config apply {Path}", reply with { Reasons = WithOperations(reply.Reasons ?? []) }, wait: null).Print();
+        Outcome outcome = Outcome.Of($"config apply {Path}", reply with { Reasons = WithOperations(reply.Reasons ?? []) }, wait: null);
+        int code = (unfinished is null ? outcome : outcome with { Lines = [$"config apply {Path}:", .. outcome.Lines.Skip(1)] }).Print();
         foreach (string line in RolloutLines())
         {
             (unfinished is null ? Console.Out : Console.Error).WriteLine(line);

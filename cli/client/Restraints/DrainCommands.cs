@@ -70,14 +70,14 @@ internal static class DrainCommands
                 return outcome.Print(isJson);
             }
 
-            if (!isJson)
+            MoveWait moves = new(api, new(before, name)) { IsStuck = view => StuckOn(view, name, before).Count > 0 };
+            await moves.RunAsync(waitMax - Stopwatch.GetElapsedTime(began), cancellation);
+            (int code, string text) = ResultOf(moves.Cluster, name, moves.Watch);
+            if (!isJson && code == ExitCode.Done)
             {
                 outcome.Print();
             }
 
-            MoveWait moves = new(api, new(before, name)) { IsStuck = view => StuckOn(view, name, before).Count > 0 };
-            await moves.RunAsync(waitMax - Stopwatch.GetElapsedTime(began), cancellation);
-            (int code, string text) = ResultOf(moves.Cluster, name, moves.Watch);
             await (code == ExitCode.Done || isJson ? Console.Out : Console.Error)
                 .WriteLineAsync(isJson ? Json(reply with { Reasons = [.. reply.Reasons ?? [], text] }, moves, name) : text);
             return code;
@@ -96,7 +96,7 @@ internal static class DrainCommands
             watch.HasFailed || code == ExitCode.Refused || down.Any(service => service.Owner is null)
                 ? ExitCode.Refused : ExitCode.NoAnswer,
             $"{(code == ExitCode.Done ? "" : $"{text}\n")}not working: {MoveWatch.Describe(down)}\n"
-            + $"Keep {node} running. To use it again, run: quorate undrain {node}");
+            + $"{node} stays drained. Keep it running. To use it again, run: quorate undrain {node}");
     }
 
     private static (int Code, string Text) ResultOf(ClusterView cluster, NodeName node) => (On(cluster, node), HeldOn(cluster, node)) switch

@@ -20,6 +20,9 @@ internal sealed record ProvenNodes(string Digest, ImmutableArray<NodeName> Nodes
     public ProvenNodes PassedOn(NodeName? node) =>
         Candidate is { } started && started == node ? new(Digest, [.. Nodes.Union([started]).Order()]) : this;
 
+    /// <summary>A failure before the first check withdraws what an earlier run has shown.</summary>
+    public ProvenNodes AfterFailure() => this with { Nodes = Nodes.RemoveAll(node => node == Candidate) };
+
     /// <summary>Call it when the owner has started or changed the service.</summary>
     public static void Note(Draft draft, OperationEnded report)
     {

@@ -35,8 +35,8 @@ internal sealed class HonestySchedule
         _cluster.Start();
         Require(_world.RunUntil(AllWork, RecoveryMax), "the services never work");
         _judge.Watch();
-        bool hasFault = _world.Chance.PerThousand(800);
-        Command(hasFault && Break());
+        string command = _world.Chance.OneOf(["drain", "drill", "rolling restart"]);
+        Command(command, hasFault: _world.Chance.PerThousand(800) && Break(command));
         _world.RunUntil(() => false, _judge.Broken().Length > 0 || _cluster.Machines[0].CloneAgent.Lags ? HonestyJudge.Grace + 10_000 : 0);
         foreach (NodeMachine machine in _cluster.Machines)
         {
@@ -61,9 +61,15 @@ internal sealed class HonestySchedule
 
     private bool AllWork() => _judge.Broken().Length == 0 && _report.Status().Services.All(MoveWatch.Works);
 
-    private bool Break()
+    /// <summary>Chooses a service that the command is likely to restart. False if no node has got a fault.</summary>
+    private bool Break(string command)
     {
-        ServiceDefinition victim = _world.Chance.OneOf(_cluster.Configuration.Services);
+        ServiceDefinition victim = _world.Chance.OneOf([.. _cluster.Configuration.Services.Where(service => command switch
+        {
+            "drain" => service.InClone is null,
+            "drill" => service is { InClone: null, Hosts.IsEmpty: true },
+            _ => service is not { InClone: null, Hosts.IsEmpty: true },
+        })]);
         DaemonFault fault = _world.Chance.OneOf([DaemonFault.Dies, DaemonFault.Dies, DaemonFault.Hangs, DaemonFault.Refuses]);
         foreach (NodeMachine machine in _cluster.Machines)
         {
@@ -76,13 +82,12 @@ internal sealed class HonestySchedule
         return _cluster.Machines.Any(machine => machine.CloneAgent.Lags || machine.Faults.ContainsValue(fault));
     }
 
-    private void Command(bool hasFault)
+    private void Command(string name, bool hasFault)
     {
         WaitingCommands commands = new(_cluster, _operator, _report);
         ServiceView web = _report.Status().Services.First(service => service.Name.Name == "web");
         ServiceName clone = new($"clone:{_cluster.Configuration.Services.Select(one => one.InClone?.Name).Max(StringComparer.Ordinal)}");
         NodeName other = _world.Chance.OneOf([.. _cluster.Machines.Select(machine => machine.Name).Where(node => node != web.Owner)]);
-        string name = _world.Chance.OneOf(["drain", "drill", "rolling restart"]);
         _judge.Drained = name == "drain" ? _world.Chance.OneOf([web.Owner, web.Owner, other]) : null;
         string? Run() => _judge.Drained is { } node ? commands.Drain(node)
             : name == "drill" ? commands.Drill(web.Name, other) : commands.RestartRolling(clone);

@@ -64,6 +64,7 @@ internal sealed record CheckHistory
             Result = CheckResult.Failed, IsDisplaced = draft.Next.Checks is { IsDisplaced: true }, FailedAt = draft.Situation.Now,
             FailedWith = draft.Next.RunsBy, Cause = cause,
         },
+        RanOn = draft.Next.RanOn?.AfterFailure(),
     };
 
     /// <summary>After a change of state. A planned stop also ends a failure.</summary>

@@ -27,6 +27,9 @@ internal sealed class CloneAgent(NodeMachine machine)
     /// <summary>While true, an instance that starts gets no score, or a negative one.</summary>
     public bool Lags { get; set; }
 
+    /// <summary>With a high one, no replica that has a score ranks as far behind.</summary>
+    public int ScoreMin { get; set; }
+
     /// <summary>What the agent last passed to <c>crm_master</c>.</summary>
     public int? Score { get; private set; }
 
@@ -160,7 +163,7 @@ internal sealed class CloneAgent(NodeMachine machine)
     }
 
     /// <summary>Without randomness, n1 has the highest score and n3 the lowest.</summary>
-    private int NewScore() => _world.Chance.Between(0, 6) + Host.N3 - machine.Host;
+    private int NewScore() => ScoreMin + _world.Chance.Between(0, 6) + Host.N3 - machine.Host;
 
     private void SetScore(Call call, int? score)
     {

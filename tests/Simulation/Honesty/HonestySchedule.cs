@@ -32,6 +32,7 @@ internal sealed class HonestySchedule
 
     public void Play()
     {
+        _cluster.Machines.ToList().ForEach(machine => machine.CloneAgent.ScoreMin = 100);
         _cluster.Start();
         Require(_world.RunUntil(AllWork, RecoveryMax), "the services never work");
         _judge.Watch();

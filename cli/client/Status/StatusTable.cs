@@ -43,9 +43,10 @@ internal static class StatusTable
         _ => "-",
     };
 
-    /// <summary>An older scheduler sends no findings.</summary>
+    /// <summary>The findings that the headline and the tables do not show already. An older scheduler sends only warnings.</summary>
     private static IEnumerable<string> Warnings(ClusterView cluster) =>
         cluster.Findings?.Where(one => Severity.IsProblem(one) || one.Check == "cluster")
+            .Where(one => one is not ({ Check: "service" } or { Code: "node-drained" or "node-offline" or "maintenance" or "locked" }))
             .Select(one => $"{one.Text} {one.Remedy}".TrimEnd() + (one.Severity == Severity.Warning ? "" : $" [{one.Severity}]"))
         ?? (cluster.Warnings ?? []).Select(warning => warning.Text);
 

@@ -176,7 +176,8 @@ def power_loss(alpha: Machine, gamma: Machine) -> None:
 
 STORIES: dict[str, Callable[[Machine, Machine], None]] = {
     story.__name__.replace("_", "-"): story
-    for story in (restart_policy, slow_database, local_volume, paused, unhealthy, partition, hung_engine, stopped_engine, reboot, power_loss)
+    for story in (restart_policy, slow_database, local_volume, paused, unhealthy, partition, hung_engine, stopped_engine,
+                  reboot, power_loss)
 }
 
 

@@ -47,7 +47,7 @@ internal sealed class WaitingCommands(SimulatedCluster cluster, Operator person,
             foreach (ServiceName member in members)
             {
                 ResultCode result = Send(member, ServiceCommands.Restart, null);
-                results.Add(new() { RequestId = "part", Operation = "part", Service = member, Result = result, Code = (int)result, Reasons = [] });
+                results.Add(new() { RequestId = "part", Operation = "part", Service = member, Result = result, Code = (int)result });
                 since = report.Now;
             }
         }

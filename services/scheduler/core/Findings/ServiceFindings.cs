@@ -34,7 +34,8 @@ internal static class ServiceFindings
             && service.Needs.Concat(service.Hosts.SelectMany(host => host.Hosts)).Any(findings.ContainsKey)).Select(pair => pair.Value);
     }
 
-    private static (string Code, string Severity, string Text)? Judge(ServiceView service, ServiceDefinition? definition, ClusterView cluster)
+    private static (string Code, string Severity, string Text)? Judge(
+        ServiceView service, ServiceDefinition? definition, ClusterView cluster)
     {
         string reason = service.HealthReason ?? service.Reason;
         string flags = string.Join(" and ", service.Flags);

@@ -1132,7 +1132,7 @@ components:
             cloneName: cloneName in words
             cloneRole: cloneRole in words
             checkResult: checkResult in words
-            passedOn: n2
+            isDisplaced: true
           warnings:
           - kind: kind in words
             subject: subject in words
@@ -1243,7 +1243,7 @@ components:
             cloneName: cloneName in words
             cloneRole: cloneRole in words
             checkResult: checkResult in words
-            passedOn: n2
+            isDisplaced: true
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1318,7 +1318,7 @@ components:
             cloneName: cloneName in words
             cloneRole: cloneRole in words
             checkResult: checkResult in words
-            passedOn: n2
+            isDisplaced: true
           untriedNodes:
           - n2
     ServiceHistory:
@@ -1391,7 +1391,7 @@ components:
             cloneName: cloneName in words
             cloneRole: cloneRole in words
             checkResult: checkResult in words
-            passedOn: n2
+            isDisplaced: true
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1435,7 +1435,7 @@ components:
             cloneName: cloneName in words
             cloneRole: cloneRole in words
             checkResult: checkResult in words
-            passedOn: n2
+            isDisplaced: true
     ServiceView:
       name: ServiceView
       summary: The status of a service.
@@ -1460,7 +1460,7 @@ components:
           cloneName: cloneName in words
           cloneRole: cloneRole in words
           checkResult: checkResult in words
-          passedOn: n2
+          isDisplaced: true
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -2716,12 +2716,9 @@ components:
                 - string
                 - "null"
                 description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-              passedOn:
-                type:
-                - string
-                - "null"
-                minLength: 1
-                description: The node on which the service last passed its checks; null if it never has.
+              isDisplaced:
+                type: boolean
+                description: True from a planned stop during the drain of a node until the service passes its checks again.
             required:
             - name
             - state
@@ -3164,12 +3161,9 @@ components:
               - string
               - "null"
               description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-            passedOn:
-              type:
-              - string
-              - "null"
-              minLength: 1
-              description: The node on which the service last passed its checks; null if it never has.
+            isDisplaced:
+              type: boolean
+              description: True from a planned stop during the drain of a node until the service passes its checks again.
           required:
           - name
           - state
@@ -3487,12 +3481,9 @@ components:
               - string
               - "null"
               description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-            passedOn:
-              type:
-              - string
-              - "null"
-              minLength: 1
-              description: The node on which the service last passed its checks; null if it never has.
+            isDisplaced:
+              type: boolean
+              description: True from a planned stop during the drain of a node until the service passes its checks again.
           required:
           - name
           - state
@@ -3743,12 +3734,9 @@ components:
               - string
               - "null"
               description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-            passedOn:
-              type:
-              - string
-              - "null"
-              minLength: 1
-              description: The node on which the service last passed its checks; null if it never has.
+            isDisplaced:
+              type: boolean
+              description: True from a planned stop during the drain of a node until the service passes its checks again.
           required:
           - name
           - state
@@ -3943,12 +3931,9 @@ components:
                 - string
                 - "null"
                 description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-              passedOn:
-                type:
-                - string
-                - "null"
-                minLength: 1
-                description: The node on which the service last passed its checks; null if it never has.
+              isDisplaced:
+                type: boolean
+                description: True from a planned stop during the drain of a node until the service passes its checks again.
             required:
             - name
             - state
@@ -4041,12 +4026,9 @@ components:
           - string
           - "null"
           description: A CheckResult; null if it is stopped as planned, or if its owner runs an older release.
-        passedOn:
-          type:
-          - string
-          - "null"
-          minLength: 1
-          description: The node on which the service last passed its checks; null if it never has.
+        isDisplaced:
+          type: boolean
+          description: True from a planned stop during the drain of a node until the service passes its checks again.
       required:
       - name
       - state

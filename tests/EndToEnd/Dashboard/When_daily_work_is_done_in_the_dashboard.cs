@@ -37,6 +37,11 @@ public sealed class When_daily_work_is_done_in_the_dashboard(DashboardLab fixtur
         await tab.ExpectAsync("#resources tr:has(.indent + .indent)", "wiki-app");
         await Lab.WaitForServiceAsync("wiki", "n1", LabStory.StepTimeout);
         await tab.ExpectCountAsync("#scores li:has-text('never ran here')", 2);
+        await Lab.WaitAsync(
+            "wiki passes a check",
+            async () => (await Lab.ClusterAsync())?.Services.Any(service => service is { Name.Name: "wiki", CheckResult: "passed" })
+                == true,
+            LabStory.StepTimeout);
         (await Lab.QuorateAsync("relocate", "wiki", "--node", "n2")).MustSucceed();
         await tab.ExpectCountAsync("#scores li:has-text('never ran here')", 1);
 

@@ -21,7 +21,9 @@ public sealed class When_types_are_described
 
         Assert.Equal(expected, ResourceTypeCatalog.BuiltIn.Types.Select(type => type.Name));
         Assert.All(ResourceTypeCatalog.BuiltIn.Types, type => Assert.True(type.Primary.IsPrimary));
-        Assert.All(ResourceTypeCatalog.BuiltIn.Types, type => Assert.Contains(type.Actions, action => action.Name == "stop"));
+        Assert.Equal(
+            ["check"],
+            ResourceTypeCatalog.BuiltIn.Types.Where(type => type.Actions.All(action => action.Name != "stop")).Select(type => type.Name));
     }
 
     [Fact, Trait("Message", "1050")]

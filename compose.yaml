@@ -128,7 +128,7 @@ services:
       # Distribution and its name server are for rabbitmqctl in the container.
       RABBITMQ_NODENAME: rabbit@localhost
       ERL_EPMD_ADDRESS: 127.0.0.1
-      # Sized for Quorate alone; see docs/sizing.md.
+      # Sized for Quorate alone; see docs/requirements.md.
       # +Q: Erlang makes a table for as many files as it may open. Where a host allows a billion, that is more than all memory.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel inet_dist_use_interface {127,0,0,1}
     cap_add: &engine-capabilities [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]

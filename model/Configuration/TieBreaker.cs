@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Quorate.Model.Configuration;
 
-/// <summary><c>quorumd</c>: the database takes the place of the quorum disk (docs/quorum.md).</summary>
+/// <summary><c>quorumd</c>: the database takes the place of the quorum disk (docs/lease.md).</summary>
 /// <param name="Votes">Counted while at least one online node passes its heuristics.</param>
 /// <param name="NodeVotesNeeded">The votes with which the nodes alone are quorate.</param>
 /// <param name="MinScore">The score with which a node passes.</param>

@@ -3,7 +3,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Tests.Containers;
 
-/// <summary>Source: docs/operating.md, "Upgrade": one container after another, the cluster running.</summary>
+/// <summary>Source: docs/upgrading.md, "In containers": one container after another, the cluster running.</summary>
 [Collection(ContainersCollection.Name)]
 [Trait("Run", "long")]
 public sealed class When_a_new_version_is_rolled_out(ContainerCluster cluster)

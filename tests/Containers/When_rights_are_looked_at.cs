@@ -3,11 +3,11 @@ using Quorate.Tests.EndToEnd.Labs;
 
 namespace Quorate.Tests.Containers;
 
-/// <summary>Source: docs/operating.md, "Who listens where": the tables there are compared with what the running cluster shows.</summary>
+/// <summary>Source: docs/requirements.md, "Who listens where": the tables there are compared with what the running cluster shows.</summary>
 [Collection(ContainersCollection.Name)]
 public sealed partial class When_rights_are_looked_at(ContainerCluster cluster)
 {
-    private static readonly string Page = File.ReadAllText(Path.Combine(ContainerCluster.Root, "docs/operating.md"));
+    private static readonly string Page = File.ReadAllText(Path.Combine(ContainerCluster.Root, "docs/requirements.md"));
 
     [Fact]
     public void Every_container_listens_on_the_ports_that_are_documented_and_no_others()

@@ -35,7 +35,7 @@ internal static class QuorumDevice
                 continue;
             }
 
-            report.Differs(name, "it becomes a <heuristic>: services leave a node that fails it, also without a partition (see quorum.md)");
+            report.Differs(name, "it becomes a <heuristic>: services leave a node that fails it, also without a partition (see lease.md)");
             yield return new(
                 "heuristic", new XAttribute("program", program), new XAttribute("interval", seconds), new XAttribute("tko", 1));
         }

@@ -1,6 +1,6 @@
 namespace Quorate.Tests.Integration.Cli;
 
-/// <summary>Source: docs/operating.md, "In containers": <c>deploy/containers/make-secrets</c> runs before everything else of <c>compose.yaml</c>.</summary>
+/// <summary><c>deploy/containers/make-secrets</c> runs before everything else of <c>compose.yaml</c>.</summary>
 public sealed class When_secrets_are_made_for_containers : IDisposable
 {
     private readonly DirectoryInfo _place = Directory.CreateTempSubdirectory("quorate-secrets-");

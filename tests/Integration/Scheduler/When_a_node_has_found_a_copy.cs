@@ -4,7 +4,7 @@ using Quorate.Tests.Integration.Engines;
 
 namespace Quorate.Tests.Integration.Scheduler;
 
-/// <summary>Source: docs/adoption.md.</summary>
+/// <summary>Source: docs/migration.md.</summary>
 public sealed class When_a_node_has_found_a_copy() : A_scheduler(null)
 {
     [Fact]

@@ -5,7 +5,7 @@ using Quorate.Scheduler.Core.Health;
 
 namespace Quorate.Tests.Unit.Scheduler;
 
-/// <summary>Source: docs/adoption.md.</summary>
+/// <summary>Source: docs/migration.md.</summary>
 public sealed class When_a_copy_runs_outside_cluster_control
 {
     private static readonly FoundResource[] Copy = [new() { Resource = "systemd:mail" }];

@@ -24,7 +24,7 @@ from guests import nfs, nodes, resources, virtual
 from guests.cluster import Cluster
 from guests.pair import Pair, pair
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
-from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, THREE
+from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, THREE, WITNESS
 from shell import ROOT, run
 from story import Needs, Stage, Story, Suite
 
@@ -163,6 +163,8 @@ CATALOGUE: list[Story | Suite] = [
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
+    *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
+    *_group(replace(HOSTS, name="host-witness", layout=WITNESS), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
     Story(replace(WITH_DATABASES, name="guides"), "pair-postgresql",
           lambda stage: guide_stories.play(stage.bed, stage.package), SETUP + RESOURCES, 400, destroys=True),
     Story(replace(WITH_DATABASES, name="migration"), "from-pacemaker",

@@ -1,4 +1,4 @@
-"""Three machines that have only Docker follow docs/containers.md."""
+"""Machines that have only Docker follow docs/containers.md."""
 
 import http.client
 import re
@@ -20,11 +20,18 @@ from writers import lives, require, writer
 
 ADDRESS, PORT = f"{SUBNET}.50", 8000
 CONTAINERS = {f"quorate-{name}" for name in ("machine", "quorum", "scheduler", "node", "rmtab")}
+MEMORY = "docker exec quorate-machine sh -c 'cat /proc/[0-9]*/smaps_rollup; true' | awk '/^Pss:/ {kB += $2} END {print int(kB / 1024)}'"
 
 
 def documented(start: str, image: str = "") -> str:
     line: str = re.findall(f"^{start}.*", (ROOT / "docs/containers.md").read_text(), re.MULTILINE)[0]
     return re.sub(r"quorate-host:\S+", image, line)
+
+
+def _set_up(machine: Machine, command: str) -> str:
+    output = operate(machine, f"{command} 2>&1")
+    require(f"{machine.name} has no fence device and does not fence itself" in output, "the command says that the host cannot be fenced")
+    return output
 
 
 def install(bed: Testbed, package: Path) -> None:
@@ -40,9 +47,13 @@ def install(bed: Testbed, package: Path) -> None:
     run("docker", "save", "--output", SHARED / "image.tar", image)
     bed.on_each(prepare)
     first, *others = bed.servers
-    join = re.findall(r"docker run .* join \S+", operate(first, documented("docker run .* init", image)))[0]
+    created = _set_up(first, documented(f"docker run .* init --nodes {','.join(bed.layout.nodes)}$", image))
     for machine in others:
-        operate(machine, join)
+        _set_up(machine, re.findall(r"docker run .* join \S+", created)[0])
+    for witness in (bed.machines[name] for name in bed.layout.witnesses):
+        operate(witness, documented("docker run .* join --witness", image).replace("TOKEN", first.run("quorate node token").strip()))
+        require(witness.run("docker ps --all --format '{{.Names}}'").split() == ["quorate-machine"], "the witness is one container")
+        say(f"  the witness uses {witness.run(MEMORY).strip()} MB")
     fencing.set_fence_devices(first, True)
     operate(first, f"quorate service add shop --compose /srv/shop --address {ADDRESS}; quorate wait shop")
     require(set(first.run("docker ps --format '{{.Names}}'").split()) >= CONTAINERS, "each program has its container")
@@ -98,6 +109,28 @@ def killed_node(bed: Testbed) -> None:
     require(bed.fence_device.switched_off[fences:] == [machine.name], "the host is fenced first")
 
 
+def power_loss(bed: Testbed) -> None:
+    for machine in bed.servers:
+        move_to(machine)
+        machine.lose_power()
+        await_takeover(machine)
+        machine.restore_power()
+    for witness in (bed.machines[name] for name in bed.layout.witnesses):
+        move_to(bed.servers[0])
+        witness.lose_power()
+        bed.servers[0].run("quorate relocate shop")
+        await_takeover(bed.servers[0])
+        witness.restore_power()
+
+
+def killed_engines(bed: Testbed) -> None:
+    """The engines start as after a boot, beside a node that still runs the project."""
+    move_to(machine := bed.servers[0])
+    machine.attempt("docker kill quorate-machine; docker start quorate-machine")
+    wait("the project moves", lambda: bed.servers[1].succeeds(f"quorate relocate shop --node {bed.servers[1].name}"), interval=2)
+    await_takeover(machine)
+
+
 def reboot(bed: Testbed) -> None:
     machine, fences = bed.servers[1], len(bed.fence_device.switched_off)
     move_to(machine)
@@ -128,6 +161,8 @@ def upgrade(bed: Testbed) -> None:
         used = machine.run("docker ps --filter name=quorate- --format '{{.Image}}'").split()
         require(used == ["quorate-host:next"] * len(CONTAINERS), f"all containers are replaced: {used}")
         wait("the project responds", responder)
+    for name in bed.layout.witnesses:
+        operate(bed.machines[name], documented("docker run .* upgrade", "quorate-host:next"))
     require(len(bed.fence_device.switched_off) == fences, "no host is fenced")
 
 
@@ -178,8 +213,10 @@ def restore(bed: Testbed) -> None:
 
 STORIES: dict[str, Callable[[Testbed], None]] = {
     story.__name__.replace("_", "-"): story
-    for story in (silent_loss, killed_node, reboot, override, upgrade, hung_scheduler, rotation, replace, restore)
+    for story in (
+        silent_loss, power_loss, killed_node, killed_engines, reboot, override, upgrade, hung_scheduler, rotation, replace, restore)
 }
+OF_TWO_SERVERS = ("silent-loss", "power-loss", "killed-node", "killed-engines", "reboot", "upgrade")
 
 
 def play(name: str, stage: Stage) -> None:

@@ -41,7 +41,7 @@ internal static class PeerAcknowledgement
                 return await acknowledge();
             }
             catch (NoAnswerException silence) when (silence is not AccessRefusedException && waited.Elapsed < LossTimeMax
-                && (Find(node) is not null || (startsAlone && InstalledCluster.IsSelected() && Directory.Exists(PairStatus.Directory))))
+                && (Find(node) is not null || (startsAlone && InstalledCluster.IsSelected() && IsPairServer())))
             {
                 // The next round reads the status again.
             }
@@ -100,4 +100,7 @@ internal static class PeerAcknowledgement
             }
         }
     }
+
+    /// <summary>Every container host has the directory, but only a server of a pair has files in it.</summary>
+    private static bool IsPairServer() => Directory.Exists(PairStatus.Directory) && Directory.EnumerateFiles(PairStatus.Directory).Any();
 }

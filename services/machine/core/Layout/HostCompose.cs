@@ -1,3 +1,5 @@
+using Quorate.Machine.Core.Pair;
+
 namespace Quorate.Machine.Core.Layout;
 
 /// <summary>Generates the Compose file of a container host (decision 0044). Units in the container "machine" start the others.</summary>
@@ -8,18 +10,22 @@ internal static class HostCompose
 
     public const string File = $"{Directory}/compose.yaml";
 
-    public const string NoPair = "a container host cannot be a server of a pair; use three hosts, or the packages";
+    /// <summary>Replaces the image's drop-in of this name, so that a witness runs its quorum replica in its only container.</summary>
+    public const string WitnessDropIn = "/etc/systemd/system/quorate-quorum.service.d/20-container.conf";
 
     private const string Socket = "/var/run/docker.sock:/var/run/docker.sock";
     private const string Reports = $"/run/quorate-host/repair:{MachinePaths.RepairDirectory}";
+    private const string PairFiles = $"/run/quorate-host/pair:{PairStatus.Directory}";
 
     /// <param name="layout">Null before init or join.</param>
     public static string Of(MachineLayout? layout) => string.Join('\n', (string[])
     [
         $"{MachineFiles.Notice} Put your own in compose.override.yaml.", "services:", .. Machine(),
-        .. (layout?.Replicas ?? []).SelectMany(replica => Replica(replica.Unit["quorate-".Length..])),
-        .. layout is { Role.IsWitness: false } ? Node().Concat(Rmtab()) : [], "",
+        .. layout is { Role.IsWitness: false } ? Daemons(layout) : [], "",
     ]);
+
+    private static string[] Daemons(MachineLayout layout) =>
+        [.. layout.Replicas.SelectMany(replica => Replica(replica.Unit["quorate-".Length..])), .. Node(), .. Rmtab()];
 
     private static string[] Machine() => Service(
         "machine",
@@ -30,13 +36,13 @@ internal static class HostCompose
         ],
         [
             Socket, Reports, "/etc/hosts:/etc/hosts", "./etc:/etc/quorate", "./cluster:/etc/cluster", "./units:/etc/systemd/system",
-            "./lib:/var/lib", "./journal:/var/log/journal", $".:{Directory}",
+            "./lib:/var/lib", "./journal:/var/log/journal", $".:{Directory}", PairFiles,
         ]);
 
     private static string[] Replica(string name) => Daemon(
         name,
         ["read_only: true", "cap_drop: [ALL]", "cap_add: [SETGID, SETUID, SYS_NICE]", "security_opt: [no-new-privileges, 'label:disable']"],
-        [name == "quorum" ? State(name) : $"{Reports}:ro"]);
+        name == "quorum" ? [State(name), $"{PairFiles}:ro"] : [$"{Reports}:ro"]);
 
     /// <summary>It sees the host's processes, block devices and watchdog, and the host sees its mounts.</summary>
     private static string[] Node() => Daemon(

@@ -30,6 +30,9 @@ internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 
     public bool IsContainerHost => Host.Exists("/usr/lib/quorate/host");
 
+    /// <summary>What to move or delete to clear a directory that is a mount point on a container host.</summary>
+    public string[] RemovablePartsOf(string directory) => IsContainerHost ? Directory.GetFileSystemEntries(directory) : [directory];
+
     public TermStanding Standing => new(Cluster, State, Host.Exists(TermStanding.ConfirmedFile));
 
     /// <summary>For work that must be completed.</summary>

@@ -85,7 +85,9 @@ internal sealed class MachineStore(LocalMachine machine)
             Write(Issue(layout, file));
         }
 
-        await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read)]);
+        GeneratedFile[] ofHost = MachineLayout.When(
+            machine.IsContainerHost && layout.Role.IsWitness, new GeneratedFile(HostCompose.WitnessDropIn, $"{MachineFiles.Notice}\n"));
+        await WriteAsync([.. MachineFiles.Of(cluster, state, machine.Host.Read), .. ofHost]);
         return cluster;
     }
 

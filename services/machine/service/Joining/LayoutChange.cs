@@ -49,7 +49,6 @@ internal sealed class LayoutChange(SetupSteps steps, LocalMachine machine)
     {
         ClusterRecord cluster = await machine.Peers.RefreshAsync();
         cluster.RequireSecrets();
-        SetupException.ThrowIfAny([machine.IsContainerHost ? HostCompose.NoPair : null]);
         string[] servers = cluster.AsPair().JoinedServers();
         await RequireServersAsync();
         await steps.RunAsync($"make {string.Join(" and ", servers)} a pair", () => machine.Peers.ChangeAsync(newest => newest.AsPair()));

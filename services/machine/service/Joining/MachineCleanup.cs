@@ -25,16 +25,15 @@ internal static class MachineCleanup
     public static async Task ArchiveAsync(string archive, LocalMachine machine)
     {
         using IDisposable held = await machine.Store.LockAsync("record");
-        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn, BootFiles.Directory, PairStatus.Directory]);
+        machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn, HostCompose.WitnessDropIn]);
+        machine.Host.Delete([BootFiles.Directory, .. machine.RemovablePartsOf(PairStatus.Directory)]);
 
         await HostsFile.ClearAsync(machine);
         string[] configuration = machine.State.HadClusterConf ? [] : [MachinePaths.ClusterConf];
         PairMachine.Forget(machine);
 
         // /etc/quorate is last, because a repeated command needs it.
-        // On a container host it is a mount point, which cannot be moved.
-        string[] settings = machine.IsContainerHost ? Directory.GetFileSystemEntries("/etc/quorate") : ["/etc/quorate"];
-        string[] paths = [.. MachinePaths.StateDirectories, .. configuration, .. settings];
+        string[] paths = [.. MachinePaths.StateDirectories, .. configuration, .. machine.RemovablePartsOf("/etc/quorate")];
         Directory.CreateDirectory(archive, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         await machine.RunAsync(["mv", "--target-directory", archive, .. paths.Where(machine.Host.Exists)]);
         await machine.Units.ReadFilesAsync();

@@ -23,7 +23,6 @@ internal static class Preflight
             problems.Add("systemd is not running on this machine");
         }
 
-        problems.AddRange(MachineLayout.When(role.IsPair && machine.IsContainerHost, HostCompose.NoPair));
         problems.AddRange(role.IsWitness ? [] : OtherClusters.Running());
         await OtherClusters.WarnOfEnabledAsync(machine);
         string[] shared = role.IsServer || role.IsWitness ? ["/etc/quorate", "/etc/cluster"] : [];

@@ -38,7 +38,8 @@ internal static class MachineExclusion
         await steps.RunAsync("start the units; quorate status shows when the cluster has accepted this machine", async () =>
         {
             await machine.Units.StopAllAsync([BootCheck.Unit, .. ControlPlane, "quorate-node"]);
-            machine.Host.Delete(BootFiles.Directory, PairStatus.Directory, TermStanding.ConfirmedFile, Exclusion.File);
+            machine.Host.Delete(
+                [BootFiles.Directory, .. machine.RemovablePartsOf(PairStatus.Directory), TermStanding.ConfirmedFile, Exclusion.File]);
             await machine.Units.StartAsync(BootCheck.Unit);
             machine.Store.RequireNoExclusion();
             await machine.Units.EnableAtBootAsync(layout.Units);

@@ -116,7 +116,7 @@ public sealed class When_the_states_are_documented
             "Each cell shows the next state and the operation sent to a node, or the [result code](#result-codes).",
             "Node `a` is the current or last owner.",
             "`...` means that the service waits for placement. Without quorum, every command is refused (-9).",
-            "A frozen service accepts only `unfreeze`; other commands are refused (-11).", "");
+            "For a frozen service, all commands in this table except `freeze`, `unfreeze` and `unpark` are refused (-11).", "");
         // The results of the omitted commands depend on their arguments.
         CommandKind[] commands =
             [.. Enum.GetValues<CommandKind>().Except([CommandKind.Ban, CommandKind.Unban, CommandKind.RestartResource])];

@@ -140,6 +140,7 @@ def drill(scene: Scene) -> None:
     """The attribute makes the resources new to every node."""
     with _deployed(scene, WITH_DEPENDENT.replace("<ocf ", f'<ocf edition="{time.time()}" ')) as console:
         homes = _serving("store"), _serving("till")
+        began = time.time()
         broken = min(set(scene.layout.nodes) - set(homes[0]))
         _break("store", [broken], "dies")
         _command(console, "quorate drill store", 1, f"FAILED: move service:store to {broken}")
@@ -148,6 +149,9 @@ def drill(scene: Scene) -> None:
         _repair()
         _command(console, "quorate drill store", 0)
         require((_serving("store"), _serving("till")) == homes, "a drill puts the services back")
+        drilled = [one["service"] for one in scene.judge.api.get("/api/operations?last=500") if one["requestId"].startswith("drill-")
+                   and datetime.fromisoformat(one["requestedAt"]).timestamp() > began]
+        require(set(drilled) - {"service:till"} == {"service:store"}, f"a drill leaves what the client has moved meanwhile: {drilled}")
 
 
 def dead_replicas(scene: Scene) -> None:

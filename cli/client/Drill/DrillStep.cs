@@ -10,12 +10,15 @@ namespace Quorate.Cli.Drill;
 /// <summary>One step of a drill. It returns its result in words, or throws a <see cref="DrillException"/>.</summary>
 internal sealed record DrillStep(string Title, Func<CancellationToken, Task<string>> RunAsync)
 {
+    public const string RequestPrefix = "drill-";
+
     /// <summary>Enough for a server to boot.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    public static CommandRequest Request(NodeName? node = null) => new() { RequestId = $"drill-{Guid.NewGuid():N}", Node = node?.Value };
+    public static CommandRequest Request(NodeName? node = null) =>
+        new() { RequestId = $"{RequestPrefix}{Guid.NewGuid():N}", Node = node?.Value };
 
     public static void Require(CommandReply reply)
     {

@@ -40,20 +40,37 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         return plan.Count > 0 ? [.. plan] : throw new DrillException($"found no healthy {only?.Value ?? "service"} that can move");
     }
 
-    /// <summary>Covers every service that has moved, because followers and drained ones move without a step of their own.</summary>
+    /// <summary>Also covers followers and drained services, which move without a step. What an operator has moved stays.</summary>
     public async Task<DrillStep[]> RestorationAsync()
     {
         MoveWait settling = new(api, new(before), _moved);
         await settling.RunAsync(DrillStep.TimeMax, default);
-        ClusterView now = settling.Cluster;
+        (ServiceView Old, NodeName Home)[] away =
+        [
+            .. from service in settling.Cluster.Services
+               join old in before.Services on service.Name equals old.Name
+               where old is { State: ServiceState.Started, Owner: not null } && service.Owner != old.Owner
+               where service is { Health: not ServiceHealth.Off, CloneRole: not "instance" }
+               where service.CheckResult != CheckResult.Failed || settling.Watch.Open.Contains(service)
+               orderby service.CheckResult != CheckResult.Failed
+               select (old, old.Owner.GetValueOrDefault()),
+        ];
+        HashSet<ServiceName> kept = [];
+        foreach ((ServiceView old, _) in away)
+        {
+            IReadOnlyList<OperationView>? commands = (await api.GetOperationsAsync([new("service", old.Name.Value)], default)).Operations;
+            if (commands?.Any(command => ForeignMoves.Includes(command, old, before.ConfirmedAt)) == true)
+            {
+                kept.UnionWith(settling.Configuration is { } active ? ServiceUsers.With(active, [old.Name]).Except(_moved) : []);
+                kept.Add(old.Name);
+            }
+        }
+
         return
         [
-            .. from service in now.Services
-               let home = HomeOf(service)
-               where home is not null && service.Owner != home && service is { Health: not ServiceHealth.Off, CloneRole: not "instance" }
-               where service.CheckResult != CheckResult.Failed || settling.Watch.Open.Contains(service)
-            orderby service.CheckResult != CheckResult.Failed
-            select new DrillStep($"restore {service.Name} on {home}", token => RestoreAsync(service.Name, home.Value, token)),
+            .. from each in away
+               where !kept.Contains(each.Old.Name)
+               select new DrillStep($"restore {each.Old.Name} on {each.Home}", token => RestoreAsync(each.Old.Name, each.Home, token)),
         ];
     }
 
@@ -79,9 +96,6 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
             }
         }
     }
-
-    private NodeName? HomeOf(ServiceView service) =>
-        before.Services.FirstOrDefault(old => old.Name == service.Name && old.State == ServiceState.Started)?.Owner;
 
     /// <summary>After a switchover, the next one is refused until the replicas have caught up, so such a refusal is repeated.</summary>
     private async Task<CommandReply> OrderAsync(ServiceName name, string verb, NodeName node, CancellationToken cancellation)

@@ -20,6 +20,9 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerab
 
     public ClusterView Cluster { get; private set; } = watch.Before;
 
+    /// <summary>The active one; null until it has been read.</summary>
+    public ClusterConfiguration? Configuration { get; private set; }
+
     /// <summary>Ends the wait early.</summary>
     public Func<ClusterView, bool> IsStuck { get; init; } = static _ => false;
 
@@ -48,7 +51,7 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerab
             if (_earlierCommands is null && await api.GetConfigurationAsync(null, cancellation) is { Text: { } text }
                 && ClusterConfigurationReader.Read(text, ResourceTypeCatalog.BuiltIn).Configuration is { } configuration)
             {
-                Watch = Watch.About(configuration, moved);
+                (Configuration, Watch) = (configuration, Watch.About(configuration, moved));
             }
 
             IReadOnlyList<OperationView> commands = (await api.GetOperationsAsync([], cancellation)).Operations ?? [];

@@ -34,7 +34,8 @@ def install(bed: Testbed, package: Path) -> None:
         writers.write_project(machine, "legacy", EXIT_SECONDS, port=0)
         machine.run("cd /srv/legacy; jq 'del(.services.job)' compose.yaml >docker-compose.yml; rm compose.yaml")
     gamma = bed.machines["gamma"]
-    gamma.run(f"docker run -d --name box --restart=always {OPTIONS} localhost/writer:1 write box 1; cd /srv/shop; docker-compose up -d")
+    gamma.run(f"docker run -d --name box --restart=always {OPTIONS} {HEALTH} localhost/writer:1 write box 1")
+    gamma.run("cd /srv/shop; docker-compose up -d")
     operate(gamma, "quorate service add shop --compose /srv/shop")
     operate(gamma, "quorate service add store autostart=0 --compose /srv/store --engine podman")
     gamma.run("quorate service add legacy autostart=0; quorate resource add legacy heartbeat:docker-compose dirpath=/srv/legacy")

@@ -20,7 +20,6 @@ APPLICATION = service("app", '<systemd name="app" unit="app.service"><action nam
 def install_application(guest: Guest) -> None:
     if not guest.succeeds("test -e /etc/systemd/system/app.service"):
         guest.write("/etc/systemd/system/app.service", "[Service]\nExecStart=/host/beacon")
-        guest.write("/etc/systemd/system/resource-agents-deps.target.d/app.conf", "[Unit]\nAfter=app.service")
         guest.run("systemctl daemon-reload")
 
 

@@ -20,6 +20,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
     private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
     private readonly ScriptCheck _scripts = new(runner);
     private readonly UnitActivators _activators = new(runner.TemporaryDirectory);
+    private readonly ShutdownOrder _shutdown = new();
 
     public ServiceGroups Groups => runner.Groups;
 
@@ -101,10 +102,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             return result;
         }
 
-        if (run.Action == "stop")
-        {
-            await RemoveAsync(service, run, await InspectAsync(context, wasStarted));
-        }
+        await FinishAsync(service, context, result, wasStarted);
 
         // No agent looks beyond its own mount namespace.
         if (wasStarted && (isProbe || run.Action == "stop") && run is { Provider: "heartbeat", Type: "Filesystem" }
@@ -152,6 +150,20 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             TryAsync(service, $"cannot stop the units that activate {run.Resource}", () => _activators.StopAsync(context)),
         _ => Task.CompletedTask,
     };
+
+    private async Task FinishAsync(ServiceName service, CheckContext context, AgentResult result, bool wasStarted)
+    {
+        AgentInvocation run = context.Run;
+        if (run.Action == "stop")
+        {
+            await RemoveAsync(service, run, await InspectAsync(context, wasStarted));
+        }
+        else if (run.Class == AgentClass.Systemd && wasStarted && result.IsSuccess
+            && (run.Action == "start" || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running))
+        {
+            await TryAsync(service, $"cannot order {run.Resource} for shutdown", () => _shutdown.EnsureAsync(context));
+        }
+    }
 
     private static bool IsVirtualDomain(AgentInvocation run) => run is { Provider: "heartbeat", Type: "VirtualDomain" };
 

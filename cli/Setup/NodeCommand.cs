@@ -19,7 +19,7 @@ internal static class NodeCommand
 
     public static Command Create() => new("node", "Manage the machines of a cluster that quorate init created.")
     {
-        Token(), Remove(), Pair(), Refresh(), Resume(), WriteEngineSettings(), ContinueAlone(),
+        Status.ListCommands.Nodes(), Token(), Remove(), Pair(), Refresh(), Resume(), WriteEngineSettings(), ContinueAlone(),
         OfUnit("repair"), OfUnit("watch-peer"), OfUnit("serve"), OfUnit("maintain"), OfUnit("hand-over"),
     };
 

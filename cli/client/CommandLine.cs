@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Runtime.InteropServices;
 using Quorate.Cli.Agents;
@@ -7,12 +8,14 @@ using Quorate.Cli.Arbiter;
 using Quorate.Cli.Attributes;
 using Quorate.Cli.Commands;
 using Quorate.Cli.Config;
+using Quorate.Cli.Display;
 using Quorate.Cli.Drill;
 using Quorate.Cli.Editing;
 using Quorate.Cli.Events;
 using Quorate.Cli.Faces;
 using Quorate.Cli.Fence;
 using Quorate.Cli.Health;
+using Quorate.Cli.Help;
 using Quorate.Cli.Maintenance;
 using Quorate.Cli.Messages;
 using Quorate.Cli.Operations;
@@ -26,6 +29,7 @@ using Quorate.Cli.Tokens;
 using Quorate.Cli.Validate;
 using Quorate.Cli.Waiting;
 using Quorate.Cli.Why;
+using Quorate.Contracts;
 
 namespace Quorate.Cli;
 
@@ -45,7 +49,7 @@ internal static class CommandLine
     /// <summary>What an interrupted command may take to end: the demo stops a whole cluster.</summary>
     private static readonly TimeSpan InterruptTimeMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>In the order in which help lists them.</summary>
+    /// <summary>Each also needs an example in <see cref="CommandGroup"/>, which gives it its place in the help.</summary>
     internal static readonly (string Word, Func<Command> Create)[] Subcommands =
     [
         ("status", StatusCommand.Create),
@@ -95,14 +99,15 @@ internal static class CommandLine
     ];
 
     /// <summary>True if the first word names a command of the client. All else, the full help too, needs the companion.</summary>
-    public static bool IsClientCommand(string[] args) =>
-        args is [var word, ..] && (Array.Exists(Subcommands, command => command.Word == word) || Face.Find(word) is not null);
+    public static bool IsClientCommand(string[] args) => Synonyms.Resolve(args) is [var word, ..]
+        && (Array.Exists(Subcommands, command => command.Word == word) || Face.Find(word) is not null);
 
     /// <summary>Runs one command line.</summary>
     /// <returns>One of <see cref="ExitCode"/>, or the subcommand's own code.</returns>
     public static async Task<int> RunAsync(string[] args, AdminCommands? admin = null)
     {
         admin ??= new AdminCommands([], []);
+        args = Synonyms.Resolve(args);
         if (args.Length > 0 && Face.All.Concat(admin.Faces).FirstOrDefault(tool => tool.Word == args[0]) is { } face)
         {
             return await RunFaceAsync(face, args[1..]);
@@ -124,6 +129,12 @@ internal static class CommandLine
         RootCommand root = Build(args, tokenFile, admin);
         // A service may be called "@web": arguments are taken as they are, never as the name of a file of arguments.
         ParseResult parsed = root.Parse(args.Length == 0 ? ["--help"] : args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        if (parsed is { CommandResult.Command: { Subcommands: [_, ..] known, Arguments: [] }, UnmatchedTokens: [[not '-', ..] word, ..] })
+        {
+            string hint = NameSuggestion.Hint(word, known.Where(command => !command.Hidden).Select(command => command.Name));
+            return await ExplainUsageAsync(parsed, [$"there is no command '{word}'{hint}"]);
+        }
+
         if (FindUnknownOption(parsed, args) is { } unknown)
         {
             return await ExplainUsageAsync(parsed, [$"there is no option '{unknown}' (put ' -- ' before a name that starts with '-')"]);
@@ -141,9 +152,14 @@ internal static class CommandLine
             Environment.SetEnvironmentVariable(ApiToken.Variable, null);
         }
 
+        return await InvokeAsync(parsed);
+    }
+
+    private static async Task<int> InvokeAsync(ParseResult parsed)
+    {
         try
         {
-            return await parsed.InvokeAsync(new InvocationConfiguration
+            return parsed.Action is HelpAction help ? ShowHelp(parsed, help) : await parsed.InvokeAsync(new InvocationConfiguration
             {
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = InterruptTimeMax,
@@ -175,6 +191,21 @@ internal static class CommandLine
             await Console.Error.WriteLineAsync("quorate: interrupted; a command that was sent may still be carried out (quorate status shows it)");
             return ExitCode.NoAnswer;
         }
+    }
+
+    private static int ShowHelp(ParseResult parsed, HelpAction standard)
+    {
+        if (parsed.CommandResult.Command is RootCommand root)
+        {
+            Terminal.Write(HelpText.Overview(root, Terminal.Width));
+        }
+        else
+        {
+            standard.Invoke(parsed);
+            Terminal.Write(HelpText.Examples(NameOf(parsed)));
+        }
+
+        return ExitCode.Done;
     }
 
     private static RootCommand Build(string[] args, Option<string?> tokenFile, AdminCommands admin)
@@ -236,13 +267,18 @@ internal static class CommandLine
             await Console.Error.WriteLineAsync($"quorate: {problem}");
         }
 
+        await Console.Error.WriteLineAsync($"Try: {NameOf(parsed)} --help");
+        return ExitCode.Usage;
+    }
+
+    private static string NameOf(ParseResult parsed)
+    {
         Stack<string> words = [];
         for (SymbolResult? at = parsed.CommandResult; at is CommandResult { Command: not RootCommand } command; at = command.Parent)
         {
             words.Push(command.Command.Name);
         }
 
-        await Console.Error.WriteLineAsync($"Try: {string.Join(' ', words.Prepend("quorate"))} --help");
-        return ExitCode.Usage;
+        return string.Join(' ', words.Prepend("quorate"));
     }
 }

@@ -4,12 +4,14 @@ import gzip
 import re
 import subprocess
 import sys
+import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
 HELP_SECONDS_MAX = 60
-LISTS = ("Arguments", "Options", "Commands")
+TEXTS = ("Description", "Usage", "Examples")
+PARAMETERS = ("Arguments", "Options")
 COMPLETION = """# bash completion for quorate(8), generated from its help.
 _quorate() {
   local -A commands=(%s
@@ -39,7 +41,9 @@ class Help:
         return [(term.strip(), " ".join(text.split())) for term, _, text in (row.partition("  ") for row in rows)]
 
     def commands(self) -> dict[str, str]:
-        return {term.split()[0].rstrip(","): text for term, text in self.entries("Commands")}
+        """The overview has a section for each task. The example at its end has no second column."""
+        lists = [section for section in self.sections if section not in TEXTS + PARAMETERS]
+        return {term.split()[0].rstrip(","): text for section in lists for term, text in self.entries(section) if text}
 
     def options(self) -> list[str]:
         return [option for term, _ in self.entries("Options") for option in re.findall(r"--[\w-]+", term)]
@@ -53,7 +57,7 @@ def output_of(program: Path, *arguments: str) -> str:
 
 def walk(program: Path, words: list[str], tools: list[str]) -> Iterator[Help]:
     text = output_of(program, *words, "--help")
-    parts = re.split(r"^(Description|Usage|Arguments|Options|Commands):\n", text, flags=re.M)
+    parts = re.split(r"^([A-Z].*):\n", text, flags=re.M)
     page = Help("-".join(["quorate", *words]), dict(zip(parts[1::2], parts[2::2])))
     if "Usage" not in page.sections:
         sys.exit(f"manuals: quorate {' '.join(words)} --help printed no usage:\n{text}")
@@ -67,11 +71,17 @@ def roff(text: str) -> str:
     return "\n".join("\\&" + line.replace("\\", "\\e").replace("-", "\\-") for line in text.strip().splitlines())
 
 
+def verbatim(text: str) -> str:
+    return roff(textwrap.dedent(text))
+
+
 def body_of(page: Help) -> str:
-    lines = [".SH SYNOPSIS", roff(page.sections["Usage"]), ".SH DESCRIPTION"]
+    lines = [".SH SYNOPSIS", ".nf", verbatim(page.sections["Usage"]), ".fi", ".SH DESCRIPTION"]
     lines += [f".PP\n{roff(line)}" for line in page.sections["Description"].splitlines() if line.strip()]
-    for section in filter(page.entries, LISTS):
+    for section in (section for section in page.sections if section not in TEXTS):
         lines += [f".SH {section.upper()}", *(f".TP\n.B\n{roff(term)}\n{roff(text)}" for term, text in page.entries(section))]
+    if examples := page.sections.get("Examples"):
+        lines += [".SH EXAMPLES", ".nf", verbatim(examples), ".fi"]
     return "\n".join(lines)
 
 

@@ -20,12 +20,18 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
     /// <param name="what">What was asked, such as <c>enable service:web</c>.</param>
     /// <param name="reply">What came back.</param>
     /// <param name="wait">How long the outcome was waited for; null if it was not wanted.</param>
+    /// <param name="target">The node that the command named, if any.</param>
     /// <remarks>
     /// "Already running" counts as done, as clusvcadm(8) had it: what was wanted is so. "Done with a warning" does too.
     /// </remarks>
-    public static Outcome Of(string what, CommandReply reply, TimeSpan? wait)
+    public static Outcome Of(string what, CommandReply reply, TimeSpan? wait, string? target = null)
     {
         Outcome outcome = OfResult(what, reply, wait) with { Reply = reply };
+        if (outcome.ExitCode == Cli.ExitCode.Done && reply.Result is not null && EffectNotes.Of(what, reply, target) is { } note)
+        {
+            outcome = outcome with { Lines = [.. outcome.Lines, $"  note: {note}"] };
+        }
+
         return reply.Ignored is { Count: > 0 } ignored
             ? outcome with { Lines = [.. outcome.Lines, $"  warning: the scheduler ignored {string.Join(", ", ignored)}"] }
             : outcome;

@@ -10,7 +10,7 @@ namespace Quorate.Cli.Commands;
 /// <remarks>Source: clusvcadm(8) options -e -d -s -R -r -Z -U -c; rgmanager.md 5.1.</remarks>
 internal static class ServiceCommands
 {
-    public static Command Enable() => Create("enable", "Enable and start a service.", takesNode: true);
+    public static Command Enable() => Create("enable", "Enable and start a service (also: start).", takesNode: true);
 
     public static Command Disable()
     {
@@ -21,7 +21,8 @@ internal static class ServiceCommands
 
     public static Command Stop()
     {
-        Command command = Create("stop", "Stop a service until the next change of membership.", takesNode: false);
+        Command command = Create("stop",
+            "Stop a service until a node joins or leaves. To keep it stopped, use disable.", takesNode: false);
         command.Options.Add(Hold);
         return command;
     }
@@ -89,17 +90,13 @@ internal static class ServiceCommands
     private static Command Create(string verb, string description, bool takesNode)
     {
         Argument<string> service = new("SERVICE") { Description = "The service. The default type is 'service:'." };
-        Option<string?> node = new("--node", "-n") { Description = "The target node. Default: the best eligible node.", HelpName = "NODE" };
-        if (verb is "ban" or "unban")
-        {
-            (node.Description, node.Required) = ("The node.", true);
-        }
-
-        WaitOptions waiting = new();
+        TargetNode node = new(isRequired: verb is "ban" or "unban");
+        WaitOptions waiting = new(
+            verb == "restart" ? $"{WaitOptions.WaitSecondsDefault}, or {WaitOptions.ChecksSecondsDefault} with --rolling" : null);
         Command command = new(verb, description) { service };
         if (takesNode)
         {
-            command.Options.Add(node);
+            node.AddTo(command);
         }
 
         waiting.AddTo(command);
@@ -112,7 +109,7 @@ internal static class ServiceCommands
             string asked = confirmed is not null ? "confirm-stopped" : resource is not null ? "restart-resource" : verb + flag?[1..];
             CommandRequest request = new()
             {
-                Node = takesNode ? parsed.GetValue(node) : confirmed,
+                Node = takesNode ? node.Value(parsed) : confirmed,
                 Resource = resource,
                 Seconds = verb == "ban" ? parsed.GetValue(Duration) : null,
                 RequestId = waiting.RequestId(parsed),
@@ -120,7 +117,8 @@ internal static class ServiceCommands
             TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: flag == Rolling.Name);
             using ClusterApi api = ClusterApi.FromEnvironment();
             CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
-            return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait).Print(waiting.IsJson(parsed));
+            return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait, request.Node)
+                .Print(waiting.IsJson(parsed));
         });
         return command;
     }

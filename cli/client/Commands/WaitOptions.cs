@@ -6,16 +6,17 @@ using Quorate.Cli.Display;
 namespace Quorate.Cli.Commands;
 
 /// <summary>How long a command waits for its outcome, how it prints it, and the key that makes it safe to repeat.</summary>
-internal sealed class WaitOptions
+/// <param name="defaultText">The default of <c>--wait</c> in the help of a command that can wait for checks.</param>
+internal sealed class WaitOptions(string? defaultText = null)
 {
-    private const int WaitSecondsDefault = 60;
-    private const int ChecksFactor = 5;
+    public const int WaitSecondsDefault = 60;
+    public const int ChecksSecondsDefault = 300;
+
     private const int WaitSecondsMax = 3600;
 
-    private readonly Option<int> _wait = new("--wait")
+    private readonly Option<int?> _wait = new("--wait")
     {
-        Description = $"Seconds to wait for the outcome, 1 to {WaitSecondsMax}.",
-        DefaultValueFactory = _ => WaitSecondsDefault,
+        Description = $"Seconds to wait for the outcome, 1 to {WaitSecondsMax}. Default: {defaultText ?? $"{WaitSecondsDefault}"}.",
         CustomParser = ReadSeconds,
         HelpName = "SECONDS",
     };
@@ -41,17 +42,14 @@ internal sealed class WaitOptions
 
     public bool IsJson(ParseResult parsed) => parsed.GetValue(_json);
 
-    /// <summary>The time to wait; null for none.</summary>
-    public TimeSpan? Wait(ParseResult parsed) => parsed.GetValue(_noWait) ? null : TimeSpan.FromSeconds(parsed.GetValue(_wait));
-
-    /// <summary>As above, with a longer default for a command that also waits for the first checks.</summary>
-    public TimeSpan? Wait(ParseResult parsed, bool awaitsChecks) =>
-        Wait(parsed) * (awaitsChecks && parsed.GetResult(_wait) is null or { Implicit: true } ? ChecksFactor : 1);
+    /// <summary>The time to wait; null for none. The default is longer for a command that also waits for the first checks.</summary>
+    public TimeSpan? Wait(ParseResult parsed, bool awaitsChecks = false) => parsed.GetValue(_noWait) ? null
+        : TimeSpan.FromSeconds(parsed.GetValue(_wait) ?? (awaitsChecks ? ChecksSecondsDefault : WaitSecondsDefault));
 
     /// <summary>The key given, or a new one.</summary>
     public string RequestId(ParseResult parsed) => parsed.GetValue(_requestId) is { Length: > 0 } given ? given : Guid.NewGuid().ToString("N");
 
-    private static int ReadSeconds(ArgumentResult typed)
+    private static int? ReadSeconds(ArgumentResult typed)
     {
         string word = typed.Tokens[0].Value;
         if (int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) && seconds is >= 1 and <= WaitSecondsMax)
@@ -60,6 +58,6 @@ internal sealed class WaitOptions
         }
 
         typed.AddError($"--wait takes 1 to {WaitSecondsMax} seconds, not '{word}'; --no-wait does not wait");
-        return WaitSecondsDefault;
+        return null;
     }
 }

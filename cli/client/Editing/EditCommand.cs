@@ -11,6 +11,9 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     private readonly Argument<string[]> _values = new("NAME=VALUE") { Description = "Attributes; see `quorate agents describe TYPE`." };
     private readonly Option<string[]> _unset = new("--unset") { Description = "Remove an attribute. Can be repeated.", HelpName = "NAME" };
 
+    /// <summary>Runs after an edit of the text has been applied.</summary>
+    public Func<ParseResult, ClusterApi, CancellationToken, Task>? AfterApply { get; set; }
+
     /// <summary>Adds the attribute arguments, after the command's own.</summary>
     public EditCommand WithAttributes(bool canUnset, string? help = null)
     {
@@ -43,7 +46,13 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
                 .. words.Select(word => word.Split('=', 2)).Select(pair => new Assignment(pair[0], pair[1])),
                 .. unset.Select(attribute => new Assignment(attribute, null)),
             ]);
-            return result.Refusal is { } refusal ? session.Refuse(refusal) : await session.SubmitAsync(result.Text, cancellation);
+            int code = result.Refusal is { } refusal ? session.Refuse(refusal) : await session.SubmitAsync(result.Text, cancellation);
+            if (code == ExitCode.Done && !session.IsDryRun && AfterApply is not null)
+            {
+                await AfterApply(parsed, session.Api, cancellation);
+            }
+
+            return code;
         });
 
     /// <summary>Sets an action that runs once the active configuration is loaded.</summary>

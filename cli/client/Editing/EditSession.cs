@@ -80,7 +80,8 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         try
         {
             CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
-            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
+            IEnumerable<string> later = (reply.Reasons ?? []).Where(line => line.StartsWith("totem/@token", StringComparison.Ordinal));
+            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes, .. later] } : reply);
         }
         catch (NoAnswerException failure) when (failure is not AccessRefusedException)
         {

@@ -1,10 +1,11 @@
 using System.CommandLine;
+using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Model.Editing;
 
 namespace Quorate.Cli.Editing;
 
-/// <summary><c>quorate service add|set|remove</c>.</summary>
+/// <summary><c>quorate service add|list|set|remove</c>.</summary>
 internal static class ServiceEditCommands
 {
     private const string Attributes = "Attributes, such as recovery=relocate; see `quorate agents describe service`.";
@@ -12,12 +13,15 @@ internal static class ServiceEditCommands
     public static Command Create()
     {
         Argument<string> service = new("SERVICE") { Description = "The service's name, or vm:NAME for a virtual machine." };
-        ComposeOptions compose = new();
-        return new("service", "Add, change or remove a service.")
+        ResourceOptions resources = new();
+        EditCommand add = new("add", "Add a service. It starts unless autostart=0 is given.") { service };
+        add.AfterApply = (parsed, api, cancellation) =>
+            resources.Units(parsed) is [] ? Task.CompletedTask : ServiceAdvice.PrintAsync(api, Name(parsed), cancellation);
+        return new("service", "Add, list, change or remove services.")
         {
-            compose.AddTo(new EditCommand("add", "Add a service. It starts unless autostart=0 is given.") { service })
-                .WithAttributes(canUnset: false, Attributes)
-                .Edits((parsed, text, values) => compose.Apply(parsed, Name(parsed), ServiceEdits.Add(text, Name(parsed), values))),
+            resources.AddTo(add).WithAttributes(canUnset: false, Attributes)
+                .Edits((parsed, text, values) => resources.Apply(parsed, Name(parsed), ServiceEdits.Add(text, Name(parsed), values))),
+            ListCommands.Services(),
             new EditCommand("set", "Change the attributes of a service. Some changes restart it; check with --dry-run.") { service }
                 .WithAttributes(canUnset: true, Attributes)
                 .Edits((parsed, text, values) => ServiceEdits.Set(text, Name(parsed), values)),

@@ -39,7 +39,7 @@ internal static class DrainCommands
     private static Command Create(string word, bool isOn, string description)
     {
         Argument<string> node = new("NODE") { Description = "The node." };
-        WaitOptions waiting = new();
+        WaitOptions waiting = new(isOn ? $"{WaitOptions.ChecksSecondsDefault}" : null);
         Command command = new(word, description) { node };
         Option<bool> restart = new("--allow-restart")
         {

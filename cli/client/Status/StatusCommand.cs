@@ -12,6 +12,8 @@ namespace Quorate.Cli.Status;
 /// <summary><c>quorate status</c>: nodes and services as the cluster sees them.</summary>
 internal static class StatusCommand
 {
+    public const string LastKnownState = "the database is unavailable; the output is the last known state";
+
     /// <summary>The subcommand with its options.</summary>
     public static Command Create()
     {
@@ -45,7 +47,7 @@ internal static class StatusCommand
 
         Terminal.Write(page);
         return lacksDatabase
-            ? throw new NoAnswerException("the database is unavailable; the output is the last known state")
+            ? throw new NoAnswerException(LastKnownState)
             : ExitCode.Done;
 
         async Task<string[]?> ReadAsync()

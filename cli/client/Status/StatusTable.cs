@@ -21,13 +21,19 @@ internal static class StatusTable
         .. Terminal.Fit([Headline(cluster)], width),
         .. Terminal.Fit(cluster.Freshness is null ? [] : [$"Status: {FreshnessText.Of(cluster)}"], width),
         "",
-        .. Table(["Node", "Id", "State", "Votes", "Since", "Incarnation"], [.. Nodes(cluster, width)], width, hasColor),
+        .. NodeLines(cluster, width, hasColor),
         "",
-        .. Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor),
+        .. ServiceLines(cluster, width, hasColor),
         "",
         .. Terminal.Fit(cluster.ControlPlane is { } plane ? ControlPlaneText.Lines(plane) : [], width),
         .. Terminal.Fit(Warnings(cluster).Select(text => $"Warning: {text}"), width),
     ];
+
+    public static IEnumerable<string> NodeLines(ClusterView cluster, int width, bool hasColor) =>
+        Table(["Node", "Id", "State", "Votes", "Since", "Incarnation"], [.. Nodes(cluster, width)], width, hasColor);
+
+    public static IEnumerable<string> ServiceLines(ClusterView cluster, int width, bool hasColor) =>
+        Table(["Service", "State", "Owner (last)", "Health", "Since", "Reason"], [.. Services(cluster, width)], width, hasColor);
 
     /// <summary>The first line: name, quorum, generation, votes, configuration.</summary>
     public static string Headline(ClusterView cluster) => string.Create(

@@ -43,6 +43,7 @@ public sealed class When_a_script_of_the_original_runs(When_a_script_of_the_orig
         unlocked: 0
         drain: drain n1: Success
         drain:   n1 is drained: its services are moved off, and none is started there
+        drain:   note: n1 stays drained, also after a reboot, until you run: quorate undrain n1
         drain: n1 runs no services
         drained: 1
         1

@@ -59,4 +59,19 @@ public sealed class When_a_command_is_answered
 
         Assert.Equal(0, outcome.ExitCode);
     }
+
+    [Theory]
+    [InlineData("stop service:web", ResultCode.Success, null, true)]
+    [InlineData("stop --hold service:web", ResultCode.Success, null, false)]
+    [InlineData("stop service:web", ResultCode.Frozen, null, false)]
+    [InlineData("disable service:web", ResultCode.Success, null, false)]
+    [InlineData("disable service:web", ResultCode.Warning, null, true)]
+    [InlineData("relocate service:web", ResultCode.Success, "n2", false)]
+    [InlineData("relocate service:web", ResultCode.Success, "n3", true)]
+    public void A_surprising_effect_gets_a_note(string what, ResultCode result, string? target, bool hasNote)
+    {
+        var outcome = Outcome.Of(what, new CommandReply { Result = result, Owner = new NodeName("n2") }, Wait, target);
+
+        Assert.Equal(hasNote, outcome.Lines[^1].StartsWith("  note: ", StringComparison.Ordinal));
+    }
 }

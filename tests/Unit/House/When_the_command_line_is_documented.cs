@@ -3,16 +3,19 @@ using System.Reflection;
 using System.Text.RegularExpressions;
 using Quorate.Cli;
 using Quorate.Cli.Demo;
+using Quorate.Cli.Faces;
+using Quorate.Cli.Help;
 
 namespace Quorate.Tests.Unit.House;
 
 /// <summary>docs/cli-reference.md is generated from the commands' help texts; <c>QUORATE_REWRITE=1</c> rewrites it.</summary>
 public sealed class When_the_command_line_is_documented
 {
-    private const string Introduction = """
-        # Command reference
+    private const string Marker = "<!-- The rest of this page is generated from the help texts. -->";
 
-        This page is generated from the help texts. [Command line](cli.md) has an overview, the exit codes and rgmanager's tools.
+    private const string CommonArguments = """
+        ## Common arguments
+
         Every command also takes `--help` and `--token-file FILE`. Put `--` before a name that begins with `-`.
         All but `demo` and `rg_test` take `--json`. These arguments have the same meaning wherever a command does not describe them:
         """;
@@ -29,7 +32,8 @@ public sealed class When_the_command_line_is_documented
         string[] common = CommonRows(commands);
         IEnumerable<string> sections = commands.SelectMany(command => Describe("quorate", command, common));
 
-        string page = string.Join("\n\n", sections.Prepend(string.Join('\n', common)).Prepend(Introduction)) + "\n";
+        string introduction = File.ReadAllText(file).Split(Marker)[0] + Marker;
+        string page = string.Join("\n\n", [introduction, Index(commands), CommonArguments, string.Join('\n', common), .. sections]) + "\n";
         if (Environment.GetEnvironmentVariable("QUORATE_REWRITE") == "1")
         {
             File.WriteAllText(file, page);
@@ -46,6 +50,32 @@ public sealed class When_the_command_line_is_documented
 
         Assert.Equal(["demo", "rg_test"], without.Order(StringComparer.Ordinal));
     }
+
+    [Fact]
+    public void Every_command_is_in_one_group_of_the_help() => Assert.Equal(
+        CommandLine.Subcommands.Concat(Admin().Subcommands).Select(entry => entry.Word)
+            .Concat(Face.All.Concat(Admin().Faces).Select(face => face.Word)).Order(StringComparer.Ordinal),
+        CommandGroup.All.SelectMany(group => group.Words).Order(StringComparer.Ordinal));
+
+    [Fact]
+    public void Every_command_has_an_example_that_parses() => Assert.All(CommandLine.Subcommands.Concat(Admin().Subcommands), entry =>
+    {
+        Command root = new("quorate") { entry.Create() };
+
+        ParseResult[] examples = [.. CommandGroup.ExamplesOf($"quorate {entry.Word}").Select(line => root.Parse(line.Split(' ')[1..]))];
+
+        Assert.Empty(examples.SelectMany(example => example.Errors));
+        Assert.All(WithChildren(root).Where(command => command.Action is not null), command => Assert.True(
+            examples.Any(example => example.CommandResult.Command == command), $"add an example of {command.Name} to CommandGroup.cs"));
+    });
+
+    private static string Index(Command[] commands) => "## Commands by task\n\n| Task | Commands |\n|---|---|\n" + string.Join('\n',
+        from task in CommandGroup.All
+        let links = task.Words.Select(word => commands.Any(one => one.Name == word) ? $"[{word}](#quorate-{word})" : word)
+        select $"| {task.Title} | {string.Join(", ", links)} |");
+
+    private static IEnumerable<string> OwnExamples(string name, Command command) =>
+        CommandGroup.ExamplesOf(name).Except(command.Subcommands.SelectMany(child => CommandGroup.ExamplesOf($"{name} {child.Name}")));
 
     /// <summary>Hidden commands are run by systemd units.</summary>
     private static IEnumerable<string> WithoutJson(Command command) => command.Hidden ? [] :
@@ -70,7 +100,7 @@ public sealed class When_the_command_line_is_documented
     private static IEnumerable<Command> WithChildren(Command command) =>
         command.Subcommands.Where(child => !child.Hidden).SelectMany(WithChildren).Prepend(command);
 
-    /// <summary>The introduction covers <c>--json</c>, unless its help text says more than docs/cli.md.</summary>
+    /// <summary>The introduction covers <c>--json</c>, unless its help text says more.</summary>
     private static IEnumerable<Option> Options(Command command) => command.Options.Where(option => !option.Hidden
         && !Regex.IsMatch(Text(option), @"^Print (the \w+ as )?JSON(, and the progress to standard error)?\.$"));
 
@@ -91,6 +121,7 @@ public sealed class When_the_command_line_is_documented
             arguments.Length > 0 ? $"`{string.Join(' ', arguments)}`" : "",
             Text(command),
             string.Join('\n', Rows(command).Except(common)),
+            command.Action is null ? "" : $"```\n{string.Join('\n', OwnExamples(name, command))}\n```",
         ];
         return paragraphs.Where(paragraph => paragraph.Length > 0)
             .Concat(command.Subcommands.Where(child => !child.Hidden).SelectMany(child => Describe(name, child, common)));

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using Quorate.Contracts;
 using Quorate.Model.Editing;
+using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Editing;
 
-/// <summary>The options with which <c>quorate service add</c> also adds a Compose project, its address and its file system.</summary>
-internal sealed class ComposeOptions
+/// <summary>The options with which <c>quorate service add</c> also adds the service's usual resources.</summary>
+internal sealed class ResourceOptions
 {
     private readonly Option<string?> _directory = Define("--compose", "DIRECTORY", "Run the Compose project in this directory.");
     private readonly Option<string?> _engine = Define("--engine", "ENGINE", "The project's engine: docker (the default) or podman.");
@@ -13,10 +14,19 @@ internal sealed class ComposeOptions
     private readonly Option<string?> _address = Define("--address", "IP", "Add this floating address.");
     private readonly Option<string?> _device = Define("--device", "DEVICE", "Mount this device, or HOST:/EXPORT over NFS.");
     private readonly Option<string?> _mountPoint = Define("--mountpoint", "DIRECTORY", "Where to mount it. Default: that of --compose.");
+    private readonly Option<string?> _check = Define("--check", "URL", "Check the service at this HTTP or HTTPS URL, or tcp://HOST:PORT.");
+
+    private readonly Option<string[]> _units = new("--unit")
+    {
+        Description = "Run this systemd unit, and report what else starts it. Repeat the option for several, in the order of their start.",
+        HelpName = "UNIT",
+    };
+
+    public string[] Units(ParseResult parsed) => parsed.GetValue(_units) ?? [];
 
     public EditCommand AddTo(EditCommand command)
     {
-        Array.ForEach<Option>([_directory, _engine, _project, _address, _device, _mountPoint], command.Add);
+        Array.ForEach<Option>([_address, _units, _check, _directory, _engine, _project, _device, _mountPoint], command.Add);
         command.Validators.Add(result =>
         {
             string? Value(Option option) => result.GetResult(option)?.Tokens is [var token, ..] ? token.Value : null;
@@ -25,6 +35,9 @@ internal sealed class ComposeOptions
                 : Value(_mountPoint) is not null && Value(_device) is null ? "--mountpoint needs --device"
                 : Value(_device) is not null && (Value(_mountPoint) ?? Value(_directory)) is null ? "--device needs --mountpoint"
                 : Value(_directory) is not (null or ['/', ..]) ? "--compose takes an absolute path on the nodes"
+                : Value(_check) is { } url && RequestOf(url) is null ? "--check takes an http:// or https:// URL, or tcp://HOST:PORT"
+                : result.GetResult(_units)?.Tokens.Any(unit => !AgentCall.IsUnitName(unit.Value)) == true
+                    ? "--unit takes the name of a unit, such as nginx or nginx.service"
                 : null;
             if (error is not null)
             {
@@ -38,6 +51,13 @@ internal sealed class ComposeOptions
         added, (edit, next) => edit.Refusal is null ? ResourceEdits.Add(edit.Text, new(service, []), next.Type, next.Values) : edit);
 
     private static Option<string?> Define(string name, string value, string help) => new(name) { HelpName = value, Description = help };
+
+    private static Assignment? RequestOf(string url) => url.Split("://", 2) switch
+    {
+        ["http" or "https", [_, ..]] => new("http", url),
+        ["tcp", [_, ..] address] => new("tcp", address.TrimEnd('/')),
+        _ => null,
+    };
 
     private IEnumerable<(string Type, Assignment[] Values)> Resources(ParseResult parsed)
     {
@@ -59,6 +79,16 @@ internal sealed class ComposeOptions
         {
             Assignment[] options = [new("engine", parsed.GetValue(_engine)), new("project", parsed.GetValue(_project))];
             yield return ("compose", [new("directory", directory), .. options.Where(option => option.Value is not null)]);
+        }
+
+        foreach (string unit in Units(parsed))
+        {
+            yield return ("systemd", [new("name", unit), new("unit", unit)]);
+        }
+
+        if (parsed.GetValue(_check) is { } url && RequestOf(url) is { } request)
+        {
+            yield return ("check", [request]);
         }
     }
 }

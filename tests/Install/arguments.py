@@ -83,7 +83,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--run", nargs=2, metavar=("MACHINE", "COMMAND"), help="run a command on a kept machine")
     add("--down", dest="action", action="store_const", const="down", default="guests", help="remove the kept machines")
     action("migration", "move a running Pacemaker cluster to Quorate and back")
-    action("guides", "follow the guides to a pair with PostgreSQL; with --reuse, only the second guide")
+    action("guides", "follow the guides: a daemon on three machines and on two, and a pair with PostgreSQL")
     action("ansible", "build and change the cluster with the Ansible collection")
     action("up", "install the cluster and keep it", has_layout=True).set_defaults(keep=True)
     action("update", "install a package on kept machines, and restart all units", has_layout=True).set_defaults(reuse=True)

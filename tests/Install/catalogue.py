@@ -165,6 +165,9 @@ CATALOGUE: list[Story | Suite] = [
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
     *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
     *_group(replace(HOSTS, name="host-witness", layout=WITNESS), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
+    *(Story(replace(WITH_DATABASES, name="guides", layout=layout), f"{layout.name}-daemon",
+            lambda stage: guide_stories.play_daemon(stage.bed, stage.package), SETUP + RESOURCES, 240, destroys=True)
+      for layout in (THREE, PAIR)),
     Story(replace(WITH_DATABASES, name="guides"), "pair-postgresql",
           lambda stage: guide_stories.play(stage.bed, stage.package), SETUP + RESOURCES, 400, destroys=True),
     Story(replace(WITH_DATABASES, name="migration"), "from-pacemaker",

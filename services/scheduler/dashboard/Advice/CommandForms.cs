@@ -40,7 +40,7 @@ internal static class CommandForms
         Dialog("unlock", OrderName.Unlock),
         Dialog("arbiter accept", OrderName.AcceptArbiter),
 
-        Page("status", _ => "#/overview?show=summary"),
+        .. Pages(_ => "#/overview?show=summary", "status", "service list", "node list"),
         .. Pages(OfService("resources"), "status SERVICE", "status SERVICE --watch"),
         .. Pages(OfService("cause"), "why SERVICE", "wait SERVICE"),
         Page("history SERVICE", OfService("history")),

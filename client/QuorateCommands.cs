@@ -39,6 +39,51 @@ public static class QuorateCommands
             new RestartService { RequestId = IdOf(options), Service = Names.Service(service) },
             options?.Timeout, cancellationToken);
 
+    /// <summary>Restarts the instances of a clone, such as <c>clone:db</c>, one at a time.</summary>
+    public static Task<CommandResult> RestartRollingAsync(
+        this QuorateClient client, string clone, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(
+            new RestartService { RequestId = IdOf(options), Service = Names.Service(clone), IsRolling = true },
+            options?.Timeout, cancellationToken);
+
+    /// <summary>Restarts one resource, given as <c>type:name</c> or by a unique name, and those that depend on it.</summary>
+    public static Task<CommandResult> RestartResourceAsync(
+        this QuorateClient client, string service, string resource, CommandOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(resource);
+        return client.ExecuteAsync(
+            new RestartService { RequestId = IdOf(options), Service = Names.Service(service), Resource = resource },
+            options?.Timeout, cancellationToken);
+    }
+
+    /// <summary>
+    /// Keeps a service off <paramref name="node"/> for <paramref name="duration"/>, rounded up to seconds, or until it is unbanned. If it
+    /// runs there, it moves.
+    /// </summary>
+    public static Task<CommandResult> BanAsync(
+        this QuorateClient client, string service, string node, TimeSpan? duration = null, CommandOptions? options = null,
+        CancellationToken cancellationToken = default)
+    {
+        int? seconds = duration?.TotalSeconds switch
+        {
+            null => null,
+            > 0 and <= int.MaxValue and double total => (int)Math.Ceiling(total),
+            _ => throw new ArgumentOutOfRangeException(nameof(duration), duration, "a ban lasts from a second to 68 years"),
+        };
+        return client.ExecuteAsync(
+            new BanService { RequestId = IdOf(options), Service = Names.Service(service), Node = Names.Node(node), Seconds = seconds },
+            options?.Timeout, cancellationToken);
+    }
+
+    /// <summary>Lets a service run on <paramref name="node"/> again.</summary>
+    public static Task<CommandResult> UnbanAsync(
+        this QuorateClient client, string service, string node, CommandOptions? options = null,
+        CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(
+            new UnbanService { RequestId = IdOf(options), Service = Names.Service(service), Node = Names.Node(node) },
+            options?.Timeout, cancellationToken);
+
     /// <summary>
     /// Moves a service to <paramref name="node"/>, or to the best other node. A start on a third node is a success too, so check
     /// <see cref="CommandResult.Owner"/>.
@@ -148,6 +193,13 @@ public static class QuorateCommands
     public static Task<CommandResult> UnlockAsync(
         this QuorateClient client, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
         client.ExecuteAsync(new UnlockServices { RequestId = IdOf(options) }, options?.Timeout, cancellationToken);
+
+    /// <summary>
+    /// Accepts a database that lost committed data; <paramref name="era"/> is from <c>quorate arbiter status</c>. The loss is permanent.
+    /// </summary>
+    public static Task<CommandResult> AcceptArbiterAsync(
+        this QuorateClient client, int era, CommandOptions? options = null, CancellationToken cancellationToken = default) =>
+        client.ExecuteAsync(new AcceptArbiter { RequestId = IdOf(options), Era = era }, options?.Timeout, cancellationToken);
 
     /// <summary>Validates a <c>cluster.conf</c> and activates it. The services follow after the result is returned.</summary>
     public static Task<CommandResult> ApplyConfigurationAsync(

@@ -48,6 +48,20 @@ channels:
           durable: true
           autoDelete: false
         bindingVersion: 0.3.0
+  BanService:
+    address: BanService
+    messages:
+      BanService:
+        $ref: '#/components/messages/BanService'
+    bindings:
+      amqp:
+        is: routingKey
+        exchange:
+          name: BanService
+          type: fanout
+          durable: true
+          autoDelete: false
+        bindingVersion: 0.3.0
   ConfirmServiceStopped:
     address: ConfirmServiceStopped
     messages:
@@ -226,6 +240,20 @@ channels:
         is: routingKey
         exchange:
           name: StopService
+          type: fanout
+          durable: true
+          autoDelete: false
+        bindingVersion: 0.3.0
+  UnbanService:
+    address: UnbanService
+    messages:
+      UnbanService:
+        $ref: '#/components/messages/UnbanService'
+    bindings:
+      amqp:
+        is: routingKey
+        exchange:
+          name: UnbanService
           type: fanout
           durable: true
           autoDelete: false
@@ -485,6 +513,18 @@ operations:
         $ref: '#/channels/answers'
       messages:
       - $ref: '#/channels/answers/messages/CommandAnswered'
+  BanService:
+    action: receive
+    channel:
+      $ref: '#/channels/BanService'
+    summary: Keep the service off a node, also in a failover. If it runs there, it moves. The response is CommandAnswered.
+    reply:
+      address:
+        location: $message.header#/replyTo
+      channel:
+        $ref: '#/channels/answers'
+      messages:
+      - $ref: '#/channels/answers/messages/CommandAnswered'
   ConfirmServiceStopped:
     action: receive
     channel:
@@ -634,6 +674,18 @@ operations:
     channel:
       $ref: '#/channels/StopService'
     summary: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
+    reply:
+      address:
+        location: $message.header#/replyTo
+      channel:
+        $ref: '#/channels/answers'
+      messages:
+      - $ref: '#/channels/answers/messages/CommandAnswered'
+  UnbanService:
+    action: receive
+    channel:
+      $ref: '#/channels/UnbanService'
+    summary: Let the service run on a banned node again. The response is CommandAnswered.
     reply:
       address:
         location: $message.header#/replyTo
@@ -809,6 +861,19 @@ components:
           ifVersion: 3
           dryRun: true
           strict: true
+    BanService:
+      name: BanService
+      summary: Keep the service off a node, also in a failover. If it runs there, it moves. The response is CommandAnswered.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/BanService'
+      examples:
+      - payload:
+          requestId: relocate-web-1
+          expiresAt: 2026-01-31T12:01:00+00:00
+          service: service:web
+          node: n2
+          seconds: 3
     ConfirmServiceStopped:
       name: ConfirmServiceStopped
       summary: 'Confirm that a service with an unverified stop is not running on Node, so that it may start on any node. Check first: if it is still running, shared data can be corrupted. The response is CommandAnswered.'
@@ -971,6 +1036,18 @@ components:
           service: service:web
           node: n2
           hold: true
+    UnbanService:
+      name: UnbanService
+      summary: Let the service run on a banned node again. The response is CommandAnswered.
+      contentType: application/json
+      payload:
+        $ref: '#/components/schemas/UnbanService'
+      examples:
+      - payload:
+          requestId: relocate-web-1
+          expiresAt: 2026-01-31T12:01:00+00:00
+          service: service:web
+          node: n2
     UndrainNode:
       name: UndrainNode
       summary: Let a drained node run services again. Idempotent. The response is CommandAnswered.
@@ -1839,6 +1916,39 @@ components:
       - requestId
       - text
       description: Validate, store and activate a new cluster.conf, and reconfigure the running services. Idempotent. The response is CommandAnswered.
+    BanService:
+      type: object
+      properties:
+        requestId:
+          type: string
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
+        expiresAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
+        service:
+          type: string
+          minLength: 1
+          description: The service. A name without ':' means service:NAME.
+        node:
+          type: string
+          minLength: 1
+          description: The node to keep the service off.
+        seconds:
+          type:
+          - integer
+          - "null"
+          description: For how long the ban lasts, at least 1. Null bans the node until UnbanService.
+        contractVersion:
+          const: 1
+          description: Optional. Other versions are refused (#38).
+      required:
+      - requestId
+      - service
+      - node
+      description: Keep the service off a node, also in a failover. If it runs there, it moves. The response is CommandAnswered.
     ConfirmServiceStopped:
       type: object
       properties:
@@ -2128,7 +2238,7 @@ components:
           - string
           - "null"
           minLength: 1
-          description: 'Makes this the command ban: the service is kept off this node, and moves only if it runs there.'
+          description: 'The older form of BanService: the service is kept off this node.'
         banSeconds:
           type:
           - integer
@@ -2139,7 +2249,7 @@ components:
           - string
           - "null"
           minLength: 1
-          description: 'Makes this the command unban: the service may run on this node again.'
+          description: 'The older form of UnbanService: the service may run on this node again.'
         contractVersion:
           const: 1
           description: Optional. Other versions are refused (#38).
@@ -2242,6 +2352,34 @@ components:
       - requestId
       - service
       description: Stop the service until a node joins or leaves, or until it is enabled, like clusvcadm -s. The response is CommandAnswered.
+    UnbanService:
+      type: object
+      properties:
+        requestId:
+          type: string
+          description: Idempotency key, 1 to 200 characters, chosen by the sender. A repeated command returns the same result.
+        expiresAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: The command is refused if execution has not begun by this time (UTC or with an offset). Null sets no expiry.
+        service:
+          type: string
+          minLength: 1
+          description: The service. A name without ':' means service:NAME.
+        node:
+          type: string
+          minLength: 1
+          description: The node whose ban ends.
+        contractVersion:
+          const: 1
+          description: Optional. Other versions are refused (#38).
+      required:
+      - requestId
+      - service
+      - node
+      description: Let the service run on a banned node again. The response is CommandAnswered.
     UndrainNode:
       type: object
       properties:

@@ -19,8 +19,8 @@ namespace Quorate.Cli.Broker;
 /// <summary><c>quorate broker users</c>: a user for each kind of program, and for operators and observers, each with what it needs and nothing else.</summary>
 internal static class BrokerCommand
 {
-    /// <summary>The subcommand with its own one.</summary>
-    public static Command Create() => new("broker", "Prepare a RabbitMQ broker for a cluster.") { Users(), Separate() };
+    public static Command Create() =>
+        new("broker", "Set up the RabbitMQ brokers, and give clients access.") { CredentialsCommand.Create(), Users(), Separate() };
 
     private static Command Separate() => SetupCommand.Define(
         new("separate", "Replace the servers' broker cluster with independent brokers. Services keep running. Run it on a server."),

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 
 namespace Quorate.Client.Http;
@@ -34,10 +35,7 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         return command switch
         {
             { ExpiresAt: not null } => throw new ArgumentException("ExpiresAt is supported only on the bus", nameof(command)),
-            RelocateService { Ban: { } node } ban => Of(ban.Service, "ban", request with { Node = node.Value, Seconds = ban.BanSeconds }),
-            RelocateService { Unban: { } node } unban => Of(unban.Service, "unban", request with { Node = node.Value }),
-            RestartService { Resource: not null } one => Of(one.Service, "restart-resource", request with { Resource = one.Resource }),
-            IServiceCommand order => Of(order.Service, VerbOf(order), request with { Node = order.Node?.Value }),
+            IServiceCommand order => OfService(CommandCatalogue.Of(order).Name, ServiceArguments.Of(order)),
             DrainNode drain => Of(drain.Node, "drain", request with { AllowsRestart = drain.AllowsRestart }),
             UndrainNode undrain => Of(undrain.Node, "undrain", request),
             FenceNode fence =>
@@ -52,7 +50,7 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
             AcceptArbiter accept =>
                 new("api/arbiter/accept", ResultCode.Fail, JsonSerializer.SerializeToUtf8Bytes(accept, ClientJson.Default.AcceptArbiter)),
             ApplyConfiguration apply => OfConfiguration(apply),
-            _ => throw Unsupported(command),
+            _ => throw new ArgumentException($"{command.GetType().Name} is not a command of the cluster", nameof(command)),
         };
     }
 
@@ -72,22 +70,6 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
         };
     }
 
-    private static string VerbOf(IServiceCommand command) => command switch
-    {
-        EnableService => "enable",
-        DisableService => "disable",
-        StopService stop => stop.Hold ? "stop-hold" : "stop",
-        RestartService restart => restart.IsRolling ? "restart-rolling" : "restart",
-        RelocateService => "relocate",
-        MigrateService => "migrate",
-        FreezeService => "freeze",
-        UnfreezeService => "unfreeze",
-        ConvalesceService => "convalesce",
-        ConfirmServiceStopped => "confirm-stopped",
-        UnparkService => "unpark",
-        _ => throw Unsupported(command),
-    };
-
-    private static ArgumentException Unsupported(ICommand command) =>
-        new($"{command.GetType().Name} is not a command of the cluster", nameof(command));
+    private static CommandRoute OfService(string verb, ServiceArguments given) => Of(
+        given.Service, verb, new() { RequestId = given.Id, Node = given.Node?.Value, Seconds = given.Seconds, Resource = given.Resource });
 }

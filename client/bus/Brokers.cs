@@ -22,17 +22,21 @@ internal sealed class Brokers : IAsyncDisposable
 
     public Brokers(IEnumerable<string> addresses, BusOptions options)
     {
-        ArgumentNullException.ThrowIfNull(addresses);
         _timeout = options.RequestTimeout;
+        _factories = CreateFactories(addresses, _timeout, options.CertificateAuthority is { } authority ? new(authority) : []);
+    }
+
+    /// <summary>The settings of each broker. Without <paramref name="authorities"/>, those of the system are trusted.</summary>
+    public static ConnectionFactory[] CreateFactories(
+        IEnumerable<string> addresses, TimeSpan timeout, X509Certificate2Collection authorities)
+    {
+        ArgumentNullException.ThrowIfNull(addresses);
         // The error does not quote the address, which contains a password.
-        _factories = [.. addresses.Select(text =>
+        ConnectionFactory[] factories = [.. addresses.Select(text =>
             Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && address.Scheme is "amqp" or "amqps"
-                ? CreateFactory(address, options)
+                ? CreateFactory(address, timeout, authorities)
                 : throw new ArgumentException("an address is not like amqps://USER:PASSWORD@HOST:PORT", nameof(addresses)))];
-        if (_factories.Length == 0)
-        {
-            throw new ArgumentException("at least one address is required", nameof(addresses));
-        }
+        return factories.Length > 0 ? factories : throw new ArgumentException("at least one address is required", nameof(addresses));
     }
 
     /// <summary>True for the failures of a broker or of the connection to it.</summary>
@@ -189,7 +193,7 @@ internal sealed class Brokers : IAsyncDisposable
         };
     }
 
-    private static ConnectionFactory CreateFactory(Uri address, BusOptions options)
+    private static ConnectionFactory CreateFactory(Uri address, TimeSpan timeout, X509Certificate2Collection authorities)
     {
         ConnectionFactory factory = new()
         {
@@ -197,32 +201,32 @@ internal sealed class Brokers : IAsyncDisposable
             ClientProvidedName = "Quorate.Client",
             AutomaticRecoveryEnabled = false,
             RequestedHeartbeat = HeartbeatInterval,
-            RequestedConnectionTimeout = options.RequestTimeout,
-            HandshakeContinuationTimeout = options.RequestTimeout,
-            ContinuationTimeout = options.RequestTimeout,
+            RequestedConnectionTimeout = timeout,
+            HandshakeContinuationTimeout = timeout,
+            ContinuationTimeout = timeout,
         };
         // As in the daemons, an address that ends with a slash means the default virtual host.
         factory.VirtualHost = factory.VirtualHost.Length == 0 ? "/" : factory.VirtualHost;
         // Given only an address, RabbitMQ.Client accepts the certificate of any host.
         factory.Ssl.ServerName = address.IdnHost;
         factory.Ssl.AcceptablePolicyErrors = SslPolicyErrors.None;
-        if (options.CertificateAuthority is { } authority)
+        if (authorities.Count > 0)
         {
             factory.Ssl.CertificateValidationCallback = (_, certificate, presented, errors) =>
                 (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) == SslPolicyErrors.None
-                && certificate is X509Certificate2 server && IsIssuedBy(authority, server, presented);
+                && certificate is X509Certificate2 server && IsIssuedBy(authorities, server, presented);
         }
 
         return factory;
     }
 
-    private static bool IsIssuedBy(X509Certificate2 authority, X509Certificate2 server, X509Chain? presented)
+    private static bool IsIssuedBy(X509Certificate2Collection authorities, X509Certificate2 server, X509Chain? presented)
     {
         // The presented policy has the intermediate certificates and the required key usage.
         using X509Chain chain = new() { ChainPolicy = presented?.ChainPolicy.Clone() ?? new X509ChainPolicy() };
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.CustomTrustStore.Add(authority);
+        chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         return chain.Build(server);
     }
 

@@ -54,6 +54,23 @@ internal sealed class EventQueue(Brokers brokers, string prefix, string? name, T
         }
     }
 
+    /// <summary>The type and the bounds of a subscriber's queue.</summary>
+    public static Dictionary<string, object?> Arguments(bool isDurable)
+    {
+        // A queue that rejected messages when full would delay the cluster's own messages.
+        Dictionary<string, object?> arguments = new()
+        {
+            ["x-queue-type"] = isDurable ? "quorum" : "classic", ["x-max-length"] = LengthMax, ["x-overflow"] = "drop-head",
+        };
+        if (isDurable)
+        {
+            // By default, RabbitMQ 4 drops a message that 20 subscribers in turn have prefetched and not acknowledged.
+            arguments["x-delivery-limit"] = int.MaxValue;
+        }
+
+        return arguments;
+    }
+
     public Task CloseAsync()
     {
         IChannel? channel = _channel;
@@ -82,16 +99,10 @@ internal sealed class EventQueue(Brokers brokers, string prefix, string? name, T
     /// <summary>Runs at every connect, because a broker that loses power forgets its latest declarations.</summary>
     private async Task DeclareAsync(IChannel channel, string login, CancellationToken cancellation)
     {
-        // A queue that rejected messages when full would delay the cluster's own messages.
-        Dictionary<string, object?> arguments = new()
-        {
-            ["x-queue-type"] = IsDurable ? "quorum" : "classic", ["x-max-length"] = LengthMax, ["x-overflow"] = "drop-head",
-        };
+        Dictionary<string, object?> arguments = Arguments(IsDurable);
         if (IsDurable)
         {
             arguments["x-expires"] = ExpiryMilliseconds;
-            // By default, RabbitMQ 4 drops a message that 20 subscribers in turn have prefetched and not acknowledged.
-            arguments["x-delivery-limit"] = int.MaxValue;
         }
 
         QueueDeclareOk queue = await channel.QueueDeclareAsync(

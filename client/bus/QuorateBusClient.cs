@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using RabbitMQ.Client;
 
@@ -15,7 +16,7 @@ public sealed class QuorateBusClient : QuorateClient
     private const string DirectReplyQueue = "amq.rabbitmq.reply-to";
 
     /// <summary>The cluster remembers 16 reply addresses for a command, which then cover the default command timeout.</summary>
-    private static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(20);
+    internal static readonly TimeSpan ResendInterval = TimeSpan.FromSeconds(20);
 
     private readonly Brokers _brokers;
     private readonly string _prefix;
@@ -62,33 +63,21 @@ public sealed class QuorateBusClient : QuorateClient
         Delivery response = await RequestAsync(query, Options.RequestTimeout, cancellationToken).ConfigureAwait(false)
             ?? throw new ClusterUnavailableException(
                 $"no response to {name} within {Options.RequestTimeout.TotalSeconds:0.#} s; check the schedulers");
-        switch (response.Type)
+        return (response.Type, query) switch
         {
-            case nameof(NotFound):
-                NotFound error = Read(response, BusJson.Default.NotFound);
-                throw error.Result switch
-                {
-                    ResultCode.Again => new ClusterUnavailableException(error.Reason),
-                    ResultCode.Fail => new QuorateException(error.Reason),
-                    _ => new RequestRejectedException($"{name}: {error.Reason}", error.Reason, error.Result == ResultCode.NoService),
-                };
-            case nameof(CommandAnswered):
-                string reason = string.Join("; ", Read(response, BusJson.Default.CommandAnswered).Reasons);
-                throw new RequestRejectedException($"{name}: {reason}", reason, isNotFound: false);
-            default:
-                return query switch
-                {
-                    GetCluster => Read(response, BusJson.Default.ClusterView),
-                    GetService => Read(response, BusJson.Default.ServiceView),
-                    _ => Read(response, BusJson.Default.ServiceHistory),
-                };
-        }
+            (nameof(NotFound), _) => throw QueryErrors.Of(query, Read(response, BusJson.Default.NotFound)),
+            (nameof(CommandAnswered), _) => throw QueryErrors.Of(query, Read(response, BusJson.Default.CommandAnswered)),
+            (_, GetCluster) => Read(response, BusJson.Default.ClusterView),
+            (_, GetService) => Read(response, BusJson.Default.ServiceView),
+            _ => Read(response, BusJson.Default.ServiceHistory),
+        };
     }
 
     /// <inheritdoc/>
     protected override async Task<CommandResult?> SendOnceAsync(ICommand command, CancellationToken cancellationToken)
     {
-        if (await RequestAsync(command, ResendInterval, cancellationToken).ConfigureAwait(false) is not { } response)
+        ICommand message = command is IServiceCommand ofService ? CompatibleMessage.Of(ofService) : command;
+        if (await RequestAsync(message, ResendInterval, cancellationToken).ConfigureAwait(false) is not { } response)
         {
             return null;
         }

@@ -20,7 +20,7 @@ public sealed record RelocateService : IServiceCommand
     /// <inheritdoc/>
     public NodeName? Node { get; init; }
 
-    /// <summary>Makes this the command <c>ban</c>: the service is kept off this node, and moves only if it runs there.</summary>
+    /// <summary>The older form of <see cref="BanService"/>: the service is kept off this node.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeName? Ban { get; init; }
 
@@ -28,7 +28,7 @@ public sealed record RelocateService : IServiceCommand
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? BanSeconds { get; init; }
 
-    /// <summary>Makes this the command <c>unban</c>: the service may run on this node again.</summary>
+    /// <summary>The older form of <see cref="UnbanService"/>: the service may run on this node again.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NodeName? Unban { get; init; }
 }

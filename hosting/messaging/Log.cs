@@ -185,6 +185,11 @@ internal static partial class Log
     [LoggerMessage(EventId = 1572, Level = LogLevel.Warning, Message = "A broker operation failed ({Operation}): {Reason}")]
     public static partial void BrokerOperationFailed(this ILogger logger, string operation, string reason);
 
+    [LoggerMessage(EventId = 1573, Level = LogLevel.Warning,
+        Message = "The broker does not permit the exchange {Exchange}, so clients cannot use it yet. "
+            + "Run quorate node refresh on every server, or repeat quorate broker users")]
+    public static partial void ExchangeRefused(this ILogger logger, string exchange);
+
     [LoggerMessage(EventId = 1545, Level = LogLevel.Debug,
         Message = "A batch of {Count} {MessageType} messages was not committed, so each is consumed separately: {Reason}")]
     public static partial void BatchNotCommitted(this ILogger logger, int count, string messageType, string reason);

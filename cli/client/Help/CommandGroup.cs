@@ -39,6 +39,7 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
         new("Manage access",
             "token add monitoring --role observer --for 90d", "token list", "token expire monitoring --in 7d", "token revoke monitoring",
             "token new --role operator --name deploy --file /etc/quorate/tokens",
+            "broker credentials operator --json",
             "broker users --secrets /etc/quorate/secrets --print", "broker separate", "certificates renew", "rotate"),
         new("Use rgmanager's tools",
             "clusvcadm -r web -m beta", "clustat", "rg_test test cluster.conf", "clulog -s 5 started", "clufindhostname -i 192.0.2.11",

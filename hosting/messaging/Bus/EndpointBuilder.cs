@@ -2,6 +2,7 @@ using MassTransit;
 using MassTransit.Middleware;
 using MassTransit.Saga;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Outbox;
@@ -22,6 +23,7 @@ public sealed class EndpointBuilder
 
     private readonly List<Action<IReceiveEndpointConfigurator, IServiceProvider>> _consumers = [];
     private readonly List<Type> _services = [];
+    private Type[] _boundWhenPossible = [];
     private Func<IServiceProvider, IFilter<ConsumeContext>>? _batchFilter;
     private Action? _connected;
     private bool _wasApplied;
@@ -92,6 +94,13 @@ public sealed class EndpointBuilder
         return this;
     }
 
+    /// <summary>For a durable queue: leaves the exchanges of these contracts to <see cref="BindingRepair"/>.</summary>
+    internal EndpointBuilder BindsWhenPossible(params Type[] messages)
+    {
+        _boundWhenPossible = messages;
+        return this;
+    }
+
     /// <summary>At most so many unacknowledged messages, 1 to 1000, and so many at a time, 1 to 100.</summary>
     public EndpointBuilder Bounds(int prefetch, int concurrency)
     {
@@ -143,25 +152,7 @@ public sealed class EndpointBuilder
         endpoint.ConcurrentMessageLimit = ConcurrencyMax;
         if (endpoint is IRabbitMqReceiveEndpointConfigurator rabbit)
         {
-            if (IsTemporary)
-            {
-                RabbitMqHost.Temporary(rabbit);
-            }
-            else if (ExpiresAfter is { } unused)
-            {
-                RabbitMqHost.OfOneLife(rabbit, unused);
-            }
-            else
-            {
-                RabbitMqHost.Durable(rabbit, bus.Prefixed(Queue), AreHints, bus.Options);
-            }
-            if ((IsTemporary || ExpiresAfter is not null) && RabbitMqHost.IsCluster(bus.Options))
-            {
-                RabbitMqHost.Replicate(rabbit, ExpiresAfter);
-                // As with an exclusive queue, a new process does not receive what was sent to its predecessor.
-                rabbit.PurgeOnStartup = !_wasApplied;
-            }
-            _wasApplied = true;
+            ApplyTopology(rabbit, services, bus);
         }
         if (_connected is { } connected)
         {
@@ -194,6 +185,37 @@ public sealed class EndpointBuilder
         foreach (Action<IReceiveEndpointConfigurator, IServiceProvider> consumer in _consumers)
         {
             consumer(endpoint, services);
+        }
+    }
+
+    private void ApplyTopology(IRabbitMqReceiveEndpointConfigurator rabbit, IServiceProvider services, BusConnection bus)
+    {
+        if (IsTemporary)
+        {
+            RabbitMqHost.Temporary(rabbit);
+        }
+        else if (ExpiresAfter is { } unused)
+        {
+            RabbitMqHost.OfOneLife(rabbit, unused);
+        }
+        else
+        {
+            RabbitMqHost.Durable(rabbit, bus.Prefixed(Queue), AreHints, bus.Options);
+        }
+        if ((IsTemporary || ExpiresAfter is not null) && RabbitMqHost.IsCluster(bus.Options))
+        {
+            RabbitMqHost.Replicate(rabbit, ExpiresAfter);
+            // As with an exclusive queue, a new process does not receive what was sent to its predecessor.
+            rabbit.PurgeOnStartup = !_wasApplied;
+        }
+        _wasApplied = true;
+        if (_boundWhenPossible.Length > 0)
+        {
+            Array.ForEach(_boundWhenPossible, message => rabbit.ConfigureMessageTopology(message, enabled: false));
+            BindingRepair repair = new(
+                bus.Prefixed(Queue), [.. _boundWhenPossible.Select(message => bus.Prefixed(message.Name))],
+                services.GetRequiredService<ILogger<BindingRepair>>());
+            rabbit.ConfigureChannel(pipe => pipe.UseFilter(repair));
         }
     }
 

@@ -4,9 +4,8 @@ namespace Quorate.Hosting.Access;
 
 /// <summary>The permissions at the broker that follow from <see cref="BusTraffic"/>: what each user needs, and nothing else.</summary>
 /// <remarks>
-/// Our programs speak through MassTransit, which declares an exchange again before it publishes or subscribes to it, so whoever publishes has to
-/// configure, too. Answers go to the queues that their askers name, by the default exchange. Operators and observers speak plain AMQP and
-/// configure nothing but queues and exchanges of their own.
+/// MassTransit declares an exchange before it publishes or subscribes to it, which needs the permission to configure. That also permits
+/// deleting it, so operators and observers have it for their requests, but not for events (docs/decisions/0053).
 /// </remarks>
 public static class BusPermissions
 {
@@ -15,6 +14,9 @@ public static class BusPermissions
 
     /// <summary>Queues whose names the broker makes.</summary>
     private const string UnnamedQueues = @"amq\.gen.+";
+
+    /// <summary>The default response queue of a MassTransit bus, and its exchange: HOST_PROCESS_bus_ID.</summary>
+    private const string ResponseQueues = "[A-Za-z0-9]*_[A-Za-z0-9]*_bus_[a-z0-9]{26}";
 
     /// <summary>Where each program hears its own <c>BusPing</c>.</summary>
     private const string Probes = @"probe\..+";
@@ -56,22 +58,24 @@ public static class BusPermissions
         string[] heard = [.. BusTraffic.Routes.Where(route => !(isPerson && route.IsSent) && route.Receivers.Contains(party)).Select(static route => route.Message)];
         if (isPerson)
         {
-            return new BusGrant(
-                NameOf(party, node), Pattern(prefix, [own], [UnnamedQueues]), Pattern(prefix, [own, .. published], [UnnamedQueues]),
-                Pattern(prefix, [own, .. heard], [UnnamedQueues]));
+            string[] temporary = [UnnamedQueues, ResponseQueues];
+            string requests = Pattern(prefix, [own, .. published], temporary);
+            return new BusGrant(NameOf(party, node), requests, requests, Pattern(prefix, [own, .. heard], temporary));
         }
         string[] mine = [own, Probes, Faults];
         string[] sentTo = party switch
         {
-            BusParty.Quorum or BusParty.Rmtab => [Executors],
-            BusParty.Scheduler => [Executors, Askers],
+            BusParty.Rmtab => [Executors],
+            BusParty.Quorum or BusParty.Scheduler => [Executors, Askers],
             BusParty.Executor => [node is { } one ? Literal(QueueNames.Rmtab(one)) : AnyRmtab, Clones],
             _ => [],
         };
+        // Responses go through the default exchange. MassTransit sends a fault to the exchange of the response queue.
+        bool responds = party is BusParty.Quorum or BusParty.Scheduler;
         return new BusGrant(
             NameOf(party, node),
-            Pattern(prefix, [.. mine, .. published, .. heard.Except(published), .. sentTo], []),
-            Pattern(prefix, [.. mine, .. published, .. sentTo], party is BusParty.Quorum or BusParty.Scheduler ? [DefaultExchange] : []),
+            Pattern(prefix, [.. mine, .. published, .. heard.Except(published), .. sentTo], responds ? [ResponseQueues] : []),
+            Pattern(prefix, [.. mine, .. published, .. sentTo], responds ? [DefaultExchange, ResponseQueues] : []),
             Pattern(prefix, [.. mine, .. heard, .. party == BusParty.Scheduler ? [Parked] : Array.Empty<string>()], []));
     }
 

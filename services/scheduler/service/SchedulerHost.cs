@@ -164,6 +164,7 @@ public static class SchedulerHost
         services.AddQuorateEndpoint(Queue, endpoint => endpoint
             .Bounds(prefetch: 32, concurrency: 32)
             .Batches<ServiceSaga, OperationEnded>(singlesMax: 6) // each session is a server process, and needs a verification (rule S14)
+            .BindsWhenPossible(typeof(BanService), typeof(UnbanService)) // the broker may still have the permissions of 0.4.0
             .Saga<ServiceStateMachine, ServiceSaga, ServiceSagaStore>()
             .Consumer<ConfigurationConsumer, RequestConfiguration>()
             .Consumer<ApplyConfigurationConsumer, ApplyConfiguration>()
@@ -176,6 +177,7 @@ public static class SchedulerHost
             .Handler<InventoryConsumer, NodeInventory>());
         services.AddQuorateEndpoint(QueryQueue, static endpoint => endpoint
             .Hints()
+            .BindsWhenPossible(typeof(GetCluster), typeof(GetService), typeof(GetHistory)) // observers can delete these exchanges
             .Query<BusQueries, GetCluster>()
             .Query<BusQueries, GetService>()
             .Query<BusQueries, GetHistory>());

@@ -69,7 +69,7 @@ public sealed class When_a_project_installs_the_client(SharedLab shared)
         Assert.Matches(
             @"(?s)^moved to n2\n.*Stopping on n1\n.*Started on n2\nmoved to n3\n.*Stopping on n2\n.*Started on n3\n$", run.Output);
         Assert.Equal(["n2", "n3"], shared.Lab.StartsOf("mail").Select(start => start.Node));
-        Assert.Equal(3, packages.Length);
+        Assert.Equal(4, packages.Length);
         Assert.All(packages, AssertIsComplete);
     }
 

@@ -5,6 +5,7 @@ using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Quorate.Hosting.Access;
 using Quorate.Tests.Integration.Cli;
 using Quorate.Tests.Integration.Engines;
 
@@ -98,8 +99,7 @@ public sealed class BrokerWithUsers : IAsyncLifetime
     /// </summary>
     internal async Task ForgetMessagesAsync(string virtualHost = "cluster")
     {
-        using HttpClient http = new() { BaseAddress = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{_managementPort}")) };
-        http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String("guest:guest"u8));
+        using HttpClient http = ConnectToManagement();
         // A connection can outlive the host that opened it. Its exclusive queue can then be neither emptied nor declared again.
         foreach (string file in Directory.GetFiles(Secrets))
         {
@@ -119,6 +119,20 @@ public sealed class BrokerWithUsers : IAsyncLifetime
             });
         }
     }
+
+    /// <summary>Replaces a user's permissions in the virtual host <c>cluster</c>.</summary>
+    internal async Task GrantAsync(BusGrant grant)
+    {
+        using HttpClient http = ConnectToManagement();
+        using HttpResponseMessage response = await http.PutAsJsonAsync($"/api/permissions/cluster/{grant.User}", grant);
+        response.EnsureSuccessStatusCode();
+    }
+
+    private HttpClient ConnectToManagement() => new()
+    {
+        BaseAddress = new Uri(string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{_managementPort}")),
+        DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Basic", Convert.ToBase64String("guest:guest"u8)) },
+    };
 
     /// <summary>Runs the command for this cluster.</summary>
     internal Task<CommandEnd> UsersAsync(string virtualHost, params string[] way) => CommandProcess.RunAsync(

@@ -75,6 +75,19 @@ public sealed class When_the_broker_has_users(BrokerWithUsers broker)
         Assert.Empty(different);
     }
 
+    /// <summary>The permission to declare an exchange is also the permission to delete it.</summary>
+    [Theory]
+    [InlineData("operator")]
+    [InlineData("observer")]
+    public async Task A_person_declares_only_the_exchanges_of_its_requests(string user)
+    {
+        await using AmqpUser person = await AmqpUser.ConnectAsync(broker.AddressOf(user, VirtualHost));
+
+        await Assert.AllAsync(BusTraffic.Messages(), async type => Assert.Equal(
+            type.IsAssignableTo(typeof(IQuery)) || (user == "operator" && type.IsAssignableTo(typeof(ICommand))),
+            await person.MayAsync(channel => channel.ExchangeDeclareAsync(BrokerWithUsers.Prefix + type.Name, "fanout", durable: true))));
+    }
+
     /// <summary>It goes to the queue that a person named, and has no exchange of its own.</summary>
     private static bool IsAnswer(BusRoute route) => route.IsSent && route.Receivers.Contains(BusParty.Operator);
 

@@ -1,13 +1,12 @@
 using MassTransit;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
-using Quorate.Contracts.Views;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Scheduler;
 
 namespace Quorate.Tests.Integration.Injection;
 
-/// <summary>A program with MassTransit and our contracts gets typed answers from its request client, also those that take a while.</summary>
+/// <summary>Invalid requests. <see cref="Access.When_a_program_uses_MassTransit"/> tests the valid ones.</summary>
 [Trait("Level", "2")]
 public sealed class When_a_client_of_MassTransit_asks(RealEngines servers) : A_scheduler(servers), IAsyncLifetime, IClassFixture<RealEngines>
 {
@@ -16,18 +15,7 @@ public sealed class When_a_client_of_MassTransit_asks(RealEngines servers) : A_s
     private IBusControl? _client;
 
     [Fact]
-    public async Task A_command_is_answered()
-    {
-        await BeginAsync();
-
-        Response<CommandAnswered> answer = await Client<RestartService>()
-            .GetResponse<CommandAnswered>(new RestartService { RequestId = "r1", Service = new("service:web") }, timeout: Patience);
-
-        Assert.Equal((ResultCode.Success, "n1"), (answer.Message.Result, answer.Message.Owner?.Value));
-    }
-
-    [Fact]
-    public async Task A_command_that_is_refused_is_answered_too()
+    public async Task A_command_that_is_refused_is_answered()
     {
         await BeginAsync();
 
@@ -53,20 +41,6 @@ public sealed class When_a_client_of_MassTransit_asks(RealEngines servers) : A_s
 
         await Cluster.UntilRaisedAsync(40);
         Assert.Contains(Cluster.Raised, message => message.Text.Contains("there is no such queue", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public async Task A_question_has_either_answer()
-    {
-        await BeginAsync();
-
-        Response<ServiceView, NotFound> known = await Client<GetService>()
-            .GetResponse<ServiceView, NotFound>(new GetService { Service = new("service:web") }, timeout: Patience);
-        Response<ServiceView, NotFound> unknown = await Client<GetService>()
-            .GetResponse<ServiceView, NotFound>(new GetService { Service = new("service:nosuch") }, timeout: Patience);
-
-        Assert.True(known.Is(out Response<ServiceView>? view) && view.Message.State == ServiceState.Started);
-        Assert.True(unknown.Is(out Response<NotFound>? missing) && missing.Message.Result == ResultCode.NoService);
     }
 
     public new async Task DisposeAsync()

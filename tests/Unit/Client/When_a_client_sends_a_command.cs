@@ -154,7 +154,7 @@ public sealed class When_a_client_sends_a_command
     }
 
     [Fact]
-    public async Task Both_transports_know_every_command_of_the_contracts()
+    public async Task Every_command_of_the_contracts_has_its_own_route()
     {
         const string Fields = """{"requestId":"r","service":"web","node":"n1","text":"<cluster/>","isOn":true,"era":1}""";
         Type[] commands =
@@ -169,7 +169,6 @@ public sealed class When_a_client_sends_a_command
         }
 
         Assert.Equal(commands.Length, schedulers.Requests.Select(sent => sent.Address).Distinct().Count());
-        Assert.All(commands, type => Assert.NotNull(BusJson.Default.GetTypeInfo(type)));
     }
 
     [Fact]
@@ -180,6 +179,8 @@ public sealed class When_a_client_sends_a_command
 
         await Assert.ThrowsAsync<ArgumentException>(() => client.RelocateAsync("web", ""));
         await Assert.ThrowsAsync<ArgumentException>(() => client.RelocateAsync(""));
+        await Assert.ThrowsAsync<ArgumentException>(() => client.RestartResourceAsync("web", ""));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => client.BanAsync("web", "n1", TimeSpan.Zero));
         await Assert.ThrowsAsync<ArgumentException>(() => client.RestartAsync("web", new() { RequestId = "" }));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => client.LockAsync(new() { Timeout = Timeout.InfiniteTimeSpan }));
         await Assert.ThrowsAsync<ArgumentException>(

@@ -99,6 +99,8 @@ public sealed class When_projects_reference_each_other
         "Quorate.Model" => (["Quorate.Contracts"], []),
         "Quorate.Client" => (["Quorate.Contracts"], []),
         "Quorate.Client.Bus" => (["Quorate.Client"], ["RabbitMQ.Client"]),
+        "Quorate.Client.MassTransit" => (["Quorate.Client.Bus"], ["MassTransit.RabbitMQ"]),
+        "Quorate.Examples.Worker" => (["Quorate.Client.MassTransit"], []),
         "Quorate.Hosting.Platform" => (["Quorate.Contracts"], []),
         "Quorate.Hosting.Messaging" => (["Quorate.Hosting.Platform"], EnginePackages),
         "Quorate.Hosting" => (["Quorate.Hosting.Messaging"], EnginePackages),

@@ -73,7 +73,7 @@ public sealed class When_the_states_are_documented
         string[] events = [.. machine.Events.Select(known => known.Name).Where(IsOurs).Order(StringComparer.Ordinal)];
 
         // These are fields of another command's message.
-        CommandKind[] variants = [CommandKind.StopHold, CommandKind.Ban, CommandKind.Unban, CommandKind.RestartResource];
+        CommandKind[] variants = [CommandKind.StopHold, CommandKind.RestartResource];
         Assert.Equal(Enum.GetValues<CommandKind>().Except(variants).Count() + 2, events.Length);
         Assert.All(States, row =>
         {

@@ -25,6 +25,22 @@ internal static class BrokerAccounts
         ? cluster.BrokerNodes ?? ""
         : string.Join(',', cluster.Servers.Except([Nearest(cluster, node)]).DefaultIfEmpty(node).Select(host => $"{host}:{Ports.Amqp}"));
 
+    /// <summary>A URL for each broker, that of <paramref name="node"/> first.</summary>
+    public static string[] ClientUrls(ClusterRecord cluster, BusParty party, string node)
+    {
+        if (cluster.Broker is { } existing && new Uri(existing).UserInfo.Length > 0)
+        {
+            throw new SetupException("this cluster has only the login given to quorate init; create the client's user in RabbitMQ");
+        }
+
+        Uri first = new(Url(cluster, party, node));
+        IEnumerable<Uri> others = OtherBrokers(cluster, node).Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Select(broker => new Uri($"amqp://{broker.Trim()}"))
+            .Select(broker => new UriBuilder(first) { Host = broker.Host, Port = broker.IsDefaultPort ? first.Port : broker.Port }.Uri);
+        // Some AMQP clients read a final slash as a virtual host with an empty name.
+        return [.. others.Prepend(first).Select(url => url.AbsoluteUri.TrimEnd('/')).Distinct()];
+    }
+
     public static string VirtualHost(ClusterRecord cluster) =>
         cluster.Broker is { } url && new Uri(url).AbsolutePath is { Length: > 1 } path ? Uri.UnescapeDataString(path[1..]) : "/";
 

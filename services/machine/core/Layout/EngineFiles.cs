@@ -17,6 +17,18 @@ internal static class EngineFiles
     private const string PostgresCertificate = "/etc/quorate/postgresql/server.pem";
     private const string RabbitDirectory = "/etc/quorate/rabbitmq";
     private const string RabbitCertificate = $"{RabbitDirectory}/server.pem";
+    private const string LogFilterFile = $"{RabbitDirectory}/log-filter.erl";
+
+    /// <summary>The log level cannot separate the refusals of clients from the schedulers' probes for dead-letter queues.</summary>
+    private const string LogFilter = """
+        % Of the channel errors, drops those about a missing or exclusive queue, which the schedulers cause routinely.
+        logger:add_primary_filter(quorate, {fun
+            (#{level := error, meta := #{domain := [rabbitmq, channel]}, msg := {Format, Values}}, Routine) when is_list(Format) ->
+                case re:run(io_lib:format(Format, Values), Routine, [unicode]) of nomatch -> ignore; _ -> stop end;
+            (_, _) -> ignore
+        end, "queue.declare caused a channel exception (not_found|resource_locked)"}).
+
+        """;
 
     private static readonly string LocalEtcd = $",https://127.0.0.1:{Ports.Etcd}";
 
@@ -41,6 +53,7 @@ internal static class EngineFiles
         [
             .. MachineLayout.When(cluster.IsIpv6, new GeneratedFile($"{RabbitDirectory}/inetrc", "{inet6, true}.\n")),
             new($"{RabbitDirectory}/.erlang.cookie", cluster.RequireSecrets().Identity(cookie), user),
+            new(LogFilterFile, LogFilter, user),
             new($"{RabbitDirectory}/environment",
                 RabbitEnvironment(machine.Node, cluster.IsIpv6) + Line("ERL_EPMD_ADDRESS=", machine.Address)),
             new($"{RabbitDirectory}/distribution.config", $$"""
@@ -61,8 +74,7 @@ internal static class EngineFiles
                 # A disk alarm would block the publishers on every broker. quorate-repair reports the disk, and stops only this broker.
                 disk_free_limit.absolute = 0
                 {EngineSettings.RaftLimit}
-                # Schedulers probe for dead-letter queues, and each miss is logged as a channel error.
-                log.channel.level = critical
+                log.channel.level = error
                 log.connection.level = error
                 log.file = false
                 log.console = true
@@ -112,7 +124,7 @@ internal static class EngineFiles
             RABBITMQ_ENABLED_PLUGINS_FILE=/var/lib/quorate-rabbitmq/enabled_plugins
             RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
             RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
-            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{distribution} -kernel net_setuptime 2 {SmallRuntime}"
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{distribution} -kernel net_setuptime 2 {SmallRuntime} -run file eval {LogFilterFile}"
             RABBITMQ_CTL_ERL_ARGS="{distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
 
             """ + Line("ERL_INETRC=", isIpv6 ? $"{RabbitDirectory}/inetrc" : null);

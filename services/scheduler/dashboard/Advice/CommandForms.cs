@@ -63,7 +63,8 @@ internal static class CommandForms
         .. Shell(OnServer, "backup", "restore", "rotate"),
 
         .. Shell(
-            OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate"),
+            OnServer, "token new", "certificates renew", "database upgrade", "node token", "node remove", "node pair", "broker separate",
+            "broker credentials"),
         .. Shell(OnServer, "broker users", "fence NODE --force", "fence ack NODE --start-alone", "database grant", "database revoke"),
         .. Shell(OnMachine, "init", "join", "node refresh", "node resume", "health", "import pacemaker", "report"),
         .. Shell("in a shell on any node", "timing", "rg_test", "demo", "drill", "attributes", "attributes set", "attributes delete"),

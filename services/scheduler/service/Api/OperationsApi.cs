@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Scheduler.Service.Configuration;
@@ -16,11 +17,7 @@ internal static class OperationsApi
 
     /// <summary>Every command there is, as the history calls them.</summary>
     public static readonly IReadOnlyList<string> Commands =
-    [
-        .. ServiceCommands.Names, OrderName.Fence, OrderName.AcknowledgeFence, OrderName.Drain, OrderName.Undrain,
-        OrderName.MaintenanceOn, OrderName.MaintenanceOff, OrderName.Lock, OrderName.Unlock, OrderName.AcceptArbiter, ConfigurationChange.Command,
-        ParkedMessageAudit.Replay, ParkedMessageAudit.Drop,
-    ];
+        [.. CommandCatalogue.All.Select(command => command.Name), ParkedMessageAudit.Replay, ParkedMessageAudit.Drop];
 
     private static readonly IReadOnlyList<string> States = [OperationRow.Accepted, OperationRow.Taken, OperationRow.Answered];
 

@@ -36,9 +36,7 @@ internal static class SchedulerApi
         DiagnosticsApi.Map(api);
         HealthApi.Map(api);
         api.MapPost("/services/{name}/{command}", PostCommandAsync)
-            .WithSummary("enable, disable, stop, stop-hold, restart, restart-rolling, relocate, migrate, freeze, unfreeze or "
-                + "convalesce a service, "
-                + "restart-resource, ban, unban, confirm-stopped or unpark; ?wait=SECONDS waits for the result.")
+            .WithSummary($"A service command: {string.Join(", ", ServiceCommands.Names)}. ?wait=SECONDS waits for the result.")
             .AnswersCommandAbout().HasBody<CommandRequest>("Optional.").Uses(ServiceCommands.Fields);
         OperationsApi.Map(api);
         SimulateApi.Map(api);

@@ -30,6 +30,8 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         CorrelateCommand(() => ConvalesceRequested);
         CorrelateCommand(() => ConfirmStoppedRequested);
         CorrelateCommand(() => UnparkRequested);
+        CorrelateCommand(() => BanRequested);
+        CorrelateCommand(() => UnbanRequested);
         Event(() => OperationReported, x => CorrelateReport(x, message => message.Service));
         Event(() => StatusFailed, x => CorrelateReport(x, message => message.Service));
 
@@ -37,7 +39,8 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         DuringAny(
             Decide(EnableRequested), Decide(DisableRequested), Decide(StopRequested), Decide(RestartRequested), Decide(RelocateRequested),
             Decide(MigrateRequested), Decide(FreezeRequested), Decide(UnfreezeRequested), Decide(ConvalesceRequested),
-            Decide(ConfirmStoppedRequested), Decide(UnparkRequested), Decide(CommandPassedOn));
+            Decide(ConfirmStoppedRequested), Decide(UnparkRequested), Decide(BanRequested), Decide(UnbanRequested),
+            Decide(CommandPassedOn));
         DuringAny(Decide(PlanMade), Decide(OwnerEnded), Decide(DeadlineDue), Decide(InventoryReported));
 
         // Reports count at rest too: a probe can release a hold (rule S11). The core matches epoch and incarnation (rule S8).
@@ -99,6 +102,10 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
     public Event<ConfirmServiceStopped> ConfirmStoppedRequested { get; private set; } = null!;
 
     public Event<UnparkService> UnparkRequested { get; private set; } = null!;
+
+    public Event<BanService> BanRequested { get; private set; } = null!;
+
+    public Event<UnbanService> UnbanRequested { get; private set; } = null!;
 
     public Event<OperationEnded> OperationReported { get; private set; } = null!;
 

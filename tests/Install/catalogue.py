@@ -5,6 +5,7 @@ from dataclasses import replace
 from functools import partial
 
 import ansible_stories
+import bus_stories
 import clone_stories
 import container_stories
 import fencing
@@ -83,6 +84,11 @@ def accounts(needs: Needs) -> Story:
     return Story(needs, "accounts", lambda stage: isolation.check_accounts(stage.bed.servers[0]), SETUP, 2, "ci" if is_in_ci else "release")
 
 
+def clients(needs: Needs) -> list[Story]:
+    areas = (*DAEMONS, "cli", "client", "examples/worker")
+    return [Story(needs, "readme", bus_stories.play_documents, areas, 45), Story(needs, "worker", bus_stories.play_worker, areas, 180)]
+
+
 def takeover(needs: Needs) -> Story:
     def play(stage: Stage) -> None:
         stage.judge.stop()  # the playbook replaces the judge's services
@@ -101,7 +107,7 @@ def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
 def _incidents() -> Iterator[Story]:
     for needs in CLUSTERS.values():
         incidents = [incident(needs, title) for title in incidents_of(needs.layout) if title not in NEED_BROKER_CLUSTER]
-        yield from sorted([accounts(needs), *incidents, storm(needs)], key=lambda story: story.destroys)
+        yield from sorted([accounts(needs), *clients(needs), *incidents, storm(needs)], key=lambda story: story.destroys)
     yield takeover(CLUSTERS["three"])
     yield storm(REPLICATED, 15)
     yield from (incident(REPLICATED, title) for title in NEED_BROKER_CLUSTER)

@@ -1,0 +1,16 @@
+using Quorate.Contracts.Views;
+
+namespace Quorate.Cli.Drill;
+
+/// <summary>Recognizes the commands that someone else gives during a drill, which the drill must not undo.</summary>
+internal static class ForeignMoves
+{
+    /// <summary>True if the command has taken the service from the node that it had before the drill, or is about to.</summary>
+    /// <param name="command">One of the service's commands.</param>
+    /// <param name="before">The service before the drill.</param>
+    /// <param name="began">The start of the drill on the cluster's clock, if known.</param>
+    public static bool Includes(OperationView command, ServiceView before, DateTimeOffset? began) =>
+        command is { IsRefused: false, Command: "relocate" or "migrate" or "ban" or "disable" or "stop" }
+        && !command.RequestId.StartsWith(DrillStep.RequestPrefix, StringComparison.Ordinal)
+        && command.Owner != before.Owner && !(command.AnsweredAt <= before.Since) && !(command.AnsweredAt < began);
+}

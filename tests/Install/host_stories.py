@@ -30,7 +30,7 @@ def documented(start: str, image: str = "") -> str:
 
 def _set_up(machine: Machine, command: str) -> str:
     output = operate(machine, f"{command} 2>&1")
-    require(f"{machine.name} has no fence device and does not fence itself" in output, "the command says that the host cannot be fenced")
+    require(f"{machine.name} has no fence device and does not fence itself" in output, f"a warning about fencing in:\n{output}")
     return output
 
 

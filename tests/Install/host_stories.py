@@ -29,8 +29,10 @@ def documented(start: str, image: str = "") -> str:
 
 
 def _set_up(machine: Machine, command: str) -> str:
+    """Before the cluster has quorum, the first host cannot report whether it has a watchdog."""
     output = operate(machine, f"{command} 2>&1")
-    require(f"{machine.name} has no fence device and does not fence itself" in output, f"a warning about fencing in:\n{output}")
+    warning = f"{machine.name} has no fence device{' and does not fence itself' if ' join ' in command else ''}"
+    require(warning in output and "modprobe softdog" in output, f"a warning about fencing in:\n{output}")
     return output
 
 

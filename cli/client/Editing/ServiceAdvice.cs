@@ -40,13 +40,15 @@ internal static class ServiceAdvice
                 && (finding.Service ?? service) == service),
         ];
         string name = ShellWord.Of(service);
-        bool hasCopies = open.Count(finding => finding is { Check: "stray", Service: not null }) > 1;
+
+        // One is enough: a copy on the node that was chosen for the start is not reported.
+        bool hasCopies = open.Any(finding => finding is { Check: "stray", Service: not null });
         return
         [
             .. open.Select(finding => $"warning: {finding.Text} {finding.Remedy}"),
             .. hasCopies ? [$"It cannot start while it runs on several nodes. After stopping the copies, run: quorate enable {name}"]
                 : Array.Empty<string>(),
-            $"To see that it works and can move, run: quorate wait {name} && quorate drill {name}",
+            $"Once it runs, prove that it can move with: quorate drill {name}",
         ];
     }
 }

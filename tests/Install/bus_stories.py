@@ -5,6 +5,7 @@ import json
 import re
 from collections.abc import Iterator
 
+from faults import Fault
 from installation import SETUP_SECONDS_MAX, operate
 from layout import SHARED, SHARED_MOUNT
 from machine import Machine
@@ -23,13 +24,19 @@ OUTPUT = {
 def play_worker(stage: Stage) -> None:
     run("nice", "dotnet", "publish", ROOT / "examples/worker", "--self-contained", "--use-current-runtime", "--disable-build-servers",
         "--artifacts-path", ROOT / ".build/worker", "--output", SHARED / "worker", seconds=SETUP_SECONDS_MAX)
-    with stage.judge.excusing(SERVICE):
-        stage.storm.play("worker", _lose_active_broker, bool(stage.options.fence))
+    _play(stage, "worker", _lose_active_broker)
 
 
 def play_documents(stage: Stage) -> None:
-    with stage.judge.excusing(SERVICE):
-        stage.storm.play("readme", _follow_documents, bool(stage.options.fence))
+    _play(stage, "readme", _follow_documents)
+
+
+def _play(stage: Stage, title: str, steps: Fault) -> None:
+    def excused(scene: Scene) -> None:
+        with scene.judge.excusing(SERVICE):
+            steps(scene)
+
+    stage.storm.play(title, excused, bool(stage.options.fence))
 
 
 def _lose_active_broker(scene: Scene) -> None:

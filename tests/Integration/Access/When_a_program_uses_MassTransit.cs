@@ -19,7 +19,7 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
 {
     private const string Prefix = BrokerWithUsers.Prefix;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitMax = TimeSpan.FromMinutes(1);
     private static readonly ServiceName Web = ServiceName.Parse("web");
     private static readonly EnableService Enable = new() { RequestId = "enable", Service = Web };
     private static readonly BanService Ban = new() { RequestId = "ban", Service = Web, Node = new("n1"), Seconds = 3600 };
@@ -32,12 +32,12 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
         await using var commander = await MassTransitProgram.StartPlainAsync(broker.AddressOf("operator"));
         await using var observer = await MassTransitProgram.StartPlainAsync(broker.AddressOf("observer"));
 
-        CommandAnswered banned = await Addressed<BanService>(commander).ExecuteAsync(Ban, Patience);
+        CommandAnswered banned = await Addressed<BanService>(commander).ExecuteAsync(Ban, WaitMax);
         CommandAnswered repeated = await Addressed<RelocateService>(commander).ExecuteAsync(
-            new RelocateService { RequestId = Ban.RequestId, Service = Web, Ban = Ban.Node, BanSeconds = Ban.Seconds }, Patience);
+            new RelocateService { RequestId = Ban.RequestId, Service = Web, Ban = Ban.Node, BanSeconds = Ban.Seconds }, WaitMax);
         ServiceView during = await QueryAsync(Addressed<GetService>(observer));
-        await Addressed<UnbanService>(commander).ExecuteAsync(Unban, Patience);
-        CommandAnswered locked = await Addressed<LockServices>(commander).ExecuteAsync(new LockServices { RequestId = "lock" }, Patience);
+        await Addressed<UnbanService>(commander).ExecuteAsync(Unban, WaitMax);
+        CommandAnswered locked = await Addressed<LockServices>(commander).ExecuteAsync(new LockServices { RequestId = "lock" }, WaitMax);
 
         Assert.Equal((ResultCode.Success, ResultCode.Success, banned.Operation), (banned.Result, locked.Result, repeated.Operation));
         Assert.Contains("banned", during.Flags);
@@ -51,14 +51,14 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
         await using var commander = await MassTransitProgram.StartAsync(Credentials("operator", FreePort.Find(), broker.EncryptedPort));
         await using var observer = await MassTransitProgram.StartAsync(Credentials("observer", broker.EncryptedPort));
 
-        CommandAnswered enabled = await commander.Bus.CreateRequestClient<EnableService>().ExecuteAsync(Enable, Patience);
+        CommandAnswered enabled = await commander.Bus.CreateRequestClient<EnableService>().ExecuteAsync(Enable, WaitMax);
         IRequestClient<GetService> queries = observer.Bus.CreateRequestClient<GetService>();
         ServiceView view = await queries.QueryAsync<GetService, ServiceView>(new() { Service = Web });
         await Assert.ThrowsAsync<RequestRejectedException>(() => queries.QueryAsync<GetService, ServiceView>(new() { Service = new("x") }));
         var refusal = await Assert.ThrowsAsync<AccessDeniedException>(
-            () => observer.Bus.CreateRequestClient<BanService>().ExecuteAsync(Ban, Patience));
-        await Assert.ThrowsAsync<AccessDeniedException>(() => observer.Bus.Publish(Unban).WaitAsync(Patience));
-        await commander.Bus.Publish(new DisableService { RequestId = "disable", Service = Web }).WaitAsync(Patience);
+            () => observer.Bus.CreateRequestClient<BanService>().ExecuteAsync(Ban, WaitMax));
+        await Assert.ThrowsAsync<AccessDeniedException>(() => observer.Bus.Publish(Unban).WaitAsync(WaitMax));
+        await commander.Bus.Publish(new DisableService { RequestId = "disable", Service = Web }).WaitAsync(WaitMax);
 
         Assert.Equal((ResultCode.Success, "operator", ServiceState.Started), (enabled.Result, enabled.Author, view.State));
         Assert.Contains("ACCESS_REFUSED", refusal.Message, StringComparison.Ordinal);
@@ -74,10 +74,10 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
         await using ClusterOfUsers cluster = await StartClusterAsync();
         await using Wire wire = Wire.To(new Uri($"amqps://127.0.0.1:{broker.EncryptedPort}"));
         await using var program = await MassTransitProgram.StartAsync(Credentials("operator", wire.Port));
-        await program.Bus.CreateRequestClient<UnbanService>().ExecuteAsync(Unban, Patience);
+        await program.Bus.CreateRequestClient<UnbanService>().ExecuteAsync(Unban, WaitMax);
 
         wire.Stall();
-        Task<CommandAnswered> enabling = program.Bus.CreateRequestClient<EnableService>().ExecuteAsync(Enable, 2 * Patience);
+        Task<CommandAnswered> enabling = program.Bus.CreateRequestClient<EnableService>().ExecuteAsync(Enable, 2 * WaitMax);
         await cluster.PostAsync($"/api/services/web/enable?requestId={Enable.RequestId}&wait=30");
         wire.Cut();
         wire.Heal();
@@ -106,7 +106,7 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
         await Eventually.HoldsAsync(
             "queries work",
             async () => await Record.ExceptionAsync(() => Task.WhenAll(client.GetClusterAsync(), client.GetServiceAsync("web"))) is null,
-            Patience);
+            WaitMax);
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
 
             await Eventually.HoldsAsync(
                 "UnbanService is bound",
-                async () => await Record.ExceptionAsync(() => program.Bus.Publish(Unban).WaitAsync(Patience)) is null, Patience);
+                async () => await Record.ExceptionAsync(() => program.Bus.Publish(Unban).WaitAsync(WaitMax)) is null, WaitMax);
             await Eventually.HoldsAsync("the ban has ended", async () => !(await cluster.GetAsync("web")).Flags.Contains("banned"));
         }
         finally
@@ -175,7 +175,7 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
 
     /// <summary>The request id is the name of the type, so an unknown outcome names the command that lacks a consumer.</summary>
     private static async Task ExpectRefusalAsync<T>(IBus bus, T command) where T : class, ICommand =>
-        Assert.True((await bus.CreateRequestClient<T>().ExecuteAsync(command, Patience)).IsRefused, typeof(T).Name);
+        Assert.True((await bus.CreateRequestClient<T>().ExecuteAsync(command, WaitMax)).IsRefused, typeof(T).Name);
 
     private static BusGrant WithoutBans(BusParty party)
     {
@@ -188,12 +188,12 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
         program.Bus.CreateRequestClient<T>(new Uri($"exchange:{Prefix}{typeof(T).Name}"));
 
     private static async Task<ServiceView> QueryAsync(IRequestClient<GetService> client) =>
-        (await client.GetResponse<ServiceView>(new GetService { Service = Web }).WaitAsync(Patience)).Message;
+        (await client.GetResponse<ServiceView>(new GetService { Service = Web }).WaitAsync(WaitMax)).Message;
 
     private static Task ExpectEventAsync(MassTransitProgram program, ServiceState state, string author = "operator") =>
         Eventually.HoldsAsync(
             () => $"the event {state} has arrived; {string.Join('\n', program.Log.Lines)}",
-            () => program.Events.Any(change => change.To == state && change.Author == author), Patience);
+            () => program.Events.Any(change => change.To == state && change.Author == author), WaitMax);
 
     private async Task<ClusterOfUsers> StartClusterAsync()
     {

@@ -30,6 +30,7 @@ public sealed class When_an_operator_runs_a_drill(FencedLab shared)
         Assert.Matches("(?s)OK: move service:app to n2: paused.*FAILED: move service:app to n3: .*app.key.n3",
             await RunAsync(1, "drill --yes app"));
         await RunAsync(0, "wait app --node n1 --timeout 0");
+        lab.Touch("app.key.n3"); // The drain below may choose either node.
 
         await RunAsync(0, $"device add third fence_lab lab={lab.FileCalled("")} broken={lab.FileCalled("unplugged")} --nodes n1");
         Assert.Matches("n1 +third +third +fence_lab", await RunAsync(0, "device list"));

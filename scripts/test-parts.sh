@@ -13,7 +13,7 @@ readonly SIMULATION_HEAP=0x4000000 # its objects live briefly; in a larger first
 LAUNCHER=()
 
 # Results go to files, because parts run side by side.
-note() { printf '%s\n' "$2" >>"$SCRATCH/$1"; } # times|problems|counts LINE
+note() { printf '%s\n' "$2" >>"$SCRATCH/$1"; } # times|problems|excerpts|counts LINE
 
 suite_of() { echo "$ROOT/tests/$1/bin/Release/net10.0/Quorate.Tests.$1.dll"; } # PART
 
@@ -37,6 +37,8 @@ run_bounded() { # NAME COMMAND...
 run_check() { # NAME COMMAND...
   timed "$1" run_bounded "$@"
   if ((STATUS)); then note counts "0 1 0"; note problems "Failed: $1"; else note counts "1 0 0"; fi
+  # A CI service may keep only the end of the output.
+  if ((STATUS)) && [[ -n ${IS_IDLE:-} ]]; then note excerpts "The end of $1:"$'\n'"$(tail -n 12 "$SCRATCH/idle.log")"; fi
 }
 
 # The number of tests with an outcome, from a result file.
@@ -147,6 +149,7 @@ print_summary() {
   note times "total: $SECONDS s"
   read -r passed failed skipped < <(awk '{ p += $1; f += $2; s += $3 } END { print p, f, s }' "$SCRATCH/counts")
   echo
+  [[ ! -e $SCRATCH/excerpts ]] || cat "$SCRATCH/excerpts"
   cat "$SCRATCH/times"
   [[ ! -e $SCRATCH/problems ]] || sort -ru "$SCRATCH/problems"
   ((passed + failed > 0)) || echo "No test ran${FILTER:+; the filter is: $FILTER}."

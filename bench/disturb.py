@@ -1,14 +1,19 @@
 #!/usr/bin/env python3
 """Measures an installed cluster while it is idle, without its network, and during a backup. See docs/performance.md."""
 
+import argparse
 import statistics
 import time
+from contextlib import ExitStack
+from functools import partial
 
 from harness.console import Figures, add_release, begin, parser_for, positive, print_figures, print_medians, run_main
 from harness.installed import INSTALLED_LAYOUTS, Installed, installed
+from harness.pacemaker import Pacemaker
 from harness.processes import memory_mb, wait_for
 from harness.saturation import start_backup, stop_load
 from harness.usage import Meter, memory_totals, print_programs
+from harness.workload import MOVED, workload
 
 PARTS = "idle", "network", "backup"
 OUTAGE_SECONDS = 5, 45
@@ -47,21 +52,37 @@ def measure_outage(cluster: Installed, seconds: int) -> Figures:
     return {f"{title}, stops": cluster.work.stops() - stops, f"{title}, until healthy (s)": time.monotonic() - began}
 
 
-def measure_backup(cluster: Installed) -> Figures:
-    cluster.choose_victim("primary")
-    cluster.gather_leaders()
+def measure_backup(cluster: Installed | Pacemaker) -> Figures:
+    """Loses the machine with Quorate's primary database, or Pacemaker's designated controller."""
+    work = cluster.work
+    cluster.prepare_loss("primary" if isinstance(cluster, Installed) else "coordinator")
     start_backup(cluster)
     time.sleep(BACKUP_LEAD_SECONDS)
     flushes = list(map(float, cluster.machines[cluster.victim].run("python3 -", stdin=FLUSH_PROBE).split()))
-    commands = [cluster.time_relocation() for _ in range(COMMAND_SAMPLES)]
+    moves = []
+    for _ in range(COMMAND_SAMPLES):
+        moves += work.time_starts([MOVED], partial(cluster.relocate, next(node for node in work.nodes if node != work.owners()[MOVED])))
     takeover = max(cluster.time_takeover())
     stop_load(cluster, without=cluster.victim)
-    cluster.restore_victim(fails_back=False)
-    return {
-        "backup, median command (s)": statistics.median(commands), "backup, slowest command (s)": max(commands),
+    figures = {
+        "backup, median relocation (s)": statistics.median(moves), "backup, slowest relocation (s)": max(moves),
         "backup, mean flush (s)": statistics.mean(flushes), "backup, slowest flush (s)": max(flushes),
         "backup, takeover (s)": takeover,
     }
+    print_figures("This run", figures)
+    if isinstance(cluster, Installed):
+        cluster.restore_victim(fails_back=False)
+    else:
+        cluster.restore_victim()
+    return figures
+
+
+def measure_pacemaker(options: argparse.Namespace, nodes: int, fence_delay: int) -> list[Figures]:
+    with ExitStack() as stack:
+        cluster = Pacemaker(stack, stack.enter_context(workload(nodes, options.services, options.token, options.keep, fence_delay)))
+        if len(set(cluster.machines[cluster.victim].run("stat --format %d /var/lib /var/lib/{pacemaker/cib,corosync}").split())) > 1:
+            raise SystemExit("bench: Pacemaker's state is not on the disk that the backup loads")
+        return [measure_backup(cluster) for _ in range(options.runs)]
 
 
 def main() -> None:
@@ -69,17 +90,25 @@ def main() -> None:
     parser.add_argument("--layout", choices=["installed", "pair"], default="installed", help="three servers, or two")
     parser.add_argument("--warm-up", type=positive, default=90, help="seconds before the idle measurement")
     parser.add_argument("--only", choices=PARTS, nargs="+", default=PARTS, help="what to measure")
+    parser.add_argument("--runs", type=positive, default=3, help="runs of the backup")
+    parser.add_argument("--skip-pacemaker", action="store_true", help="do not repeat the backup under Pacemaker")
     add_release(parser)
     options = begin(parser, accepts_package=True)
     layout = INSTALLED_LAYOUTS[options.layout]
-    with installed(options, layout, FENCE_DELAY_SECONDS * layout.has_two_servers) as cluster:
+    fence_delay = FENCE_DELAY_SECONDS * layout.has_two_servers
+    with installed(options, layout, fence_delay) as cluster:
         cluster.start_services(None)
         time.sleep(options.warm_up if "idle" in options.only else 0)
         figures = measure_idle(cluster) if "idle" in options.only else {}
         for seconds in OUTAGE_SECONDS if "network" in options.only else ():
             figures |= measure_outage(cluster, seconds)
-        print_figures("So far", figures)
-        print_medians({"Quorate": [figures | (measure_backup(cluster) if "backup" in options.only else {})]})
+        print_figures("Quorate", figures)
+        if "backup" not in options.only:
+            return
+        results = {"Quorate": [measure_backup(cluster) for _ in range(options.runs)]}
+    if not options.skip_pacemaker:
+        results["Pacemaker"] = measure_pacemaker(options, len(layout.nodes), fence_delay)
+    print_medians(results)
 
 
 if __name__ == "__main__":

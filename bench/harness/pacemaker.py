@@ -20,8 +20,8 @@ class Pacemaker:
         mounts = {".": work.directory, "ocf/bench": "/usr/lib/ocf/resource.d/bench", "fence/fence_bench": "/usr/sbin/fence_bench"}
         volumes = [f"{work.directory / source}:{target}" for source, target in mounts.items()]
         bed = cleanup.enter_context(testbed.opened(images.clone_image(), PAIR if len(work.nodes) == 2 else THREE, volumes=volumes))
-        self._machines = dict(zip(work.nodes, bed.servers, strict=True))
-        pacemaker.start(self._machines, work.token)
+        self.machines = dict(zip(work.nodes, bed.servers, strict=True))
+        pacemaker.start(self.machines, work.token)
         switch: dict[str, object] = {"pcmk_host_list": ",".join(work.nodes)}
         if work.fence_delay:
             switch["pcmk_delay_base"] = ";".join(f"{node}:{work.fence_delay_of(node)}s" for node in work.nodes)
@@ -29,10 +29,10 @@ class Pacemaker:
 
     @property
     def _survivor(self) -> Machine:
-        return next(machine for node, machine in self._machines.items() if node != self.victim)
+        return next(machine for node, machine in self.machines.items() if node != self.victim)
 
     def pids(self) -> list[int]:
-        return [pid for machine in self._machines.values() for pid in machine.unit_pids("pacemaker|corosync")]
+        return [pid for machine in self.machines.values() for pid in machine.unit_pids("pacemaker|corosync")]
 
     def status(self) -> None:
         self._run("crm_mon", "--one-shot")
@@ -58,15 +58,23 @@ class Pacemaker:
 
     def lose_victim(self) -> None:
         """As a machine of Quorate is lost."""
-        network.drop(self._machines[self.victim].name)
-        self._machines[self.victim].signal_all(signal.SIGSTOP)
+        network.drop(self.machines[self.victim].name)
+        self.machines[self.victim].signal_all(signal.SIGSTOP)
+
+    def time_takeover(self) -> list[float]:
+        """Loses the designated controller. Returns the seconds until each of its services starts, without the fence delay."""
+        self._run("crm_resource", "--wait")
+        if self._controller() != self.victim:
+            raise SystemExit("bench: Pacemaker's coordinator changed without a fault, so the run does not count")
+        lost = [service for service, node in self.work.owners().items() if node == self.victim]
+        return [seconds - self.work.fence_delay_of(self.victim) for seconds in self.work.time_starts(lost, self.lose_victim)]
 
     def restore_victim(self) -> None:
-        self._machines[self.victim].lose_power()
+        self.machines[self.victim].lose_power()
         self.work.forget(self.victim)
         network.heal()
-        self._machines[self.victim].restore_power()
-        pacemaker.start(self._machines, self.work.token)
+        self.machines[self.victim].restore_power()
+        pacemaker.start(self.machines, self.work.token)
 
     def _controller(self) -> str:
         return self._run("crmadmin", "--dc_lookup").split()[-1]

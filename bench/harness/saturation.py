@@ -11,6 +11,7 @@ from layout import SHARED, SHARED_MOUNT, STATE
 
 from .console import Figures
 from .installed import Installed
+from .pacemaker import Pacemaker
 from .processes import HARNESS
 
 SPINNERS_PER_CORE = 2
@@ -26,15 +27,15 @@ def start_load(cluster: Installed, nice: int, writers: int, write_kilobytes: int
         machine.run(f"systemd-run --unit=bench-load-{number} --nice={priority} python3 {SHARED_MOUNT}/load.py {arguments}")
 
 
-def start_backup(cluster: Installed) -> None:
+def start_backup(cluster: Installed | Pacemaker) -> None:
     """Each machine keeps writing 1.5 GB through the page cache."""
     loop = f"while dd if=/dev/zero of={LOAD_FILES}.0 bs=1M count=1500 conv=fsync status=none; do :; done; exit 1"
     for machine in cluster.machines.values():
         machine.run(f"systemd-run --unit=bench-load-0 sh -c '{loop}'")
 
 
-def stop_load(cluster: Installed, without: str | None = None) -> None:
-    for machine in (machine for machine in cluster.machines.values() if machine.name != without):
+def stop_load(cluster: Installed | Pacemaker, without: str | None = None) -> None:
+    for machine in (machine for node, machine in cluster.machines.items() if node != without):
         failed = machine.run("systemctl list-units --failed --plain --no-legend 'bench-load-*'")
         if failed:
             raise SystemExit(f"bench: the load on {machine.name} ended early, so the run does not count:\n{failed}")

@@ -37,4 +37,7 @@ public sealed record ArbiterSeen
 
     /// <summary>Set in an additional report after a requested check of the fence devices.</summary>
     public FenceCheckReport? FenceCheck { get; init; }
+
+    /// <summary>True if every live node reports <see cref="NodeHeartbeat.StartsOnExtension"/>.</summary>
+    public bool AllNodesStartOnExtension { get; init; }
 }

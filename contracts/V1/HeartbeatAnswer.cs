@@ -58,4 +58,7 @@ public sealed record HeartbeatAnswer
 
     /// <summary>The replica set in the lease row, this heartbeat counted; null without a row, and from an older version.</summary>
     public IReadOnlyList<string>? StoredFailsafeReplicas { get; init; }
+
+    /// <summary>Whether the node may start services on an extended lease (S15); null if this replica cannot tell.</summary>
+    public bool? ExtensionPermitsStart { get; init; }
 }

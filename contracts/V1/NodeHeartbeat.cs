@@ -63,4 +63,7 @@ public sealed record NodeHeartbeat
 
     /// <summary>Identifies the machine's boot, in 1 to 64 letters, digits, '-', '_' and '.'; null from an older release.</summary>
     public string? Boot { get; init; }
+
+    /// <summary>True if the node starts services without waiting for a renewal (S15). False from an older release.</summary>
+    public bool StartsOnExtension { get; init; }
 }

@@ -162,6 +162,8 @@ public sealed class PostgresDatabase : IDatabase
             throw new DatabaseUnavailableException($"PostgreSQL at {reader.Connection.DataSource} is no longer the primary");
         }
         await AwaitReplicationAsync(connection, cancellationToken);
+        // If the server has crashed in between, the rows may be lost, and this session has ended.
+        await reader.Connection.ExecuteAsync("SELECT 1", transaction: reader.Transaction);
     }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using Dapper;
 using Quorate.Hosting.Database;
 
 namespace Quorate.Hosting.Locks;
@@ -7,6 +8,9 @@ internal sealed class PostgresLock(string name, PostgresPool sessions, LockToken
 {
     /// <inheritdoc/>
     public string Name => name;
+
+    /// <summary>The token's commit does not wait. A crash can then repeat a token, which only a unit of work can detect.</summary>
+    public bool SkipsFlush { get; set; }
 
     /// <inheritdoc/>
     public async ValueTask<IDistributedSynchronizationHandle?> TryAcquireAsync(
@@ -22,10 +26,12 @@ internal sealed class PostgresLock(string name, PostgresPool sessions, LockToken
                 return null;
             }
             // After the lock is held, on its own session, committed before anybody sees the handle: a later holder's token is larger.
-            long token = await tokens.RaiseAsync(session.Connection, null, name);
+            long token = await tokens.RaiseAsync(session.Connection, null, name, SkipsFlush);
             CommitConfirmation.Require(session.Connection);
+            (int, double) backend = await session.Connection.QuerySingleAsync<(int, double)>(
+                "SELECT pid, date_part('epoch', backend_start) FROM pg_stat_get_activity(pg_backend_pid())");
             isHanded = true;
-            return new PostgresLockHandle(name, session, token, time).Watched();
+            return new PostgresLockHandle(name, session, token, time) { Backend = backend }.Watched();
         }
         finally
         {

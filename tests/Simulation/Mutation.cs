@@ -102,6 +102,15 @@ internal enum Mutation
     /// <summary>S13: nobody looks whether a command was answered before it is answered.</summary>
     AnswerUnchecked,
 
+    /// <summary>S6: a device is switched off before the claim is on disk.</summary>
+    OffBeforeFlush,
+
+    /// <summary>S6: a replica takes the number of a claim that a crash has undone for its own.</summary>
+    LostClaimReused,
+
+    /// <summary>S12: a command is acknowledged before it is on disk.</summary>
+    AcceptedBeforeFlush,
+
     /// <summary>S14: no replica remembers how far the arbiter had counted.</summary>
     ArbiterForgets,
 
@@ -129,7 +138,7 @@ internal enum Mutation
     /// <summary>S15: an extension counts from when it arrived.</summary>
     ExtensionCountsFromArrival,
 
-    /// <summary>S15: an extension permits a start.</summary>
+    /// <summary>S15: an extension permits a start on a node with a fabric device.</summary>
     StartInFailsafe,
 
     /// <summary>S15: extensions count after a refusal.</summary>

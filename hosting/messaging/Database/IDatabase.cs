@@ -59,7 +59,7 @@ public interface IDatabase : IAsyncDisposable
     IDatabase Reserve(int connectionsMax, TimeSpan ttl) => Reserve(connectionsMax);
 
     /// <summary>
-    /// Waits until the synchronous standby, if there is one, has everything that a connection has read. The rows of a commit with
+    /// Waits until the disk and any synchronous standby have everything that a connection has read. The rows of a commit with
     /// an unknown outcome are visible on the primary, although a failover can still lose them.
     /// </summary>
     /// <param name="reader">Has no open transaction.</param>

@@ -21,15 +21,15 @@ public sealed record SqlDialect(
     /// <summary>SQLite 3.35 and later.</summary>
     public static SqlDialect Sqlite { get; } = new("sqlite", "INTEGER PRIMARY KEY AUTOINCREMENT", "", "", "BIGINT NOT NULL DEFAULT 0", "1 = 1", "");
 
-    /// <summary>A query that makes its transaction's commit wait until the synchronous standby has everything before it.</summary>
+    /// <summary>A query whose commit waits until the disk and the synchronous standby have everything before it.</summary>
     /// <remarks>A row lock writes WAL, which causes the wait. This lock mode blocks no one.</remarks>
     public string AwaitStandby => IsPostgreSql
-        ? "SELECT 1 FROM quorate_migrations WHERE owner = '' AND current_setting('synchronous_standby_names') <> '' FOR KEY SHARE"
+        ? "SELECT 1 FROM quorate_migrations WHERE owner = '' FOR KEY SHARE"
         : "SELECT 1";
 
     /// <summary>
-    /// Prefix of a statement whose commit waits for neither the disk nor a standby. Only for observations that are written again soon, and
-    /// on which no decision depends.
+    /// Prefix of a statement whose commit waits for neither the disk nor a standby. Nothing outside the database may act on
+    /// its result before a later commit has waited.
     /// </summary>
     public string WithoutFlush => IsPostgreSql ? "SELECT set_config('synchronous_commit', 'off', true);" : "";
 

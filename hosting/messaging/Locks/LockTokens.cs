@@ -25,12 +25,13 @@ internal sealed class LockTokens(IDatabase database, TimeProvider time)
         }
     }
 
-    public async Task<long> RaiseAsync(DbConnection connection, DbTransaction? transaction, string name) =>
+    public async Task<long> RaiseAsync(DbConnection connection, DbTransaction? transaction, string name, bool skipsFlush = false) =>
         await connection.ExecuteScalarAsync<long>(
-            """
+            $"""
             INSERT INTO quorate_lock_tokens (name, token, holder, taken_at) VALUES (@name, 1, @holder, @now)
             ON CONFLICT (name) DO UPDATE SET token = quorate_lock_tokens.token + 1, holder = excluded.holder, taken_at = excluded.taken_at
-            RETURNING token
+            RETURNING token;
+            {(skipsFlush ? database.Dialect.WithoutFlush : "")}
             """,
             new { name, holder = Holder, now = time.GetUtcNow() }, transaction);
 

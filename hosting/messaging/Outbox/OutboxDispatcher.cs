@@ -75,7 +75,6 @@ internal sealed class OutboxDispatcher(
     private async Task<List<OutboxRow>> SendFirstAsync(DatabaseTransaction work, CancellationToken cancellationToken)
     {
         long begun = time.GetTimestamp();
-        string hasStandby = database.Dialect.IsPostgreSql ? "current_setting('synchronous_standby_names') <> ''" : "0";
         List<OutboxRow> tried = [];
         List<OutboxRow> batch = [];
         do
@@ -83,12 +82,12 @@ internal sealed class OutboxDispatcher(
             HashSet<(string, bool)> heldUp = [.. tried.Select(static row => (row.OrderingKey, row.Exchange is null))];
             batch = [.. await work.Connection.QueryAsync<OutboxRow>(
                 $"""
-                SELECT id, message_id, message_type, exchange, ordering_key, body, attempts, trace_parent, trace_state,
-                    {hasStandby} AS awaits_standby FROM {tables.Outbox}
+                SELECT id, message_id, message_type, exchange, ordering_key, body, attempts, trace_parent, trace_state
+                FROM {tables.Outbox}
                 WHERE is_parked = 0 AND id > @After ORDER BY id LIMIT {BatchMax}
                 """, new { After = batch is [.., { } last] ? last.Id : 0 }, work.Transaction)];
             List<OutboxRow> next = [.. batch.Where(row => !heldUp.Contains((row.OrderingKey, row.Exchange is null)))];
-            if (next.Exists(row => row.AwaitsStandby && !signal.Confirmed.Contains(row.MessageId)))
+            if (next.Exists(row => !signal.Confirmed.Contains(row.MessageId)))
             {
                 await database.AwaitReplicationAsync(work, cancellationToken);
             }

@@ -26,9 +26,6 @@ internal sealed class OutboxRow
     /// <summary>Set when this attempt failed for a reason of the row's own.</summary>
     public string? Failure { get; set; }
 
-    /// <summary>True if the database has a synchronous standby, which must have the row before it is sent.</summary>
-    public bool AwaitsStandby { get; set; }
-
     public bool IsSent { get; set; }
 
     /// <summary>Sent to one queue, which is not there.</summary>

@@ -25,6 +25,7 @@ public sealed class UnitOfWork
     private readonly TimeProvider _time;
     private DatabaseTransaction? _work;
     private readonly List<Action> _onCommitted = [];
+    private readonly List<Action> _onVisible = [];
     private readonly List<Guid> _messages = [];
     private bool _hasReplies;
     private long _sessions;
@@ -63,6 +64,9 @@ public sealed class UnitOfWork
     public string? MessageType { get; set; }
 
     internal PendingReplies Replies { get; }
+
+    /// <summary>Applies to the open transaction.</summary>
+    internal CommitWait Wait { get; set; }
 
     private DatabaseTransaction Open =>
         _work ?? throw new InvalidOperationException("no transaction: use the unit of work inside RunAsync");
@@ -110,12 +114,14 @@ public sealed class UnitOfWork
             _hasReplies = false;
             _messages.Clear();
             _onCommitted.Clear();
+            _onVisible.Clear();
+            Wait = CommitWait.BeforeRelease;
             try
             {
                 result = await body(this, cancellationToken);
                 await Replies.KeepAsync();
                 _crash.Reached(CrashPoints.Decided, MessageType);
-                await work.CommitAsync(cancellationToken);
+                await CommitAsync(work, cancellationToken);
             }
             finally
             {
@@ -125,7 +131,7 @@ public sealed class UnitOfWork
         _crash.Reached(CrashPoints.Committed, MessageType);
         if (_messages.Count > 0)
         {
-            _signal.Confirmed.Add(_messages);
+            _signal.Confirmed.Add(Wait == CommitWait.None ? [] : _messages);
             _signal.Messages.Raise();
         }
         if (_hasReplies)
@@ -183,7 +189,8 @@ public sealed class UnitOfWork
     public async Task RequireTokenAsync(IDistributedSynchronizationHandle handle)
     {
         long? newest = await LockTokens.NewestAsync(Open, Dialect, handle.Name);
-        if (newest != handle.FencingToken || handle.HandleLostToken.IsCancellationRequested)
+        if (newest != handle.FencingToken || handle.HandleLostToken.IsCancellationRequested
+            || (handle is ISessionBoundHandle bound && !await bound.IsSessionAliveAsync(Open)))
         {
             throw new StaleLockTokenException(
                 $"the lock '{handle.Name}' was lost to another holder: held with token {handle.FencingToken}, the newest is {newest}");
@@ -204,7 +211,7 @@ public sealed class UnitOfWork
         }
     }
 
-    /// <summary>The id of a message that this transaction writes to the outbox. Its commit must wait for the standby.</summary>
+    /// <summary>The id of a message that this transaction writes to the outbox.</summary>
     internal Guid NewMessageId()
     {
         _messages.Add(Guid.NewGuid());
@@ -212,4 +219,22 @@ public sealed class UnitOfWork
     }
 
     internal void HasWrittenReplies() => _hasReplies = true;
+
+    /// <summary>As <see cref="OnCommitted"/>, but possibly before the commit is durable. Only for work inside the database.</summary>
+    internal void OnVisible(Action hint) => _onVisible.Add(hint);
+
+    private async Task CommitAsync(DatabaseTransaction work, CancellationToken cancellationToken)
+    {
+        if (Wait != CommitWait.BeforeRelease && Dialect.IsPostgreSql)
+        {
+            await work.Connection.ExecuteAsync(Dialect.WithoutFlush, transaction: work.Transaction);
+        }
+
+        await work.CommitAsync(cancellationToken);
+        _onVisible.ForEach(static hint => hint());
+        if (Wait == CommitWait.AfterRelease)
+        {
+            await _database.AwaitReplicationAsync(work.Connection, cancellationToken);
+        }
+    }
 }

@@ -45,14 +45,14 @@ internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
         return request.Attempt.Task.Wait(Remaining(timeout)) ? request.Failure : TimedOut();
     }
 
-    public async Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout)
+    public async Task<Exception?> WriteAsync(string key, Func<Action?> begin, TimeSpan timeout)
     {
         Request request = Enqueue(key, begin);
         await request.Attempt.Task.WaitAsync(Remaining(timeout)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return request.Attempt.Task.IsCompleted ? request.Failure : TimedOut();
     }
 
-    public void Queue(string key, Func<Action> begin) => Enqueue(key, begin);
+    public void Queue(string key, Func<Action?> begin) => Enqueue(key, begin);
 
     public void Drain()
     {

@@ -11,12 +11,12 @@ internal interface IDiskWriter
 
     /// <summary>
     /// Group commit. All queued writes are begun, then all are completed by the action that <paramref name="begin"/> returned, and then
-    /// one commit covers them. Otherwise as <see cref="Write"/>.
+    /// one commit covers them. A write that returns no action needs no commit. Otherwise as <see cref="Write"/>.
     /// </summary>
-    Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout);
+    Task<Exception?> WriteAsync(string key, Func<Action?> begin, TimeSpan timeout);
 
     /// <summary>As <see cref="WriteAsync"/>, without waiting.</summary>
-    void Queue(string key, Func<Action> begin);
+    void Queue(string key, Func<Action?> begin);
 
     /// <summary>Waits briefly until every queued write was attempted.</summary>
     void Drain();

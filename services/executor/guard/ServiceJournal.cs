@@ -162,7 +162,7 @@ internal sealed class ServiceJournal(IGuardDisk state)
         _disk.WriteAsync(KeyOf(service), () => BeginWrite(service), timeout);
 
     /// <summary>Reads the entry only now, so that a delayed write cannot restore an older one.</summary>
-    private Action BeginWrite(ServiceName service)
+    private Action? BeginWrite(ServiceName service)
     {
         JournalEntry? entry;
         lock (_gate)
@@ -170,7 +170,14 @@ internal sealed class ServiceJournal(IGuardDisk state)
             entry = _lastWritten[service] = _entries.GetValueOrDefault(service);
         }
 
-        // Only the next guard reads the files, to stop what may run. Deleting one also works on a full disk.
-        return entry is { IsStopProven: false } ? state.BeginJournal(entry) : () => state.DeleteJournal(service);
+        if (entry is { IsStopProven: false })
+        {
+            return state.BeginJournal(entry);
+        }
+
+        // Only the next guard reads the files, to stop what may run. Deleting one also works on a full disk. It needs no flush: if a
+        // power loss restores the file, the service is stopped once more.
+        state.DeleteJournal(service);
+        return null;
     }
 }

@@ -8,7 +8,7 @@ namespace Quorate.Quorum.Core;
 /// <summary>What a replica read right after its own beat committed, and when by its own monotonic clock.</summary>
 public sealed record Reading
 {
-    /// <summary>Just before the beat was sent. What was true before and is true in this reading was true until here at least.</summary>
+    /// <summary>Just before the rows were requested. What was true before and is true in them was true until here at least.</summary>
     public required TimeSpan BeganAt { get; init; }
 
     /// <summary>Just after the rows had arrived. What is new in this reading is true since here at the latest.</summary>

@@ -60,6 +60,9 @@ public sealed record Watch
     /// <summary>When, on this replica's clock, the fact will have been true for so long; null when it is not true.</summary>
     public TimeSpan? HeldAt(Fact fact, TimeSpan duration) => Since.TryGetValue(fact, out TimeSpan since) ? since + duration : null;
 
+    /// <summary>The watch as it will be if nothing changes. A loss cannot be undone, so its age needs no new reading.</summary>
+    internal Watch ContinuedUntil(TimeSpan instant) => this with { BeganAt = instant };
+
     private static IEnumerable<Fact> FactsOf(Reading reading, ClusterConfiguration configuration)
     {
         foreach (LeaseRow row in reading.Rows)

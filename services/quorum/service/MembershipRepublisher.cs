@@ -1,3 +1,4 @@
+using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Quorum.Core;
 
@@ -10,23 +11,25 @@ namespace Quorate.Quorum.Service;
 internal sealed class MembershipRepublisher(
     QuorumTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
 {
+    /// <summary>Normally the outbox is first, so that a change arrives after the messages that explain it.</summary>
+    private TimeSpan OutboxLead => timing.TickInterval / 2;
+
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
     public async Task RunAsync(CancellationToken stoppingToken)
     {
         try
         {
-            (long Generation, long At)? last = null;
             while (true)
             {
-                if (view.Membership is { } membership
-                    && (last?.Generation != membership.Generation || time.GetElapsedTime(last.Value.At) >= timing.RepublishInterval))
+                MembershipChanged? membership;
+                using (time.CreateTimer(Repeat, null, timing.RepublishInterval - OutboxLead, Timeout.InfiniteTimeSpan))
                 {
-                    last = (membership.Generation, time.GetTimestamp());
-                    await bus.TryPublishAsync(membership, stoppingToken);
+                    membership = await view.Announcements.Reader.ReadAsync(stoppingToken);
                 }
 
-                await Task.Delay(timing.TickInterval, time, stoppingToken);
+                await Task.Delay(OutboxLead, time, stoppingToken);
+                await (membership is null ? Task.CompletedTask : bus.TryPublishAsync(membership, stoppingToken));
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -34,4 +37,6 @@ internal sealed class MembershipRepublisher(
             // Stopping.
         }
     }
+
+    private void Repeat(object? state) => view.Announcements.Writer.TryWrite(view.Membership);
 }

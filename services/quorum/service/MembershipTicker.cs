@@ -1,13 +1,11 @@
 using System.Collections.Immutable;
 using System.Data.Common;
-using System.Diagnostics;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 using Quorate.Hosting.Processes;
 using Quorate.Hosting.Settings;
-using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Core.Maintenance;
@@ -27,22 +25,19 @@ namespace Quorate.Quorum.Service;
 internal sealed class MembershipTicker(
     IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, QuorateOptions options, FailsafeReporter failsafe,
     ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, ISilenceWitness witness, TimeProvider time,
-    ILogger<MembershipTicker> logger)
+    Generations generations, ILogger<MembershipTicker> logger)
     : BackgroundService
 {
-    private const string Component = "quorum";
-
     private readonly IQuorumStore _beats = store.Reserve(connectionsMax: 2, timing.Ttl);
     private readonly long _begun = failsafe.Begun;
     private readonly OffReportReview _offReports = new(store, view, logger);
     private Watch _watch = Watch.Nothing;
     private FenceDeferral _deferral = new(options.Replica, timing);
-    private ImmutableArray<FenceDeviceWarning> _fenceWarnings = [];
+    private ITimer? _plannedFencing;
     private TimeSpan _interval;
     private TimeSpan? _nextDueAt;
     private readonly OutageLog _outage = new(logger, "Failure detection", time);
     private bool _isFailing;
-    private bool _hasLegacyReplica;
 
     /// <summary>Never sooner again than this, whatever is overdue.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(10);
@@ -100,6 +95,7 @@ internal sealed class MembershipTicker(
     private async Task TickAsync(CancellationToken cancellationToken)
     {
         (Reading reading, MembershipChanged? membership, IReadOnlyList<MaintenanceRequest> requests) = await BeatAsync(cancellationToken);
+        _plannedFencing?.Dispose();
         view.Note(ArbiterSight.Of(reading.Arbiter));
         _watch = _watch.Next(reading, configuration.Current, timing);
         failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
@@ -115,7 +111,7 @@ internal sealed class MembershipTicker(
         DateTimeOffset now = time.GetUtcNow();
         ImmutableArray<LeaseRow> fenced = TimeFencing.FindDue(_watch, reading, configuration.Current, now);
         ImmutableArray<LeaseRow> lost = [.. Silence.FindLost(_watch, reading, now).Where(row => !fenced.Any(due => due.Node == row.Node))];
-        if (!fenced.IsEmpty || !lost.IsEmpty || Evaluate(reading.Arbiter, membership, reading.Rows) is not null)
+        if (!fenced.IsEmpty || !lost.IsEmpty || Membership.Evaluate(SituationOf(reading.Arbiter, membership, reading.Rows)) is not null)
         {
             await ApplyAsync(reading, [.. fenced, .. lost], cancellationToken);
         }
@@ -132,7 +128,6 @@ internal sealed class MembershipTicker(
 
     private async Task<(Reading Reading, MembershipChanged? Membership, IReadOnlyList<MaintenanceRequest> Requests)> BeatAsync(CancellationToken cancellationToken)
     {
-        TimeSpan beganAt = Monotonic;
         ArbiterSight highest = view.Highest;
         await using IQuorumConnection work = await _beats.BeginAsync(cancellationToken);
         StateRow state = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
@@ -151,6 +146,7 @@ internal sealed class MembershipTicker(
             await SayItWentBackAsync(beaten, highest, cancellationToken);
         }
 
+        TimeSpan beganAt = Monotonic;
         TickRows rows = await work.ReadTickAsync();
         if (rows.ConfigurationDigest != configuration.Current.Digest)
         {
@@ -160,7 +156,7 @@ internal sealed class MembershipTicker(
         IReadOnlyList<FenceRow> fences = rows.OpenFences > 0 ? await work.Fences.ReadOpenAsync() : [];
         await ReadFenceDevicesAsync(work, rows);
         IReadOnlyList<MaintenanceRequest> requests = rows.MaintenanceRequests > 0 ? await work.ReadMaintenanceRequestsAsync() : [];
-        _hasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
+        generations.HasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
             && await work.Leases.HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
         Reading reading = new()
         {
@@ -196,24 +192,11 @@ internal sealed class MembershipTicker(
         view.FenceEvidence = rows.Evidence;
         bool mayBeFencing = hasDevices && rows.OpenFences > 0;
         view.Fencing = view.Fencing.Next(mayBeFencing ? [.. await connection.Fences.ReadRunningAsync()] : [], Monotonic);
-        _fenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await connection.ReadFenceWarningsAsync() : [];
+        generations.FenceWarnings = hasDevices && rows.FenceWarnings > 0 ? await connection.ReadFenceWarningsAsync() : [];
     }
 
-    private MembershipTransition? Evaluate(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>
-        Membership.Evaluate(new MembershipSituation
-        {
-            Configuration = configuration.Current,
-            Arbiter = arbiter,
-            Previous = previous,
-            HasLegacyReplica = _hasLegacyReplica,
-            Rows = rows,
-            FenceWarnings = _fenceWarnings,
-            FenceEvidence = view.FenceEvidence,
-            EnoughVotesFor = _watch.HeldFor(Fact.EnoughVotes),
-            Timing = timing,
-            HighestGenerationSeen = view.Highest.Generation,
-            Now = time.GetUtcNow(),
-        });
+    private MembershipSituation SituationOf(ArbiterState arbiter, MembershipChanged? previous, ImmutableArray<LeaseRow> rows) =>
+        generations.SituationOf(arbiter, previous, rows) with { EnoughVotesFor = _watch.HeldFor(Fact.EnoughVotes) };
 
     /// <summary>Stores losses and fencings that still hold, and the generation they lead to, in one transaction.</summary>
     private async Task ApplyAsync(Reading reading, ImmutableArray<LeaseRow> changes, CancellationToken cancellationToken)
@@ -243,25 +226,14 @@ internal sealed class MembershipTicker(
                 }
 
                 rows = [.. await leases.ReadCurrentAsync()];
-                MembershipChanged? before = state.Membership;
-                next = Evaluate(state.State, before, rows);
-                if (next is null)
-                {
-                    return;
-                }
-
-                using Activity? span = GenerationSpans.Begin(await GenerationSpans.CausesAsync(leases, before, next.Membership), next);
-                long createdAt = await work.ReadDatabaseCreatedAtAsync();
-                next = next with { Membership = next.Membership with { Trace = Traces.Here, DatabaseCreatedAt = createdAt } };
-                if (await leases.AdvanceAsync(state.State.Generation, next))
-                {
-                    await PublishAsync(work, next);
-                }
+                work.OnCommitted(() =>
+                    stored.ForEach(row => logger.NodeEnded(row.Node.Value, row.Incarnation.Value, row.State.ToText(), row.Reason)));
+                next = await generations.AdvanceAsync(work, SituationOf(state.State, state.Membership, rows));
+                work.OnVisible(() => PlanFencing(reading with { Arbiter = next?.Arbiter ?? state.State, Rows = rows }, stored));
             },
             cancellationToken);
         // Only now: what was not committed must not be told to anybody.
         view.Show(next?.Arbiter ?? state.State, next?.Membership ?? state.Membership, rows);
-        Tell(stored, next);
         if (stored.Count > 0)
         {
             // What follows a loss is measured from when it is seen: now, not at the next tick.
@@ -269,38 +241,22 @@ internal sealed class MembershipTicker(
         }
     }
 
-    private static async Task PublishAsync(IQuorumTransaction work, MembershipTransition next)
+    /// <summary>Begins to fence a lost node on time, even if the next tick is then still waiting for the disk.</summary>
+    private void PlanFencing(Reading reading, List<LeaseRow> stored)
     {
-        await work.PublishAsync(next.Membership, Component);
-        if (next.HasFormed)
-        {
-            await work.PublishAsync(new QuorumFormed { Generation = next.Arbiter.Generation }, Component);
-        }
-
-        if (next.HasDissolved)
-        {
-            await work.PublishAsync(new QuorumDissolved { Generation = next.Arbiter.Generation }, Component);
-            await work.RaiseAsync(CatalogueMessage.QuorumDissolved, node: null);
-        }
-    }
-
-    private void Tell(List<LeaseRow> stored, MembershipTransition? next)
-    {
-        foreach (LeaseRow row in stored)
-        {
-            logger.NodeEnded(row.Node.Value, row.Incarnation.Value, row.State.ToText(), row.Reason);
-        }
-
-        if (next is null)
+        if (stored.Count == 0)
         {
             return;
         }
 
-        view.Note(ArbiterSight.Of(next.Arbiter));
-        logger.GenerationChanged(next.Arbiter.Generation, next.Membership.IsQuorate, next.Membership.Votes, next.Membership.VotesNeeded, next.Reason);
-        if (next.HasDissolved)
+        TimeSpan now = Monotonic;
+        Watch watch = _watch.Next(reading with { EndedAt = now }, configuration.Current, timing);
+        TimeSpan dueAt = FencingDue.NextAt(watch, reading, configuration.Current, timing) is { } due && due > now ? due : now;
+        ImmutableArray<FencingClaim> claims = FencingDue.Find(watch.ContinuedUntil(dueAt), reading, configuration.Current, timing)
+            .RemoveAll(claim => claim.Seen is not null || !stored.Exists(row => row.Node == claim.Node));
+        if (dueAt - now <= timing.HeartbeatInterval && _deferral.Next(claims, view.FailingFenceChecks, dueAt).Ready is [_, ..] ready)
         {
-            logger.QuorumDissolved();
+            _plannedFencing = time.CreateTimer(_ => fencing.Offer(ready), null, dueAt - now, Timeout.InfiniteTimeSpan);
         }
     }
 

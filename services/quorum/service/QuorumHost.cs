@@ -95,6 +95,7 @@ public static class QuorumHost
         PeerServices.Add(services, options);
         services.AddSingleton<MaintenanceAnswers>();
         services.AddSingleton<OrderKeeper>();
+        services.AddSingleton<Generations>();
         services.AddSingleton<RestraintKeeper>();
         services.AddHostedService(provider => provider.GetRequiredService<HeartbeatIntake>());
         services.AddHostedService(provider => provider.GetRequiredService<FailsafeKeeper>());

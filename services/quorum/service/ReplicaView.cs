@@ -97,10 +97,19 @@ internal sealed class ReplicaView
         }
     }
 
+    /// <summary>The newest durable membership that is to be published beside the outbox.</summary>
+    public Channel<MembershipChanged?> Announcements { get; } =
+        Channel.CreateBounded<MembershipChanged?>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropOldest });
+
     public void Show(ArbiterState arbiter, MembershipChanged? membership, IEnumerable<LeaseRow> rows)
     {
         lock (_lock)
         {
+            if (membership?.Generation != Membership?.Generation)
+            {
+                Announcements.Writer.TryWrite(membership);
+            }
+
             Arbiter = arbiter;
             Membership = membership;
             Rows = rows.ToImmutableDictionary(row => row.Node);
@@ -127,6 +136,8 @@ internal sealed class ReplicaView
                 Look = look,
                 CommitMilliseconds = (long)CommitTime.TotalMilliseconds,
                 IsTooSlowForLeases = _commits.IsTooSlowForLeases,
+                AllNodesStartOnExtension = Rows.Values.All(row =>
+                    row.State != LeaseState.Live || Heartbeats.GetValueOrDefault(row.Node) is { StartsOnExtension: true }),
             };
         }
     }

@@ -169,6 +169,55 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_commit_that_releases_its_locks_early_is_visible_but_its_caller_and_its_messages_wait_for_the_standby()
+    {
+        await using LampHost lamps = await LampHost.StartAsync(Options);
+        await First.SetAsync("synchronous_standby_names", "*");
+        await Second.StopAsync();
+        int visible = 0;
+
+        Task released = PublishAsync(CommitWait.AfterRelease);
+        await PublishAsync(CommitWait.None);
+
+        await Eventually.HoldsAsync("the caller and the dispatcher wait", async () =>
+            visible == 2 && await First.QueryAsync<bool>($"SELECT count(*) > 1 {Waiting}"));
+        Assert.Equal(2, await lamps.OutboxRowsAsync());
+        Assert.False(released.IsCompletedSuccessfully);
+        Assert.Empty(lamps.Reports);
+        await Second.StartAsync();
+        await Eventually.HoldsAsync("both are sent", () => released.IsCompleted && lamps.Reports.Count >= 2);
+
+        Task PublishAsync(CommitWait wait) => lamps.Work().RunAsync(
+            (work, _) =>
+            {
+                work.Wait = wait;
+                work.OnVisible(() => Interlocked.Increment(ref visible));
+                return work.Outbox.PublishAsync(new LampReported { Name = "hall", Count = 1 }, "hall");
+            },
+            CancellationToken.None);
+    }
+
+    [Fact]
+    [Trait("Rule", "S12")]
+    public async Task A_token_that_a_failover_has_lost_is_refused_although_the_next_holder_has_the_same_number()
+    {
+        await First.SetAsync("synchronous_standby_names", "*");
+        await using IDatabase former = DatabaseFactory.Create(PostgresNode.Setting(First));
+        PostgresLock named = (PostgresLock)former.Locks.CreateLock("test");
+        await (await named.AcquireAsync()).DisposeAsync();
+        await Second.PromoteAsync();
+        await using LampHost lamps = await LampHost.StartAsync(new QuorateOptions { Database = PostgresNode.Setting(Second) });
+
+        named.SkipsFlush = true;
+        await using IDistributedSynchronizationHandle lost = await named.AcquireAsync();
+        await using IDistributedSynchronizationHandle next = await lamps.Database.Locks.CreateLock("test").AcquireAsync();
+
+        Assert.Equal(lost.FencingToken, next.FencingToken);
+        await Assert.ThrowsAsync<StaleLockTokenException>(() => lamps.Work().RunAsync((work, _) => work.RequireTokenAsync(lost), default));
+        await lamps.Work().RunAsync((work, _) => work.RequireTokenAsync(next), default);
+    }
+
+    [Fact]
     public async Task The_messages_of_a_confirmed_commit_do_not_wait_for_the_standby_again()
     {
         await using LampHost lamps = await LampHost.StartAsync(Options);

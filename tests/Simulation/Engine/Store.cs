@@ -1,3 +1,5 @@
+using Quorate.Hosting.Outbox;
+
 namespace Quorate.Tests.Simulation.Engine;
 
 /// <summary>
@@ -7,8 +9,12 @@ namespace Quorate.Tests.Simulation.Engine;
 internal sealed class Store
 {
     private const int LongestStatement = 1_800;
+    private const int CrashDelay = 100;
 
     private readonly Dictionary<string, object> _rows = [];
+
+    /// <summary>Visible rows that will never reach the disk: the server crashes during the next wait for it.</summary>
+    private readonly Dictionary<string, object> _doomed = [];
     private readonly Dictionary<string, Transaction> _locks = [];
     private readonly Dictionary<string, Queue<(Transaction Waiter, TaskCompletionSource Granted)>> _waiting = [];
     private readonly List<Transaction> _open = [];
@@ -38,6 +44,12 @@ internal sealed class Store
 
     /// <summary>How long renewals and ticks wait for the disk after they have released their locks.</summary>
     public int FlushTime { get; set; }
+
+    /// <summary>How long all other commits wait for the disk.</summary>
+    public int CommitTime { get; set; }
+
+    /// <summary>Selects the next row whose commit a crash undoes, if that commit does not wait.</summary>
+    public string? DoomedPrefix { get; set; }
 
     /// <summary>True once the database has lost committed data.</summary>
     public bool WasRestored { get; private set; }
@@ -87,6 +99,27 @@ internal sealed class Store
         }
     }
 
+    /// <summary>Waits until all that is visible is on disk.</summary>
+    public async Task ConfirmAsync(Transaction transaction)
+    {
+        (bool wasOpen, bool isDoomed) = (transaction.IsOpen, _doomed.Count > 0);
+        if (isDoomed || (CommitTime > 0 && !transaction.IsShared))
+        {
+            await _world.Delay(isDoomed ? CrashDelay : CommitTime, transaction.Life);
+        }
+
+        if (_doomed.Count > 0)
+        {
+            _world.Note("the database crashes, and loses what it had not flushed");
+            EndEverySession();
+        }
+
+        if (transaction.Sessions != Sessions || transaction.IsOpen != wasOpen)
+        {
+            throw new StoreGoneException("the session is gone");
+        }
+    }
+
     public Transaction Begin(Life life)
     {
         Transaction transaction = new(this, life) { BeganAt = _world.Now };
@@ -97,6 +130,7 @@ internal sealed class Store
     public void EndEverySession()
     {
         EndSessions(_ => true);
+        _doomed.Clear();
         Sessions++;
     }
 
@@ -154,17 +188,33 @@ internal sealed class Store
         return true;
     }
 
-    public object? Committed(string key) => _rows.GetValueOrDefault(key);
+    public object? Committed(string key) => (_doomed.Count > 0 ? _doomed.GetValueOrDefault(key) : null) ?? _rows.GetValueOrDefault(key);
 
     public void Commit(Transaction transaction, Dictionary<string, object> written, List<Envelope> sent)
     {
+        if (transaction.Wait != CommitWait.BeforeRelease && (_doomed.Count > 0 || (written.Count > 0 && IsDoomed(written.Keys))))
+        {
+            written.ToList().ForEach(pair => _doomed[pair.Key] = pair.Value);
+            DoomedPrefix = null;
+            Release(transaction);
+            return;
+        }
+
         foreach ((string key, object row) in written)
         {
             Committing?.Invoke(transaction, key, _rows.GetValueOrDefault(key), row);
             _rows[key] = row;
         }
 
-        AddToOutbox(sent);
+        if (transaction.Wait != CommitWait.BeforeRelease && CommitTime > 0)
+        {
+            _world.After(CommitTime, null, () => AddToOutbox(sent));
+        }
+        else
+        {
+            AddToOutbox(sent);
+        }
+
         Release(transaction);
         if (_world.Chance.PerThousand(UnknownCommits))
         {
@@ -200,6 +250,9 @@ internal sealed class Store
             PassOn(key);
         }
     }
+
+    private bool IsDoomed(IEnumerable<string> keys) => DoomedPrefix is { } prefix
+        ? keys.Any(key => key.StartsWith(prefix, StringComparison.Ordinal)) : _world.Chance.PerThousand(4 * UnknownCommits);
 
     private void AddToOutbox(IReadOnlyList<Envelope> envelopes)
     {

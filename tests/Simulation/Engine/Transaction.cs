@@ -1,3 +1,5 @@
+using Quorate.Hosting.Outbox;
+
 namespace Quorate.Tests.Simulation.Engine;
 
 /// <summary>One session's transaction. Its locks go with its commit, its end, or the session's.</summary>
@@ -9,8 +11,14 @@ internal sealed class Transaction(Store store, Life life) : IDisposable
     private readonly Dictionary<string, object> _written = [];
     private readonly List<Envelope> _sent = [];
     private readonly List<Action> _onCommitted = [];
+    private readonly List<Action> _onVisible = [];
 
     public Life Life => life;
+
+    public CommitWait Wait { get; set; }
+
+    /// <summary>A tick or a renewal, which waits for <see cref="Store.FlushTime"/> afterwards.</summary>
+    public bool IsShared { get; set; }
 
     public long BeganAt { get; init; }
 
@@ -75,10 +83,23 @@ internal sealed class Transaction(Store store, Life life) : IDisposable
 
     public void OnCommitted(Action act) => _onCommitted.Add(act);
 
+    public void OnVisible(Action act) => _onVisible.Add(act);
+
     public async Task CommitAsync()
     {
         await store.ReachAsync(this);
+        if (Wait == CommitWait.BeforeRelease && (HasWritten || Locks.Count > 0 || _sent.Count > 0))
+        {
+            await store.ConfirmAsync(this);
+        }
+
         store.Commit(this, _written, _sent);
+        _onVisible.ForEach(act => act());
+        if (Wait == CommitWait.AfterRelease)
+        {
+            await store.ConfirmAsync(this);
+        }
+
         _onCommitted.ForEach(act => act());
     }
 

@@ -39,6 +39,9 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     /// <summary>True when the configuration has clones, and the guards can run them.</summary>
     public bool HasClones { get; init; } = Schedule.HasClones(seed);
 
+    /// <summary>True when the replicas classify the fence devices as fabric devices.</summary>
+    public bool HasFabric { get; init; } = seed < Schedule.FirstSiteSeed && seed % 3 != 0;
+
     public bool IsTold => transcript is not null;
 
     /// <summary>Called with each life that ended, so that its sessions and deliveries end too.</summary>

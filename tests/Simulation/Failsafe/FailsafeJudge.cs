@@ -33,12 +33,13 @@ internal sealed class FailsafeJudge
         }
     }
 
-    /// <summary>A lease outlasts its stored grant only with a majority of the stored set.</summary>
+    /// <summary>A lease outlasts its stored grant only with a majority of the stored set, unless time never fences the node.</summary>
     public void CheckMajority(HeartbeatAnswer used)
     {
         if (!_cluster.Store.WasRestored
             && _cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(used.Node))?.Find(used.Incarnation) is { FailsafeReplicas.Ids: var ids } row
             && row.GrantedSequence < used.Sequence
+            && (row.IsSelfFencing || _cluster.Configuration.FindNode(used.Node) is not { KeepsOnLeaseLoss: true })
             && 2 * ids.Count(id => _extensions.Contains((used.Incarnation, used.Sequence, id))) <= ids.Length)
         {
             _cluster.World.Violate($"{used.Incarnation} uses an extension without a majority of [{row.FailsafeReplicas}]");

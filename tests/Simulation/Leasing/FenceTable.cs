@@ -98,7 +98,8 @@ internal sealed class FenceTable(World world, Session session, ImmutableArray<No
 
     public static string KeyOf(NodeName node, Incarnation incarnation) => "fence/" + node.Value + "/" + incarnation.Value;
 
-    private static bool IsMine(FenceRow? known, FenceRow row) => known is { State: FenceState.Running } && known.Claim == row.Claim;
+    private bool IsMine(FenceRow? known, FenceRow row) => known is { State: FenceState.Running } && known.Claim == row.Claim
+        && (known.Replica == row.Replica || world.Breaks(Mutation.LostClaimReused));
 
     private static bool HasNotEnded(Transaction work, FenceRow row) =>
         LeaseTable.LeasesOf(work, row.Node).Find(row.Incarnation) is { HasEnded: false };

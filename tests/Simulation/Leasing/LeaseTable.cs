@@ -58,6 +58,7 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
 
         Renewals renewals = await session.WriteAsync(async work =>
         {
+            work.IsShared = true;
             // As in PostgreSQL, the statement reads the state before it waits for the locks.
             ArbiterState state = StateOf(work).State;
             List<LeaseRow> renewed = [];

@@ -29,6 +29,11 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
         NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
     {
         _world.Tell($"{life}: runs the fence agent of {device.Name}: {action}");
+        if (action == FenceAction.Off && !HasDurableClaim(node))
+        {
+            _world.Violate($"{life} switches {node} off without a claim on disk");
+        }
+
         await _world.Delay(_world.Chance.Between(RunMin, RunMax), life);
         int method = cluster.Configuration.Nodes.Single(known => known.Name == node).FenceMethods
             .TakeWhile(known => !known.Devices.Contains(device)).Count();
@@ -36,6 +41,9 @@ internal sealed class PowerSwitches(SimulatedCluster cluster, Life life) : IFenc
         await _world.Delay(cluster.FenceResponseDelay, life);
         return (outcome, "");
     }
+
+    private bool HasDurableClaim(NodeName node) => (cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(node))?.Rows ?? []).Any(lease =>
+        cluster.Store.Peek<FenceRow>(FenceTable.KeyOf(node, lease.Incarnation))?.Replica == life.ToString());
 
     private FenceOutcome Act(NodeMachine machine, FenceAction action)
     {

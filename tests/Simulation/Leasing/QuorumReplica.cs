@@ -51,7 +51,7 @@ internal sealed class QuorumReplica : IBusSender
         ReplicaView view = new()
         {
             PowerFencing = new(cluster.Configuration.Digest, cluster.Configuration.Nodes.ToImmutableDictionary(
-                node => node.Name, node => (bool?)node.HasFenceDevice)),
+                node => node.Name, node => (bool?)(node.HasFenceDevice && (!_world.HasFabric || _world.Breaks(Mutation.StartInFailsafe))))),
         };
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
         _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, timing) };
@@ -74,14 +74,16 @@ internal sealed class QuorumReplica : IBusSender
 
         HeartbeatIntake intake = new(
             _store, configuration, timing, view, () => cluster.Network.Connects(host, Host.Broker), witness, time, Log<HeartbeatIntake>());
-        _responder = new FailsafeResponder(intake, keeper, view, options, time, Log<FailsafeResponder>());
+        _responder = new FailsafeResponder(intake, keeper, view, configuration, options, time, Log<FailsafeResponder>());
         OrderKeeper orders = new(time);
-        (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts) = NewFencing(options, configuration, view, orders, time);
+        Generations generations = new(configuration, timing, view, time, Log<MembershipTicker>());
+        (FencingWorker fencing, FenceNodeConsumer fenceOrders, PowerDebts debts) =
+            NewFencing(options, configuration, view, orders, generations, time);
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
-            _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, Log<MembershipTicker>());
-        PairFenceRecorder recorder = new(_store, configuration, view, options, time, Log<PairFenceRecorder>());
+            _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, generations, Log<MembershipTicker>());
+        PairFenceRecorder recorder = new(_store, configuration, view, options, time, generations, Log<PairFenceRecorder>());
         _loops =
         [
             intake.RunAsync, options.IsWitness ? null : fencing.RunAsync, keeper.RunAsync, ticker.RunAsync, reporter.RunAsync,
@@ -160,7 +162,8 @@ internal sealed class QuorumReplica : IBusSender
         throw new NotSupportedException();
 
     private (FencingWorker, FenceNodeConsumer, PowerDebts) NewFencing(
-        QuorateOptions options, ActiveConfiguration configuration, ReplicaView view, OrderKeeper orders, TimeProvider time)
+        QuorateOptions options, ActiveConfiguration configuration, ReplicaView view, OrderKeeper orders, Generations generations,
+        TimeProvider time)
     {
         SiteMachine? machine = _cluster.Site?.MachineOf(Life.Host);
         ActiveConfiguration votes = _world.Breaks(Mutation.LastDatabaseFenced)
@@ -174,7 +177,7 @@ internal sealed class QuorumReplica : IBusSender
         FenceAgentSettings settings = machine is null ? PowerSwitches.Settings : DeviceAgents.Settings;
         PowerDebtDisk disk = machine is null || _world.Breaks(Mutation.FenceOrderForgotten) ? new() : machine.PowerDebts;
         PowerDebts debts = new(disk, agents, view, time, Log<PowerDebts>());
-        return (new(_store, configuration, agents, settings, options, view, permit, waits, debts, time, Log<FencingWorker>()),
+        return (new(_store, configuration, agents, settings, options, view, permit, waits, debts, generations, time, Log<FencingWorker>()),
             new(_store, orders, configuration, view, permit, waits, Log<FenceNodeConsumer>()), debts);
     }
 

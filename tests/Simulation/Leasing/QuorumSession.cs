@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Core.Failsafe;
 using Quorate.Quorum.Core.Maintenance;
 using Quorate.Quorum.Service;
@@ -32,6 +33,7 @@ internal sealed class QuorumSession(
 
     public async Task CommitSharedAsync(CancellationToken cancellationToken)
     {
+        session.Transaction.IsShared = true;
         await session.CommitAsync();
         await session.Store.FlushAsync(session.Life);
     }
@@ -82,6 +84,15 @@ internal sealed class QuorumSession(
 
         return Task.CompletedTask;
     }
+
+    public CommitWait Wait
+    {
+        get => session.Transaction.Wait;
+        set => session.Transaction.Wait =
+            value == CommitWait.BeforeRelease && cluster.World.Breaks(Mutation.OffBeforeFlush) ? CommitWait.None : value;
+    }
+
+    public void OnVisible(Action hint) => session.Transaction.OnVisible(hint);
 
     public void OnCommitted(Action hint) => session.Transaction.OnCommitted(hint);
 

@@ -29,7 +29,8 @@ internal sealed class Session(Store store, Life life, bool beginsTransaction) : 
         using Transaction? own = BeginStatement();
         await store.ReachAsync(own ?? Transaction);
         T result = await write(own ?? Transaction);
-        await (own is { HasWritten: true } ? own.CommitAsync() : Task.CompletedTask);
+        await (own is { HasWritten: true } ? own.CommitAsync()
+            : own is { IsShared: true } ? store.ConfirmAsync(own) : Task.CompletedTask);
         return result;
     }
 

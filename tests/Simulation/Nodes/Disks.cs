@@ -19,7 +19,7 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
     private const int WriteMax = 20;
 
     private readonly World _world = machine.Cluster.World;
-    private readonly Dictionary<string, Func<Action>> _queued = [];
+    private readonly Dictionary<string, Func<Action?>> _queued = [];
 
     public string Location => "/simulated";
 
@@ -55,7 +55,7 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
         return null;
     }
 
-    public async Task<Exception?> WriteAsync(string key, Func<Action> begin, TimeSpan timeout)
+    public async Task<Exception?> WriteAsync(string key, Func<Action?> begin, TimeSpan timeout)
     {
         _queued[key] = begin;
         await _world.Delay(_world.Chance.Between(1, WriteMax), life);
@@ -63,11 +63,11 @@ internal sealed class GuardDisk(NodeMachine machine, Life life) : IGuardDisk, ID
         return null;
     }
 
-    public void Queue(string key, Func<Action> begin) => _ = WriteAsync(key, begin, Timeout.InfiniteTimeSpan);
+    public void Queue(string key, Func<Action?> begin) => _ = WriteAsync(key, begin, Timeout.InfiniteTimeSpan);
 
     public void Drain()
     {
-        _queued.Values.ToList().ForEach(begin => begin()());
+        _queued.Values.ToList().ForEach(begin => begin()?.Invoke());
         _queued.Clear();
     }
 

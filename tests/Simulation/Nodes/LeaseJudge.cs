@@ -50,7 +50,11 @@ internal sealed class LeaseJudge(NodeMachine machine, Life life, Func<ExecutorSe
             "holds a lease for longer than a ttl after its heartbeat");
     }
 
-    public void CheckStart() => Require(!machine.Cluster.World.HasFailsafe || _grantedUntil > machine.Clock, "starts without a grant");
+    public void CheckStart() => Require(
+        !machine.Cluster.World.HasFailsafe || _grantedUntil > machine.Clock
+            || (!(machine.Cluster.World.HasFabric && machine.Cluster.Configuration.FindNode(machine.Name) is { HasFenceDevice: true })
+                && Lease.IsValidAt(machine.Clock)),
+        "starts without a grant");
 
     private void Require(bool isTrue, string violation)
     {

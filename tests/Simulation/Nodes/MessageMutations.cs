@@ -56,11 +56,6 @@ internal sealed class MessageMutations(NodeMachine machine, LeaseJudge judge)
         {
             Forge(answer, id, promise, deliver);
         }
-
-        if (isExtension && _world.Breaks(Mutation.StartInFailsafe) && judge.Lease.DeadlineMilliseconds > lease.DeadlineMilliseconds)
-        {
-            deliver(answer with { Verdict = HeartbeatVerdict.Granted });
-        }
     }
 
     /// <summary>Once too few replicas have extended the lease, all others seem to have.</summary>

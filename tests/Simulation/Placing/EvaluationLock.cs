@@ -1,3 +1,4 @@
+using Quorate.Hosting.Outbox;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Placing;
@@ -17,6 +18,7 @@ internal sealed record EvaluationLock(long Token)
         using Transaction work = store.Begin(life);
         long token = ((await work.LockAsync<EvaluationLock>(Key))?.Token ?? 0) + 1;
         work.Write(Key, new EvaluationLock(token));
+        work.Wait = CommitWait.None;
         await work.CommitAsync();
         return token;
     }

@@ -4,6 +4,7 @@ using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Service;
 using Quorate.Scheduler.Service.Api;
@@ -82,11 +83,35 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     }
 
     /// <summary>Takes a command over HTTP: row and message commit together.</summary>
-    public Task AcceptAsync(IServiceCommand command) => _store.RunAsync(async work =>
+    public async Task AcceptAsync(IServiceCommand command)
+    {
+        try
+        {
+            await AcceptAsync(command, mayDecide: _cluster.Network.Connects(Life.Host, Host.Broker));
+        }
+        catch (DatabaseForgetsException)
+        {
+            await AcceptAsync(command, mayDecide: false);
+        }
+    }
+
+    private Task AcceptAsync(IServiceCommand command, bool mayDecide) => _store.RunAsync(async work =>
     {
         OperationRow row = await work.AddCommandAsync(CommandIntake.RowOf(command, _cluster.WallOf(Life.Host)));
-        await work.PublishAsync(command, row.Service);
-        work.OnCommitted(() => _world.Tell($"{Life}: accepts {row.Command} {row.Service} {row.Node} as {row.RequestId}"));
+        if (!mayDecide || !await _transitions.TryDecideAtOnceAsync(work, command))
+        {
+            await work.PublishAsync(command, row.Service);
+        }
+
+        work.Wait = _world.Breaks(Mutation.AcceptedBeforeFlush) ? CommitWait.None : work.Wait;
+        work.OnCommitted(() =>
+        {
+            _world.Tell($"{Life}: accepts {row.Command} {row.Service} {row.Node} as {row.RequestId}");
+            if (_cluster.Store.Peek<CommandRow>(CommandRow.KeyOf(row.RequestId)) is null)
+            {
+                _world.Violate($"{row.RequestId} is acknowledged, and is not on disk");
+            }
+        });
     });
 
     public Task<bool> TryPublishAsync<T>(T message, CancellationToken cancellationToken = default) where T : class

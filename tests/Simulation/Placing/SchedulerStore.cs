@@ -81,7 +81,9 @@ internal sealed class SchedulerStore(SimulatedCluster cluster, Life life, Config
         }
     }
 
-    /// <summary>Never reports its loss, so that only the token protects a commit.</summary>
+    public static bool IsAlive(IDistributedSynchronizationHandle handle) => ((Handle)handle).Session.IsOpen;
+
+    /// <summary>Never reports its loss, so that only the check in the transaction protects a commit.</summary>
     private sealed record Handle(Transaction Session, long FencingToken) : IDistributedSynchronizationHandle
     {
         public string Name => EvaluationLock.Name;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Locks;
+using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Attributes;
@@ -31,22 +32,32 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
 
-    public Task SkipFlushAsync() => Task.CompletedTask;
+    public void OnVisible(Action hint) => work.OnVisible(hint);
+
+    public CommitWait Wait { get => work.Wait; set => work.Wait = value; }
 
     public void RetryAfter(Func<CancellationToken, Task<bool>> wait) => BeforeRetry = wait;
 
     public Task RequireTokenAsync(IDistributedSynchronizationHandle handle)
     {
         work.Token = handle.FencingToken;
-        return _world.Breaks(Mutation.TokenUnchecked) ? Task.CompletedTask : EvaluationLock.RequireAsync(work, handle.FencingToken);
+        return _world.Breaks(Mutation.TokenUnchecked) ? Task.CompletedTask
+            : !SchedulerStore.IsAlive(handle) ? throw new StoreGoneException("the session of the lock has ended")
+            : EvaluationLock.RequireAsync(work, handle.FencingToken);
     }
 
     public async Task OfferMembershipAsync(MembershipChanged membership, Action stored)
     {
+        if ((await work.ReadAsync<MembershipChanged>(NewestMembership))?.Generation >= membership.Generation)
+        {
+            return;
+        }
+
+        Wait = CommitWait.AfterRelease;
         if (await work.LockAsync<MembershipChanged>(NewestMembership) is not { } known || known.Generation < membership.Generation)
         {
             work.Write(NewestMembership, CloneMutations.AsStored(_world, membership));
-            work.OnCommitted(stored);
+            work.OnVisible(stored);
         }
     }
 

@@ -27,7 +27,7 @@ internal sealed class Scenario
         _world = new World(seed: 0, mutation, hasSlowEvaluators: false, log)
         {
             Chance = new Chance(seed: null), HasSearch = true, HasFailsafe = !options.Contains("no-failsafe"),
-            HasClones = options.Contains("clone"),
+            HasClones = options.Contains("clone"), HasFabric = options.Contains("fabric"),
         };
         var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));
         configuration = _world.HasClones ? CloneConfiguration.Fixed(_world, configuration) : configuration;
@@ -91,7 +91,7 @@ internal sealed class Scenario
             case (ServiceRow { Record.State: not ServiceState.Failed }, ServiceRow { Record: { State: ServiceState.Failed } failed }):
                 Add($"{failed.Name} has failed");
                 break;
-            case (CommandRow { Answers: 0 }, CommandRow { Answers: 1 } command):
+            case (null or CommandRow { Answers: 0 }, CommandRow { Answers: 1 } command):
                 Add($"{command.Kind} {command.Service}: {command.Result}");
                 break;
         }

@@ -63,6 +63,8 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["fence-devices", "slow"]: cluster.FenceResponseDelay = 1_500; break;
             case ["fence-devices", "work"]: cluster.RepairDevices(); break;
             case ["commits-take", var milliseconds]: cluster.Store.FlushTime = NumberOf(milliseconds); break;
+            case ["all-commits-take", var milliseconds]: cluster.Store.CommitTime = cluster.Store.FlushTime = NumberOf(milliseconds); break;
+            case ["crash-before-flush-of", var rows]: cluster.Store.DoomedPrefix = rows; break;
             case ["planning-takes", var milliseconds]: _world.PlanningTime = NumberOf(milliseconds); break;
             case ["end-lock-session"]: cluster.Store.EndSessions(work => work.Locks.Contains(Placing.EvaluationLock.Name)); break;
             case ["back-up"]: var backup = cluster.Store.Keep(); _restore = () => cluster.Store.Restore(backup); break;

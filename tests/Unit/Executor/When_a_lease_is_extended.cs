@@ -12,6 +12,7 @@ public sealed class When_a_lease_is_extended
 
     private LeaseState _lease = LeaseState.None;
     private long _now;
+    private bool? _permitsStart;
 
     [Theory]
     [InlineData("a", "a", true)]
@@ -27,6 +28,26 @@ public sealed class When_a_lease_is_extended
         Beat(HeartbeatVerdict.Extended, extending, times: 100);
 
         Assert.Equal((isValid, isValid), (_lease.IsValidAt(_now), _lease.IsInFailsafeAt(_now)));
+    }
+
+    [Theory]
+    [InlineData(true, "a b", false, true)]
+    [InlineData(false, "a b", false, false)]
+    [InlineData(null, "a b", false, false)]
+    [InlineData(true, "a", false, false)]
+    [InlineData(true, "a", true, true)]
+    [InlineData(false, "a", true, false)]
+    public void A_start_needs_the_permission_of_the_replicas_and_a_majority_unless_time_never_fences_the_node(
+        bool? isPermitted, string extending, bool isKept, bool starts)
+    {
+        Beat(HeartbeatVerdict.Granted, "a b", times: 2);
+        (_permitsStart, _lease) = (isPermitted, _lease.WithHeld(true) with { IsKeptUntilFenced = isKept });
+
+        Beat(HeartbeatVerdict.Extended, extending, times: 10);
+
+        Assert.Equal(starts, _lease.PermitsStartAt(_now));
+        Beat(HeartbeatVerdict.Refused, "a");
+        Assert.False(_lease.PermitsStartAt(_now));
     }
 
     [Fact]
@@ -133,6 +154,7 @@ public sealed class When_a_lease_is_extended
             TtlMilliseconds = Ttl,
             Generation = 1,
             IsQuorate = true,
+            ExtensionPermitsStart = _permitsStart,
             FailsafeReplica = id == "old" ? null : id,
             StoredFailsafeReplicas = _lease.Failsafe.Promise?.Current.Ids,
         };

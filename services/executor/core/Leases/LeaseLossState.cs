@@ -35,6 +35,9 @@ public sealed record LeaseLossState
     /// <summary>True while neither want of a lease nor a refusal ends what runs: an operator works on the cluster.</summary>
     public bool IsSuspended => Applied == OnLeaseLoss.Maintenance && Order is null or { OnLeaseLoss: OnLeaseLoss.Maintenance };
 
+    /// <inheritdoc cref="LeaseState.IsKeptUntilFenced"/>
+    internal bool IsKeptUntilFenced => Applied == OnLeaseLoss.Keep && Order is { OnLeaseLoss: OnLeaseLoss.Keep, KeepMilliseconds: null };
+
     /// <summary>What the guard is to be asked now; null where there is nothing to ask, or nothing yet.</summary>
     public OnLeaseLoss? ToAsk => Order?.OnLeaseLoss is { } wanted && wanted != Applied && Asked is null && (wanted == OnLeaseLoss.Stop || (wanted == Said && IsStored))
         ? wanted : null;

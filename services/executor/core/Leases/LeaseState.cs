@@ -76,6 +76,14 @@ public sealed record LeaseState
     /// <summary>The replicas that may extend this lease while the database is unavailable (rule S15).</summary>
     public FailsafeReplicas Failsafe { get; init; } = FailsafeReplicas.None;
 
+    /// <summary>True if the replicas permit starts on an extension, and none has refused the node since its last grant.</summary>
+    internal bool StartsOnExtension => ExtensionPermitsStart && NewestDenial <= NewestGrant;
+
+    /// <summary>True while services stay without a time limit, as in a pair. Time never fences such a node.</summary>
+    internal bool IsKeptUntilFenced { get; init; }
+
+    private bool ExtensionPermitsStart { get; init; }
+
     /// <summary>The deadline by grants alone; 0 before the first.</summary>
     private long GrantedUntil { get; init; }
 
@@ -97,10 +105,10 @@ public sealed record LeaseState
     /// <summary>True while services may run.</summary>
     public bool IsValidAt(long now) => !HasEnded && DeadlineMilliseconds > now;
 
-    /// <summary>True while only extensions keep the lease valid: services keep running, and none may start (rule S15).</summary>
+    /// <summary>True while only extensions keep the lease valid (rule S15).</summary>
     public bool IsInFailsafeAt(long now) => IsValidAt(now) && GrantedUntil <= now;
 
-    internal bool IsGrantedAt(long now) => IsValidAt(now) && !IsInFailsafeAt(now);
+    internal bool PermitsStartAt(long now) => IsValidAt(now) && (StartsOnExtension || !IsInFailsafeAt(now));
 
     /// <summary>
     /// True when this incarnation's queue brings nothing although the broker is there: heartbeats are answered over HTTP, and none has been over the bus
@@ -203,10 +211,12 @@ public sealed record LeaseState
         LeaseState state = this with
         {
             Extensions = Extensions.SetItem(answer.Sequence, extending),
+            ExtensionPermitsStart = answer.ExtensionPermitsStart ?? ExtensionPermitsStart,
             NewestAnswer = Math.Max(NewestAnswer, answer.Sequence),
         };
         long deadline = sentAt + answer.TtlMilliseconds;
-        bool counts = !HasEnded && deadline > now && NewestDenial <= NewestGrant && Failsafe.Promise?.IsSatisfiedBy(extending) == true;
+        bool counts = !HasEnded && deadline > now && NewestDenial <= NewestGrant
+            && (Failsafe.Promise?.IsSatisfiedBy(extending) == true || (IsKeptUntilFenced && answer.ExtensionPermitsStart == true));
         return !counts ? state : state with
         {
             DeadlineMilliseconds = Math.Max(DeadlineMilliseconds ?? long.MinValue, deadline),

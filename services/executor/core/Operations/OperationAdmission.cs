@@ -92,7 +92,7 @@ public static class OperationAdmission
             return new Admission.Refuse(TakesEpoch: true, $"this node may not run services: {why}");
         }
 
-        if (lease.IsInFailsafeAt(now))
+        if (!lease.PermitsStartAt(now))
         {
             // A refusal would count as a failed start and move the service, although the next heartbeat usually brings a grant.
             return mayWait ? new Admission.Wait("failsafe permits no start")

@@ -36,7 +36,8 @@ internal sealed class FirstLease(BootClock clock)
     public Task<bool> WaitAsync(LeaseKeeper lease, CancellationToken cancellation)
     {
         Task renewed = lease.BecameValid.Next;
-        return WaitAsync(lease.Current is { IsAdmitted: true } held && !held.IsGrantedAt(clock.Now) ? renewed : _granted.Task, cancellation);
+        bool isSuspended = lease.Current is { IsAdmitted: true } held && !held.PermitsStartAt(clock.Now);
+        return WaitAsync(isSuspended ? renewed : _granted.Task, cancellation);
     }
 
     private async Task<bool> WaitAsync(Task granted, CancellationToken cancellation)

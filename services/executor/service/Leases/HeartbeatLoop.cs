@@ -217,6 +217,7 @@ internal sealed class HeartbeatLoop(
         Problems = parts.Health.Problems,
         Leaving = isLeaving,
         CanSearch = true,
+        StartsOnExtension = state.StartsOnExtension && state.IsValidAt(parts.Clock.Now),
         Boot = parts.Boot,
         IsAdopting = parts.Adoption.IsOpen,
     };

@@ -30,7 +30,7 @@ internal sealed class LeaseKeeper(
     /// <summary>Raised when <see cref="NewestAnswer"/> has another verdict or names another configuration.</summary>
     public ChangeSignal AnswerChanged { get; } = new();
 
-    /// <summary>Raised when the lease becomes valid without extensions.</summary>
+    /// <summary>Raised when the lease begins to permit starts.</summary>
     public ChangeSignal BecameValid { get; } = new();
 
     /// <summary>The lease as it is now.</summary>
@@ -91,7 +91,7 @@ internal sealed class LeaseKeeper(
         OnLeaseLoss? toAsk;
         lock (_gate)
         {
-            LeaseState before = _state;
+            LeaseState before = _state with { IsKeptUntilFenced = _loss.IsKeptUntilFenced };
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
             _state = before.WithAnswer(answer, overBus, clock.Now);
             bool isExtension = answer.Verdict == HeartbeatVerdict.Extended; // must not hide the reason of a refusal
@@ -114,7 +114,7 @@ internal sealed class LeaseKeeper(
                 });
             }
 
-            if (_state.IsGrantedAt(clock.Now) && !before.IsGrantedAt(clock.Now))
+            if (_state.PermitsStartAt(clock.Now) && !before.PermitsStartAt(clock.Now))
             {
                 BecameValid.Raise();
             }

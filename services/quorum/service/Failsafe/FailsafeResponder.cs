@@ -3,13 +3,15 @@ using Quorate.Contracts.V1;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Metrics;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Failsafe;
+using Quorate.Quorum.Service.Configuration;
 
 namespace Quorate.Quorum.Service.Failsafe;
 
 /// <summary>Responds to heartbeats over HTTP: from the database, or with an extension when that fails or is late (rule S15).</summary>
 internal sealed class FailsafeResponder(
-    HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, QuorateOptions options, TimeProvider time,
-    ILogger<FailsafeResponder> logger) : IGaugeSource
+    HeartbeatIntake intake, FailsafeKeeper keeper, ReplicaView view, ActiveConfiguration configuration, QuorateOptions options,
+    TimeProvider time, ILogger<FailsafeResponder> logger) : IGaugeSource
 {
     private static readonly TimeSpan RestartedExecutorWaitMax = TimeSpan.FromSeconds(2);
 
@@ -94,6 +96,7 @@ internal sealed class FailsafeResponder(
             logger.FailsafeActive(reason);
         }
 
-        return answer;
+        return answer is null ? null
+            : answer with { ExtensionPermitsStart = ExtendedStarts.ArePermitted(answer.Node, configuration.Current, view.PowerFencing) };
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core.Fencing;
@@ -118,8 +119,9 @@ internal sealed class ClaimedFence(
         bool followsClaim = round.Number == _row.Round && round.Results.IsEmpty && run.Pause == TimeSpan.Zero;
         FenceDevice device = round.Methods[run.Method].Devices[run.Device];
         FenceRow next = After(_row, round.Methods, run) with { Patience = PatienceFor(agents.LimitOf(device, run.Action)) };
+        CommitWait wait = run.Action is FenceAction.Status or FenceAction.CheckKey ? CommitWait.None : CommitWait.BeforeRelease;
         if ((round.Begins(run) && !followsClaim && !await IsPermittedAsync())
-            || !await RunAsync(work => work.Fences.StepAsync(next, run.Action), cancellation))
+            || !await transactions.RunAsync(wait, work => work.Fences.StepAsync(next, run.Action), cancellation))
         {
             return false;
         }
@@ -197,7 +199,7 @@ internal sealed class ClaimedFence(
     {
         for (TimeSpan left = run.Pause; left > TimeSpan.Zero; left -= FenceProcedure.RoundPause)
         {
-            if (!await RunAsync(work => work.Fences.StepAsync(row, run.Action), cancellationToken))
+            if (!await transactions.RunAsync(CommitWait.None, work => work.Fences.StepAsync(row, run.Action), cancellationToken))
             {
                 return;
             }

@@ -1,5 +1,6 @@
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
@@ -10,7 +11,8 @@ using Quorate.Quorum.Service.Store;
 namespace Quorate.Quorum.Service.Fencing;
 
 /// <summary>Stores and announces the results of a fence.</summary>
-internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transactions, ReplicaView view, TimeProvider time, ILogger logger)
+internal sealed class FenceLedger(
+    ClusterNode? node, FenceTransactions transactions, Generations generations, ReplicaView view, TimeProvider time, ILogger logger)
 {
     /// <summary>Adds the round's new runs to the fence log.</summary>
     public async Task RecordAsync(FenceRound round, CancellationToken cancellation)
@@ -18,7 +20,11 @@ internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transacti
         for (; round.Unrecorded.TryPeek(out var run); round.Unrecorded.Dequeue())
         {
             string text = FenceProcedure.Describe(round.Methods, run.Result);
-            await transactions.RunAsync(work => RecordAsync(work, run.Attempt, run.Result.Device, run.Result, text), cancellation);
+            // A removed key cannot be found registered again, so a later round depends on the record.
+            bool isProof = round.Methods[run.Result.Method].Devices[run.Result.Device].Proof == FenceProof.KeyRemoval;
+            await transactions.RunAsync(
+                isProof ? CommitWait.AfterRelease : CommitWait.None,
+                work => RecordAsync(work, run.Attempt, run.Result.Device, run.Result, text), cancellation);
         }
     }
 
@@ -32,6 +38,7 @@ internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transacti
             {
                 // The lease is locked before the fence row, as an order to fence locks them: the other way round both could wait for ever.
                 ILeaseStore leases = work.Leases;
+                StateRow state = await leases.ReadStateAsync(forUpdate: true);
                 LeaseRow? known = await leases.FindAsync(row.Node, row.Incarnation);
                 if (!await work.Fences.StepAsync(row, action: null))
                 {
@@ -39,7 +46,8 @@ internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transacti
                 }
 
                 OffOccasion occasion = row.IsDrill ? OffOccasion.Drill : OffOccasion.Fence;
-                await OffReportReview.OpenAsync(work, node, known, round.PowerDevicesOf(proof), occasion, time.GetUtcNow());
+                FenceEvidence? evidence =
+                    await OffReportReview.OpenAsync(work, node, known, round.PowerDevicesOf(proof), occasion, time.GetUtcNow());
                 if (known is not { HasEnded: false } lease)
                 {
                     return true;
@@ -48,6 +56,7 @@ internal sealed class FenceLedger(ClusterNode? node, FenceTransactions transacti
                 // Read under its lock, so it still is what is changed.
                 await leases.ChangeStateAsync(lease, lease.Become(LeaseState.Fenced, time.GetUtcNow(), $"fenced by {reason}"));
                 await work.RaiseAsync(CatalogueMessage.NodeFenced, row.Node, row.Node.Value, reason);
+                await generations.AdvanceAfterFenceAsync(work, state, row.Node, evidence);
                 return true;
             },
             cancellationToken);

@@ -47,7 +47,7 @@ internal sealed class FenceMonitor(
                 if (requested.Count > 0 || last is not { } before || before.Subject != subject
                     || (nodes.Length > 0 && time.GetElapsedTime(before.At) >= interval))
                 {
-                    view.PowerFencing = current.Fencing.RideThrough > TimeSpan.Zero ? await ClassifyAsync(current, stoppingToken) : null;
+                    view.PowerFencing = await ClassifyAsync(current, stoppingToken);
                     await requests.RespondAsync(requested, await CheckAllAsync(nodes, stoppingToken), stoppingToken);
                     await StoreAsync(stoppingToken);
                     last = (subject, time.GetTimestamp());

@@ -31,7 +31,9 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
             WHERE other.node = quorum_fence.node AND other.state <> 'done')
         """;
 
-    private const string IsMine = "node = @Node AND incarnation = @Incarnation AND state = 'running' AND claim = @Claim";
+    /// <summary>If a crash undoes a claim, another replica can get the same number.</summary>
+    private const string IsMine =
+        "node = @Node AND incarnation = @Incarnation AND state = 'running' AND claim = @Claim AND replica = @Replica";
 
     /// <summary>The fencings that are not done: of incarnations that have not ended, or with devices that wait to be switched on.</summary>
     public async Task<IReadOnlyList<FenceRow>> ReadOpenAsync() =>
@@ -96,7 +98,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
 
     /// <summary>True when an earlier try of this very claim was committed and could not say so.</summary>
     private async Task<bool> IsClaimedAsync(FenceRow row) => await connection.ExecuteScalarAsync<long>(
-        $"SELECT COUNT(*) FROM quorum_fence WHERE {IsMine} AND replica = @Replica AND step = @Step",
+        $"SELECT COUNT(*) FROM quorum_fence WHERE {IsMine} AND step = @Step",
         new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, row.Replica, row.Step }, transaction) == 1;
 
     /// <summary>
@@ -120,6 +122,7 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
                 Node = row.Node.Value,
                 Incarnation = row.Incarnation.Value,
                 row.Claim,
+                row.Replica,
                 SwitchedOff = FenceRecord.TextOf(row.SwitchedOff),
                 Patience = (long)row.Patience.TotalMilliseconds,
             },
@@ -129,24 +132,25 @@ internal sealed class FenceStore(DbConnection connection, DbTransaction? transac
     /// <summary>True when the claim is this replica's and the incarnation has ended meanwhile, by whatever.</summary>
     public async Task<bool> HasEndedAsync(FenceRow row) => await connection.ExecuteScalarAsync<long>(
         $"SELECT COUNT(*) FROM quorum_fence WHERE {IsMine} AND NOT {HasNotEnded}",
-        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim }, transaction) == 1;
+        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, row.Replica }, transaction) == 1;
 
     /// <summary>The next round of the same claim.</summary>
     public async Task<bool> NextRoundAsync(FenceRow row, int round) => await connection.ExecuteAsync(
         $"UPDATE quorum_fence SET round = @round, step = step + 1 WHERE {IsMine}",
-        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, round }, transaction) == 1;
+        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, row.Replica, round }, transaction) == 1;
 
     /// <summary>Lets another replica take over at once. No agent of this claim may be running.</summary>
     public async Task<bool> ReleaseAsync(FenceRow row) => await connection.ExecuteAsync(
         $"UPDATE quorum_fence SET patience_milliseconds = 0, step = step + 1 WHERE {IsMine}",
-        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim }, transaction) == 1;
+        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, row.Replica }, transaction) == 1;
 
     /// <summary>Ends this replica's work on it.</summary>
     /// <param name="row">As claimed.</param>
     /// <param name="state"><see cref="FenceState.Done"/> or <see cref="FenceState.Failed"/>.</param>
     public async Task<bool> EndAsync(FenceRow row, FenceState state) => await connection.ExecuteAsync(
         $"UPDATE quorum_fence SET state = @State, is_forced = 0, is_drill = 0, step = step + 1 WHERE {IsMine}",
-        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, State = state.ToText() }, transaction) == 1;
+        new { Node = row.Node.Value, Incarnation = row.Incarnation.Value, row.Claim, row.Replica, State = state.ToText() },
+        transaction) == 1;
 
     /// <summary>Somebody wants it fenced. One that is under way goes on as it is.</summary>
     public Task RequestAsync(NodeName node, Incarnation incarnation, string reason) => connection.ExecuteAsync(

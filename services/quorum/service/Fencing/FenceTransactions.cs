@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Core.Fencing;
 using Quorate.Quorum.Service.Store;
 
@@ -41,6 +42,15 @@ internal sealed class FenceTransactions(IQuorumStore store, TimeSpan claimTimeou
             }
         }
     }
+
+    /// <summary>The same, with another wait for the disk.</summary>
+    public Task<T> RunAsync<T>(CommitWait wait, Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellation) => RunAsync(
+        work =>
+        {
+            work.Wait = wait;
+            return body(work);
+        },
+        cancellation);
 
     /// <summary>Gives up a claim while the replica stops. If that fails, the claim times out.</summary>
     public async Task ReleaseAsync(FenceRow row)

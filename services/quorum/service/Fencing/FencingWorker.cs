@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Diagnostics;
 using System.Threading.Channels;
 using Quorate.Contracts;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Settings;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Model.Configuration;
@@ -17,8 +18,8 @@ namespace Quorate.Quorum.Service.Fencing;
 /// <summary>Claims the fences that are due and that the policy permits, and runs one task for each node.</summary>
 internal sealed class FencingWorker(
     IQuorumStore store, ActiveConfiguration configuration, IFenceAgents agents, FenceAgentSettings settings, QuorateOptions options,
-    ReplicaView view, FencePermit permit, FenceWaits waits, PowerDebts debts, TimeProvider time, ILogger<FencingWorker> logger)
-    : BackgroundService
+    ReplicaView view, FencePermit permit, FenceWaits waits, PowerDebts debts, Generations generations, TimeProvider time,
+    ILogger<FencingWorker> logger) : BackgroundService
 {
     /// <summary>Claims that may wait; what is dropped is found due again at the next tick.</summary>
     private const int ClaimsMax = 256;
@@ -113,7 +114,9 @@ internal sealed class FencingWorker(
         FenceCase fence = await permit.SurveyAsync(
             new(claim.Node) { IsOrdered = claim.Seen is { State: not FenceState.Failed }, IsForced = claim.Seen is { IsForced: true } },
             cancellation);
+        // The step before a device acts waits for the disk, and fails if the claim was lost.
         return await transactions.RunAsync(
+            CommitWait.None,
             async work => waits.Note(claim.Node, claim.Incarnation, await permit.FindObstacleAsync(work, fence, claim.Incarnation))
                 ? await body(work.Fences) : null,
             cancellation);
@@ -123,7 +126,7 @@ internal sealed class FencingWorker(
         FencingClaim claim, FenceRow row, ClusterNode? node, ImmutableArray<FenceMethod> methods, CancellationToken cancellation)
     {
         FenceTransactions own = new(store, Patience, time, logger);
-        ClaimedFence fence = new(row, agents, own, new(node, own, view, time, logger), time, logger)
+        ClaimedFence fence = new(row, agents, own, new(node, own, generations, view, time, logger), time, logger)
         {
             IsPermittedAsync = async () =>
                 await IfPermittedAsync(claim, own, _ => Task.FromResult<FenceRow?>(row), cancellation) is not null,

@@ -14,7 +14,8 @@ internal sealed class OffReportReview(IQuorumStore store, ReplicaView view, ILog
     private Dictionary<(NodeName, OffReport), HeartbeatRun> _runs = [];
 
     /// <summary>Stores that these devices have reported the machine of this lease as off.</summary>
-    public static async Task OpenAsync(
+    /// <returns>The new evidence; null if nothing was stored.</returns>
+    public static async Task<FenceEvidence?> OpenAsync(
         IQuorumTransaction work, ClusterNode? node, LeaseRow? lease, IReadOnlyCollection<string> devices, OffOccasion occasion,
         DateTimeOffset now, ArbiterSight highest = default)
     {
@@ -23,8 +24,12 @@ internal sealed class OffReportReview(IQuorumStore store, ReplicaView view, ILog
             // If the database has lost commits, heartbeats from before the report can name positions that are ahead of it.
             ArbiterSight state = ArbiterSight.Of((await work.Leases.ReadStateAsync()).State).With(highest);
             OffReport report = new(occasion, lease.Incarnation, lease.Boot, now, state.Era, state.Sequence);
-            await work.Fences.ChangeEvidenceAsync(node.Name, known => known.Change(node, devices, device => device.With(report)));
+            return WithReport(await work.Fences.ChangeEvidenceAsync(node.Name, WithReport));
+
+            FenceEvidence WithReport(FenceEvidence known) => known.Change(node, devices, device => device.With(report));
         }
+
+        return null;
     }
 
     /// <param name="now">Monotonic time.</param>

@@ -17,7 +17,7 @@ namespace Quorate.Quorum.Service.Pair;
 /// <summary>Stores the incarnation that quorate-pair has switched off as fenced, as soon as the database commits again.</summary>
 internal sealed class PairFenceRecorder(
     IQuorumStore store, ActiveConfiguration configuration, ReplicaView view, QuorateOptions options, TimeProvider time,
-    ILogger<PairFenceRecorder> logger) : BackgroundService
+    Generations generations, ILogger<PairFenceRecorder> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -64,12 +64,14 @@ internal sealed class PairFenceRecorder(
 
     private async Task<bool> RecordAsync(IQuorumTransaction work, PairFence fence)
     {
+        StateRow state = await work.Leases.ReadStateAsync(forUpdate: true);
+        FenceEvidence? evidence = null;
         LeaseRow? lease = await work.Leases.FindAsync(fence.Node, fence.Incarnation);
         if (fence.IsDiscarded || lease is { HasEnded: false })
         {
             bool isDrill = (await work.Fences.ReadOpenAsync())
                 .Any(row => row.IsDrill && (row.Node, row.Incarnation) == (fence.Node, fence.Incarnation));
-            await OffReportReview.OpenAsync(
+            evidence = await OffReportReview.OpenAsync(
                 work, configuration.Current.FindNode(fence.Node), lease, fence.PowerDevices ?? [],
                 fence.IsDiscarded ? OffOccasion.DiscardedFence : isDrill ? OffOccasion.Drill : OffOccasion.Fence,
                 fence.At ?? time.GetUtcNow(), view.Highest);
@@ -88,6 +90,7 @@ internal sealed class PairFenceRecorder(
         }
 
         await work.RaiseAsync(CatalogueMessage.NodeFenced, fence.Node, fence.Node.Value, fence.Reason);
+        await generations.AdvanceAfterFenceAsync(work, state, fence.Node, evidence);
         return true;
     }
 }

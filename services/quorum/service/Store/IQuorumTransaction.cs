@@ -1,6 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Fencing;
 using Quorate.Quorum.Service.Orders;
@@ -34,4 +35,10 @@ internal interface IQuorumTransaction
     Task RaiseAsync(CatalogueMessage message, NodeName? node, params string[] arguments);
 
     void OnCommitted(Action hint);
+
+    /// <inheritdoc cref="UnitOfWork.OnVisible"/>
+    void OnVisible(Action hint);
+
+    /// <inheritdoc cref="UnitOfWork.Wait"/>
+    CommitWait Wait { get; set; }
 }

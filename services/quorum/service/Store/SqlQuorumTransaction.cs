@@ -37,4 +37,8 @@ internal sealed class SqlQuorumTransaction(UnitOfWork work, MessageRaiser raiser
         raiser.RaiseAsync(work, (int)message, MessageText.Format(message, arguments), QuorumTables.Prefix, node: node);
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
+
+    public void OnVisible(Action hint) => work.OnVisible(hint);
+
+    public CommitWait Wait { get => work.Wait; set => work.Wait = value; }
 }

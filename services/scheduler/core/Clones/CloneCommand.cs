@@ -107,7 +107,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
     }
 
     /// <summary>The role of a clone, or the one that a service follows.</summary>
-    private static ServiceName? RoleOf(ClusterConfiguration configuration, ServiceName name) => name.Type == CloneMember.CloneType
+    public static ServiceName? RoleOf(ClusterConfiguration configuration, ServiceName name) => name.Type == CloneMember.CloneType
         ? configuration.FindService(CloneMember.RoleOf(name.Name))?.Name
         : HardDependencies.Reach(name, each => configuration.FindService(each)?.Hosts.Select(host => host.Target) ?? [], passes: null)
             .Where(host => host.Type == CloneMember.RoleType).Cast<ServiceName?>().FirstOrDefault();

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core.Clones;
@@ -18,7 +19,7 @@ namespace Quorate.Scheduler.Service.Api;
 /// </summary>
 internal sealed class CommandIntake(
     UnitOfWorkFactory units, IDatabase database, AnswerWaiters waiters, CommandAuthor author, ConfigurationHolder configuration,
-    CloneCommands clones, TimeProvider time)
+    CloneCommands clones, SqlSchedulerStore store, ServiceTransitions transitions, BusConnection bus, TimeProvider time)
 {
     /// <summary>
     /// Commands that may wait to be taken, in the outbox while the broker is away and in the queue; more are refused. Orders about nodes
@@ -118,7 +119,20 @@ internal sealed class CommandIntake(
             },
             ct);
 
-    private Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct) => units.Create().RunAsync(
+    private async Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct)
+    {
+        try
+        {
+            return await StoreAsync(wanted, mayDecide: bus.IsReady, ct);
+        }
+        catch (DatabaseForgetsException)
+        {
+            // The consumer of the message retries until decisions are possible again.
+            return await StoreAsync(wanted, mayDecide: false, ct);
+        }
+    }
+
+    private Task<OperationRow?> StoreAsync(OperationRow wanted, bool mayDecide, CancellationToken ct) => units.Create().RunAsync(
         async (work, token) =>
         {
             wanted.Author = author.Of(work);
@@ -134,7 +148,10 @@ internal sealed class CommandIntake(
             else
             {
                 (object message, string orderingKey) = MessageOf(wanted);
-                await work.Outbox.PublishAsync(message, orderingKey);
+                if (!mayDecide || !await transitions.TryDecideAtOnceAsync(store.Join(work, token), message))
+                {
+                    await work.Outbox.PublishAsync(message, orderingKey);
+                }
             }
             return stored;
         },

@@ -12,6 +12,7 @@ internal sealed class FenceAttemptConsumer : InboxConsumer<FenceAttempted>
     public override async Task HandleAsync(FenceAttempted message, Delivery delivery, UnitOfWork work, CancellationToken cancellationToken)
     {
         await FenceAttemptStore.AddAsync(work, message, cancellationToken);
+        work.Wait = CommitWait.AfterRelease; // A plan needs the same lock to number its events.
         await EventStore.AppendAsync(work, message.At, "fencing", null, message.Node, EventText.Of(message), message, cancellationToken);
     }
 }

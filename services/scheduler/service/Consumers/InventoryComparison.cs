@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Deadlines;
@@ -49,7 +50,7 @@ internal sealed class InventoryComparison(
         if (!sagas.Exists(saga => saga.HasWrites))
         {
             // Losing this commit is the same as losing the inventory.
-            await work.SkipFlushAsync();
+            work.Wait = CommitWait.None;
         }
         foreach (RowUnreadableException broken in work.Unreadable.DistinctBy(broken => broken.Service))
         {

@@ -39,6 +39,8 @@ internal sealed class MembershipConsumer(
         _ = MembershipView.From(message);
         long? behind = await CompareConfigurationAsync(message, work, cancellationToken);
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
+        // Also for a copy that loses a race, which has locked the row.
+        work.Wait = before?.Generation >= message.Generation ? work.Wait : CommitWait.AfterRelease;
         if (before?.Generation >= message.Generation || !await MembershipStore.OfferAsync(work, message, cancellationToken))
         {
             if (message.FenceWarnings is not null
@@ -58,7 +60,7 @@ internal sealed class MembershipConsumer(
         }
         string nodes = string.Join(", ", message.Nodes.Select(node => $"{node.Name} {node.State.ToString().ToLowerInvariant()}"));
         logger.MembershipStored(message.Generation, message.IsQuorate ? "quorate" : "not quorate", nodes);
-        work.OnCommitted(signals.MembershipChanged);
+        work.OnVisible(signals.MembershipChanged);
         return true;
     }
 

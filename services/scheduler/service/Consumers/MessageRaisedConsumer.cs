@@ -19,6 +19,7 @@ internal sealed class MessageRaisedConsumer : InboxConsumer<MessageRaised>
         }
 
         await MessageStore.AddAsync(work, message, cancellationToken);
+        work.Wait = CommitWait.AfterRelease; // A plan needs the same lock to number its events.
         await EventStore.AppendAsync(work, message.At, "message", message.Service, message.Node, message.Text ?? "", message, cancellationToken);
     }
 }

@@ -61,6 +61,8 @@ internal sealed class ArbiterLooks(
         }
     }
 
+    public bool IsVerified(long sessions) => Now(sessions).Look is not null;
+
     /// <summary>Verifies all sessions opened so far. Call it before taking a lock.</summary>
     /// <returns>False when no quorum replica responded in time.</returns>
     public async Task<bool> PrepareAsync(long sessions, CancellationToken cancellationToken) =>

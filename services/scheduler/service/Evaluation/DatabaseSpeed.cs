@@ -17,11 +17,12 @@ internal sealed class DatabaseSpeed(SchedulerTiming timing, TimeProvider time)
 
     public bool IsSlow => CommitTime >= SlowCommit;
 
-    /// <summary>The holder of the evaluation lock needs several commits, so on a slow database a longer wait is no fault.</summary>
+    /// <summary>The holder of the evaluation lock waits for a commit, so on a slow database a longer wait is no fault.</summary>
     public TimeSpan LockPatience => IsSlow ? SchedulerTiming.LockPatienceMax : timing.LockPatience;
 
-    /// <summary>True while grants expire before they reach the nodes, so that no service can start (rule S15).</summary>
-    public bool IsTooSlowForStarts => Current is [_, ..] reports && reports.TrueForAll(report => report.IsTooSlowForLeases);
+    /// <summary>True while grants expire before they reach the nodes, and a node needs one for a start (rule S15).</summary>
+    public bool IsTooSlowForStarts =>
+        Current is [_, ..] reports && reports.TrueForAll(report => report is { IsTooSlowForLeases: true, AllNodesStartOnExtension: false });
 
     private List<ArbiterSeen> Current =>
         [.. _reports.Where(entry => time.GetElapsedTime(entry.At) < timing.Sweep * ValiditySweeps).Select(entry => entry.Report)];

@@ -34,7 +34,6 @@ internal sealed class Evaluator(
     ILogger<Evaluator> logger) : BackgroundService
 {
     private const int VerificationsMax = 10;
-    private const int LockedAttemptsMax = 4;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
@@ -125,16 +124,7 @@ internal sealed class Evaluator(
     {
         await using IDistributedSynchronizationHandle handle = await LockAsync(ct);
         using CancellationTokenSource held = CancellationTokenSource.CreateLinkedTokenSource(ct, handle.HandleLostToken);
-        for (int attempt = 1; !await TryPlanAsync(handle, request, held.Token); attempt++)
-        {
-            // Taking the lock again costs a commit, so on a slow database it is kept while a new session is verified.
-            if (!speed.IsSlow || attempt == LockedAttemptsMax)
-            {
-                return false;
-            }
-            await looks.PrepareAsync(store.Sessions, held.Token);
-        }
-        return true;
+        return await TryPlanAsync(handle, request, held.Token);
     }
 
     private async Task<bool> TryPlanAsync(IDistributedSynchronizationHandle handle, EvaluationRequest request, CancellationToken ct)

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
+using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Sagas;
@@ -30,12 +31,15 @@ internal sealed class PlanApplier(
                 async work =>
                 {
                     await work.RequireTokenAsync(handle);
+                    // An evaluation that changes no service is repeated if its commit is lost.
+                    work.Wait = CommitWait.None;
                     if (await IsCurrentAsync(work, input))
                     {
                         long newerSession = Math.Max(work.Sessions, input.Session);
                         looks.Require(newerSession, MembershipView.From(input.Newest), _ => isVerified = false);
                         List<ServiceSaga> unchanged = await LockUnchangedAsync(work, sagas);
                         step = RowStep.Write;
+                        work.Wait = unchanged.Count > 0 ? CommitWait.BeforeRelease : CommitWait.None;
                         await transitions.SaveAsync(work, unchanged);
                         await FinishAsync(work, input, [.. sagas.Except(unchanged).Select(saga => saga.Record.Name)], isPartial);
                     }

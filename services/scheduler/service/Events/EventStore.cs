@@ -80,7 +80,10 @@ internal static class EventStore
             ORDER BY transaction_id, id LIMIT @PageMax
             """,
             new { position.Transaction, position.Id, service = service?.Value, PageMax }, cancellationToken: ct));
-        return [.. rows.Select(View)];
+        EventView[] events = [.. rows.Select(View)];
+        // A crash would give the number of an unflushed event to another one, which the reader would then skip.
+        await (events.Length > 0 ? database.AwaitReplicationAsync(connection, ct) : Task.CompletedTask);
+        return events;
     }
 
     /// <summary>The newest events, oldest first.</summary>

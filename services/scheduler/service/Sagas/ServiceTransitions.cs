@@ -1,8 +1,10 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Outbox;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
+using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Deadlines;
@@ -66,8 +68,35 @@ internal sealed class ServiceTransitions(
     /// <summary>Writes what the sagas decided. Their rows must be locked, and unchanged since they were opened.</summary>
     public Task SaveAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
     {
+        if (sagas.Count > 0 && sagas.All(OnlyRecordsReport))
+        {
+            work.Wait = CommitWait.AfterRelease;
+        }
+
+        work.OnVisible(() => RequestPlacement(sagas));
         work.OnCommitted(() => Announce(sagas));
         return sagas.Any(saga => saga.HasWrites) ? work.WriteAsync(sagas) : Task.CompletedTask;
+    }
+
+    /// <summary>Decides on a relocation in the transaction that accepts it, which saves a commit and a flush of the broker.</summary>
+    /// <returns>False if the command must go over the bus instead. Nothing was written then.</returns>
+    public async Task<bool> TryDecideAtOnceAsync(ISchedulerTransaction work, object command)
+    {
+        if (command is not RelocateService move || !looks.IsVerified(work.Sessions)
+            || CloneCommand.RoleOf(configuration.Current, move.Service) is not null
+            || await work.LockAsync([move.Service], skipsLocked: true) is not [var stored])
+        {
+            return false;
+        }
+
+        ServiceSaga saga = await OpenAsync(work, stored, move, isExpired: false);
+        foreach (SagaInput input in saga.Inputs)
+        {
+            await RaiseAsync(saga, input);
+        }
+
+        await SaveAsync(work, [saga]);
+        return true;
     }
 
     /// <summary>Decides on the results of many operations and writes them together. Waits for no locked row.</summary>
@@ -115,7 +144,12 @@ internal sealed class ServiceTransitions(
         };
     }
 
-    private void Announce(IReadOnlyList<ServiceSaga> sagas)
+    /// <summary>The plan that follows a report need not queue behind its flush.</summary>
+    private static bool OnlyRecordsReport(ServiceSaga saga) =>
+        saga.Steps.TrueForAll(step => step.Input.Event is not (null or ServiceEvent.CommandReceived))
+        && saga.Effects.All(effect => effect is Effect.NeedsPlacement or Effect.NeedsSweep or Effect.Raise);
+
+    private void RequestPlacement(IReadOnlyList<ServiceSaga> sagas)
     {
         // A service that lost its owner asks for placement, but the same batch has usually placed it already.
         List<ServiceName> unplaced = [.. sagas.SelectMany(saga => saga.Effects.OfType<Effect.NeedsPlacement>()
@@ -128,7 +162,11 @@ internal sealed class ServiceTransitions(
         if (sagas.Any(saga => saga.Effects.OfType<Effect.NeedsSweep>().Any()))
         {
             signals.NeedSweep();
-        }
+                }
+    }
+
+    private void Announce(IReadOnlyList<ServiceSaga> sagas)
+    {
         foreach (ServiceSaga saga in sagas)
         {
             progress.Note(saga);

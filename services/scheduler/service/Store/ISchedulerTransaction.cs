@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Locks;
+using Quorate.Hosting.Outbox;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Attributes;
@@ -22,8 +23,11 @@ internal interface ISchedulerTransaction
     /// <inheritdoc cref="Hosting.Outbox.UnitOfWork.OnCommitted"/>
     void OnCommitted(Action hint);
 
-    /// <summary>The commit waits for neither the disk nor the standby, so a failover can lose it.</summary>
-    Task SkipFlushAsync();
+    /// <inheritdoc cref="UnitOfWork.OnVisible"/>
+    void OnVisible(Action hint);
+
+    /// <inheritdoc cref="UnitOfWork.Wait"/>
+    CommitWait Wait { get; set; }
 
     /// <inheritdoc cref="Hosting.Outbox.UnitOfWork.RetryAfter"/>
     void RetryAfter(Func<CancellationToken, Task<bool>> wait);

@@ -23,6 +23,10 @@ internal sealed class SqlSchedulerStore(
     public Task<T> RunAsync<T>(Func<ISchedulerTransaction, Task<T>> body, CancellationToken ct) =>
         units.Create().RunAsync((work, token) => body(Join(work, token)), ct);
 
-    public async Task<IDistributedSynchronizationHandle> LockEvaluationAsync(TimeSpan timeout, CancellationToken ct) =>
-        await database.Locks.CreateLock(LockName).AcquireAsync(timeout, ct);
+    public async Task<IDistributedSynchronizationHandle> LockEvaluationAsync(TimeSpan timeout, CancellationToken ct)
+    {
+        IDistributedLock named = database.Locks.CreateLock(LockName);
+        (named as PostgresLock)?.SkipsFlush = true;
+        return await named.AcquireAsync(timeout, ct);
+    }
 }

@@ -32,7 +32,9 @@ internal sealed class SqlSchedulerTransaction(
 
     public void OnCommitted(Action hint) => work.OnCommitted(hint);
 
-    public Task SkipFlushAsync() => work.Dialect.IsPostgreSql ? SingleAsync<string>(work.Dialect.WithoutFlush) : Task.CompletedTask;
+    public void OnVisible(Action hint) => work.OnVisible(hint);
+
+    public CommitWait Wait { get => work.Wait; set => work.Wait = value; }
 
     public void RetryAfter(Func<CancellationToken, Task<bool>> wait) => work.RetryAfter(wait);
 

@@ -18,6 +18,9 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     private volatile string? _failedTerm;
     private volatile bool _isTestOutdated;
 
+    /// <summary>Called when a test fails or is overdue.</summary>
+    public Action? Failed { get; init; }
+
     public bool HasFailed(BrokerChoice choice) => _failedTerm == choice.Term;
 
     public async Task TestAsync(BrokerChoice? choice)
@@ -35,8 +38,8 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
             Task<BrokerState> test = probe.TestAsync(machine.Cancellation, countsConsumers: false);
             await ((Task)test).WaitAsync(silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1), machine.Host.Time)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _failedTerm = test.IsCompleted || _isTestOutdated ? _failedTerm : term;
-            _failedTerm = await test == BrokerState.Works || _isTestOutdated ? null : term;
+            Note(test.IsCompleted || _isTestOutdated ? _failedTerm : term, term);
+            Note(await test == BrokerState.Works || _isTestOutdated ? null : term, term);
         }
     }
 
@@ -85,6 +88,15 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
         catch (SocketException)
         {
             return false;
+        }
+    }
+
+    private void Note(string? failedTerm, string term)
+    {
+        _failedTerm = failedTerm;
+        if (failedTerm == term)
+        {
+            Failed?.Invoke();
         }
     }
 }

@@ -25,6 +25,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
     private readonly Forwarder _port;
     private readonly OwnBroker _own;
     private readonly ActiveBrokerWatch _watch;
+    private readonly SemaphoreSlim _failed = new(0);
     private volatile BrokerChoice? _choice;
     private (string Text, Moment At)? _written;
     private Moment? _sinceRead;
@@ -38,7 +39,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
 
         // No command is discarded before etcd has said that another broker is active.
         _own = new(machine) { IsActive = true };
-        _watch = new(_silenceMax, machine);
+        _watch = new(_silenceMax, machine) { Failed = Wake };
     }
 
     public static async Task RunAsync(LocalMachine machine, Action onReady)
@@ -46,7 +47,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await using BrokerProxy proxy = new(machine);
         onReady();
         await await Task.WhenAny(
-            Retry.RepeatAsync(proxy._own.TestAsync, CheckInterval, machine),
+            Retry.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
             Retry.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
     }
@@ -56,9 +57,21 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await _port.DisposeAsync();
         await _own.DisposeAsync();
         await _watch.DisposeAsync();
+        _failed.Dispose();
     }
 
     private bool Complains(BrokerChoice choice) => choice.Active == _machine.Node ? _own.KeepsFailing : _watch.HasFailed(choice);
+
+    private void Wake() => _ = _failed.CurrentCount == 0 ? _failed.Release() : 0;
+
+    private async Task TestOwnAsync()
+    {
+        await _own.TestAsync();
+        if (_own.KeepsFailing)
+        {
+            Wake();
+        }
+    }
 
     private async Task ReviewAsync()
     {
@@ -69,9 +82,9 @@ internal sealed class BrokerProxy : IAsyncDisposable
             _written = (status, _machine.Mark());
         }
 
-        if (_sinceRead?.Elapsed < CheckInterval && _choice is { } known && !Complains(known))
+        if (CheckInterval - _sinceRead?.Elapsed is { Ticks: > 0 } rest && _choice is { } known && !Complains(known))
         {
-            return;
+            await _failed.WaitAsync(rest, _machine.Cancellation);
         }
 
         // A request that etcd has forwarded to its lost leader gets no response, so the first attempts are short.

@@ -38,6 +38,6 @@ public sealed record ArbiterSeen
     /// <summary>Set in an additional report after a requested check of the fence devices.</summary>
     public FenceCheckReport? FenceCheck { get; init; }
 
-    /// <summary>True if every live node reports <see cref="NodeHeartbeat.StartsOnExtension"/>.</summary>
+    /// <summary>True if commits succeed, and every live node reports <see cref="NodeHeartbeat.StartsOnExtension"/>.</summary>
     public bool AllNodesStartOnExtension { get; init; }
 }

@@ -136,7 +136,7 @@ internal sealed class ReplicaView
                 Look = look,
                 CommitMilliseconds = (long)CommitTime.TotalMilliseconds,
                 IsTooSlowForLeases = _commits.IsTooSlowForLeases,
-                AllNodesStartOnExtension = Rows.Values.All(row =>
+                AllNodesStartOnExtension = BeatFailure is null && Rows.Values.All(row =>
                     row.State != LeaseState.Live || Heartbeats.GetValueOrDefault(row.Node) is { StartsOnExtension: true }),
             };
         }

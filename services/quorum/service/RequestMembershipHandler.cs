@@ -10,7 +10,7 @@ namespace Quorate.Quorum.Service;
 /// <summary>Publishes the membership for a scheduler that starts, and looks at the database for one that asks for that (rule S14).</summary>
 internal sealed class RequestMembershipHandler(
     ReplicaView view, QuorumTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, FenceCheckRequests fenceChecks,
-    ILogger<RequestMembershipHandler> logger) : IMessageHandler<RequestMembership>
+    IQuorumStore store, ILogger<RequestMembershipHandler> logger) : IMessageHandler<RequestMembership>
 {
     /// <summary>Heartbeats share this handler's queue, so only some requests may wait for a slow disk.</summary>
     private const int AwaitedMax = 16;
@@ -27,7 +27,8 @@ internal sealed class RequestMembershipHandler(
         }
 
         logger.MembershipRequested(message.RequestedBy);
-        if (message.Look is { Length: > 0 } look && await LookAsync(look, cancellationToken))
+        if (message.Look is { Length: > 0 } look
+            && (await IsUnchangedAsync(cancellationToken) || await LookAsync(look, cancellationToken)))
         {
             await bus.TryPublishAsync(view.Seen(options.Replica, look), cancellationToken);
         }
@@ -36,6 +37,33 @@ internal sealed class RequestMembershipHandler(
         {
             await bus.TryPublishAsync(membership, cancellationToken);
         }
+    }
+
+    /// <summary>While ticks succeed, a read shows that nothing was lost. A busy disk makes the schedulers open new sessions.</summary>
+    private async Task<bool> IsUnchangedAsync(CancellationToken cancellationToken)
+    {
+        if (!view.FirstLook.IsCompleted || view.BeatFailure is not null)
+        {
+            return false;
+        }
+
+        try
+        {
+            (ArbiterSight highest, ArbiterState seen) = (view.Highest, view.Arbiter);
+            ArbiterState stored = await ReadAsync(cancellationToken).WaitAsync(timing.HeartbeatInterval, time, cancellationToken);
+            return stored.IsTrusted && !highest.IsAheadOf(stored)
+                && (stored.Era, stored.FormedAt, stored.IsQuorate) == (seen.Era, seen.FormedAt, seen.IsQuorate);
+        }
+        catch (Exception failure) when (FenceTransactions.IsOutage(failure))
+        {
+            return false;
+        }
+    }
+
+    private async Task<ArbiterState> ReadAsync(CancellationToken cancellationToken)
+    {
+        await using IQuorumConnection connection = await store.OpenAsync(cancellationToken);
+        return (await connection.Leases.ReadStateAsync()).State;
     }
 
     /// <summary>Who asks again finds another replica, or this one when the database is there again.</summary>

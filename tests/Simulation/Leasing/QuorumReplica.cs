@@ -105,7 +105,7 @@ internal sealed class QuorumReplica : IBusSender
             NodeHeartbeat heartbeat => new HeartbeatHandler(intake, this).HandleAsync(Received(heartbeat), Delivery, default),
             ArbiterSeen seen => new PeerPositionHandler(view).HandleAsync(seen, Delivery, default),
             RequestMembership request =>
-                new RequestMembershipHandler(view, timing, options, this, time, new(reporter), Log<RequestMembershipHandler>())
+                new RequestMembershipHandler(view, timing, options, this, time, new(reporter), _store, Log<RequestMembershipHandler>())
                     .HandleAsync(request, Delivery, default),
             FenceNode order => ConsumeAsync(order, fenceOrders),
             AcknowledgeFence order =>

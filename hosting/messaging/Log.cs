@@ -10,6 +10,9 @@ internal static partial class Log
     /// <summary>Ids of events that are written without a logger.</summary>
     public const int NotStartedId = 1541, CertificateNotReloadedId = 1565;
 
+    [LoggerMessage(EventId = 1546, Level = LogLevel.Warning, Message = "Ignoring the unknown setting Quorate:{Name}")]
+    public static partial void UnknownSetting(this ILogger logger, string name);
+
     [LoggerMessage(EventId = 1500, Level = LogLevel.Warning, Message = "Outbox of {Tables} could not be read: {Reason}")]
     public static partial void DispatchFailed(this ILogger logger, string tables, string reason);
 

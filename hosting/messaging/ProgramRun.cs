@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -43,6 +44,10 @@ public static class ProgramRun
             return ExitNotStarted;
         }
         ILogger logger = host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(Category);
+        foreach (string name in QuorateSettings.UnknownNames(host.Services.GetRequiredService<IConfiguration>()))
+        {
+            logger.UnknownSetting(name);
+        }
         Systemd.NotifyReady(logger.NotNotified);
         LoopWatchdog.Start(logger.WatchdogNotFed);
         using IDisposable trimming = NativeHeap.KeepTrimmed();

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Quorate.Contracts;
 using Quorate.Hosting.Crashing;
 
 namespace Quorate.Hosting.Settings;
@@ -42,6 +43,14 @@ public static class QuorateSettings
         prefix.Length > PrefixLengthMax || prefix.Any(static c => !(char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_' or '.'))
             ? $"must be at most {PrefixLengthMax} of a-z 0-9 - _ ."
             : null;
+
+    /// <summary>The names that no process reads, with suggestions. They are no error, because another release may know them.</summary>
+    internal static IEnumerable<string> UnknownNames(IConfiguration configuration)
+    {
+        string[] known = ["Alerts", .. typeof(QuorateOptions).GetProperties().Select(property => property.Name)];
+        return configuration.GetSection(QuorateOptions.Section).GetChildren().Select(setting => setting.Key)
+            .Except(known, StringComparer.OrdinalIgnoreCase).Select(name => name + NameSuggestion.Hint(name, known));
+    }
 
     private static void Require(QuorateOptions options, IReadOnlyList<string> missing)
     {

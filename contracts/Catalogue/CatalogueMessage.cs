@@ -289,6 +289,9 @@ public enum CatalogueMessage
     /// <summary>#1017: A section stands twice.</summary>
     SectionTwice = 1017,
 
+    /// <summary>#1018: The lease time is out of range.</summary>
+    LeaseTimeOutOfRange = 1018,
+
     /// <summary>#1020: A node names a fence device that is not defined.</summary>
     FenceDeviceUnknown = 1020,
 

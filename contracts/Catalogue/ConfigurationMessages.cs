@@ -94,6 +94,11 @@ internal static class ConfigurationMessages
             "The section may appear only once. Only the first is read.",
             "Merge the second section into the first."),
 
+        new(CatalogueMessage.LeaseTimeOutOfRange, Warning, Configuration,
+            "the lease time is out of range", [],
+            "No quorum replica starts with this value unless a setting overrides it. This is an error unless the value is already active.",
+            "Set token to between 200 and 600000 milliseconds."),
+
         new(CatalogueMessage.FenceDeviceUnknown, Error, Configuration,
             "node <name> uses fence device <name>, which is not defined", ["Node", "Device"],
             "The method names a device that is not defined in fencedevices, so this method cannot fence the node.",

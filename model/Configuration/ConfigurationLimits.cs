@@ -15,6 +15,9 @@ public static class ConfigurationLimits
     /// <summary>The longest node name. It is part of queue names, which the broker limits to 255 bytes.</summary>
     public const int NodeNameLengthMax = 128;
 
+    /// <summary>The range of <c>totem/@token</c>.</summary>
+    internal const int LeaseMillisecondsMin = 200, LeaseMillisecondsMax = 600_000;
+
     /// <summary>Why a name cannot be used, to follow "the name"; null if it can.</summary>
     public static string? FaultOfName(string name, int lengthMax = NameLengthMax) =>
         name.Length > lengthMax ? $"has {name.Length} characters, and the limit is {lengthMax}"

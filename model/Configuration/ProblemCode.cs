@@ -24,6 +24,7 @@ public static class ProblemCode
     public const string QuorumDiskIgnored = "Q1015";
     public const string TwoNodesNeedEachOther = "Q1016";
     public const string RepeatedSection = "Q1017";
+    public const string LeaseTimeOutOfRange = "Q1018";
 
     public const string UnknownFenceDevice = "Q1020";
     public const string NoFenceDevice = "Q1021";

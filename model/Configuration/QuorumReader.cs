@@ -103,6 +103,21 @@ internal static class QuorumReader
         }
     }
 
-    private static TimeSpan? Token(XElement? totem, ProblemList problems) =>
-        totem?.Number("token", least: 1, "the default is used", problems) is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds) : null;
+    private static TimeSpan? Token(XElement? totem, ProblemList problems)
+    {
+        if (totem?.Number("token", least: 1, "the default is used", problems) is not { } milliseconds)
+        {
+            return null;
+        }
+
+        if (milliseconds is < ConfigurationLimits.LeaseMillisecondsMin or > ConfigurationLimits.LeaseMillisecondsMax)
+        {
+            // Earlier releases stored such values, so this is an error only in a new configuration.
+            problems.Warning(ProblemCode.LeaseTimeOutOfRange, totem,
+                $"token=\"{milliseconds}\" is the lease time in milliseconds, and must be {ConfigurationLimits.LeaseMillisecondsMin} to "
+                + $"{ConfigurationLimits.LeaseMillisecondsMax}");
+        }
+
+        return TimeSpan.FromMilliseconds(milliseconds);
+    }
 }

@@ -23,14 +23,17 @@ public sealed record UnusableName(string Kind, string Name, int Line, string Tex
     public static IEnumerable<UnusableName> NewIn(ClusterConfiguration offered, ClusterConfiguration? active) =>
         offered.UnusableNames.ExceptBy((active?.UnusableNames ?? []).Select(old => (old.Kind, old.Name)), name => (name.Kind, name.Name));
 
-    /// <summary>Turns the warnings about new names into errors.</summary>
+    /// <summary>Turns the warnings about new names, and about a new lease time, into errors.</summary>
     /// <param name="read">The new configuration.</param>
     /// <param name="active">Null if there is none.</param>
     public static ConfigurationResult RefuseNew(ConfigurationResult read, ClusterConfiguration? active)
     {
         UnusableName[] refused = read.Configuration is { } offered ? [.. NewIn(offered, active)] : [];
         HashSet<(int, string)> replaced = [.. refused.Select(name => (name.Line, name.Text))];
+        bool isLeaseNew = read.Configuration?.Quorum.Token != active?.Quorum.Token;
         IEnumerable<ConfigProblem> problems = read.Problems.Where(problem => !replaced.Contains((problem.Line, problem.Text)))
+            .Select(problem => isLeaseNew && problem.Code == ProblemCode.LeaseTimeOutOfRange
+                ? problem with { Severity = ConfigSeverity.Error } : problem)
             .Concat(refused.Select(name => new ConfigProblem(ConfigSeverity.Error, ProblemCode.UnusableName, name.Line, name.Text)));
         return read with { Problems = [.. problems.OrderBy(problem => problem.Line)] };
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Quorum.Core;
 
@@ -10,10 +11,10 @@ public sealed record QuorumTiming
     public static readonly TimeSpan TtlDefault = TimeSpan.FromSeconds(10);
 
     /// <summary>The shortest lease: below it a busy machine loses nodes by itself.</summary>
-    public static readonly TimeSpan TtlMin = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan TtlMin = TimeSpan.FromMilliseconds(ConfigurationLimits.LeaseMillisecondsMin);
 
     /// <summary>The longest lease: above it nobody waits for a failover.</summary>
-    public static readonly TimeSpan TtlMax = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan TtlMax = TimeSpan.FromMilliseconds(ConfigurationLimits.LeaseMillisecondsMax);
 
     /// <summary>The shortest margin and the shortest stop deadline.</summary>
     public static readonly TimeSpan MarginMin = TimeSpan.FromMilliseconds(100);

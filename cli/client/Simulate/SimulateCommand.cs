@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Quorate.Cli.Files;
+using Quorate.Cli.Timing;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
@@ -82,6 +83,12 @@ internal static class SimulateCommand
 
         WhatIfPlan plan = WhatIf.Plan(configuration, nodesDown, owners, values.Count == 0 ? null : values);
         await Console.Out.WriteLineAsync(asJson ? SimulateOutput.Json(plan) : SimulateOutput.Table(plan));
+        IEnumerable<ClusterNode> lost = configuration.Nodes.Where(node => plan.IsQuorate && nodesDown.Contains(node.Name));
+        foreach (string warning in TakeoverConditions.Of(configuration, lost))
+        {
+            await Console.Error.WriteLineAsync($"warning: {warning}");
+        }
+
         return ExitCode.Done;
     }
 }

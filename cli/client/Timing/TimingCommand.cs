@@ -118,6 +118,9 @@ internal static class TimingCommand
         }
 
         PrintWorstCases(timing, watchdog, configuration, output, Line);
+        string[] warnings = [.. TakeoverConditions.Of(configuration, configuration.Nodes)];
+        times["warnings"] = new JsonArray([.. warnings.Select(warning => (JsonNode?)warning)]);
+        Array.ForEach(warnings, warning => output.WriteLine($"warning: {warning}"));
         return times;
 
         void Line(string name, string what, TimeSpan time)
@@ -136,13 +139,15 @@ internal static class TimingCommand
         output.WriteLine("At worst, after a node died");
         line("lost", "it is declared lost", worst.Lost);
         // Where a node can be cut off, its guard alone is not believed (rule S7).
-        bool timeFences = watchdog > TimeSpan.Zero || !configuration.Nodes.All(node => node.HasFenceDevice) || configuration.Nodes.IsEmpty;
+        bool timeFences = configuration.Nodes.IsEmpty
+            || configuration.Nodes.Any(node => !node.KeepsOnLeaseLoss && (watchdog > TimeSpan.Zero || !node.HasFenceDevice));
+        string takeover = $"its services start elsewhere{(configuration.Nodes.Length == 2 ? " (in a pair, only with a witness)" : "")}";
         if (timeFences)
         {
             string which = hasDevices && watchdog == TimeSpan.Zero ? "without a fence device: " : "";
             line("selfFenced",
                 $"{which}self-fencing by its guard {(watchdog > TimeSpan.Zero ? "or watchdog " : "")}is complete; "
-                + $"its services start elsewhere", worst.FencedByTime);
+                + takeover, worst.FencedByTime);
         }
 
         if (hasDevices)
@@ -173,7 +178,7 @@ internal static class TimingCommand
         TimeSpan delay = WorstCase.DelayAfterOutage(timing);
         if (timeFences)
         {
-            line("selfFencedAfterOutage", "takeover by self-fencing: its services start elsewhere", worst.FencedByTime + delay);
+            line("selfFencedAfterOutage", $"takeover by self-fencing: {takeover}", worst.FencedByTime + delay);
         }
 
         if (hasDevices)

@@ -23,11 +23,10 @@ internal static class ClusterFindings
         "batch-limit", "cluster-delay", "cluster-ipc-limit", "cluster-recheck-interval", "concurrent-fencing", "crmd-transition-delay",
         "transition-delay", "crmd-integration-timeout", "crmd-finalization-timeout", "join-integration-timeout",
         "join-finalization-timeout",
-        "dc-deadtime", "election-timeout", "fence-reaction", "fencing-reaction", "fencing-max-attempts", "fencing-timeout",
-        "load-threshold",
+        "dc-deadtime", "election-timeout", "fence-reaction", "fencing-reaction",
         "migration-limit", "node-action-limit", "node-health-base", "node-health-green", "node-health-red", "node-health-yellow",
         "node-pending-timeout", "pe-error-series-max", "pe-input-series-max", "pe-warn-series-max", "remove-after-stop",
-        "shutdown-escalation", "shutdown-lock-limit", "stop-orphan-actions", "cancel-removed-actions", "fence-remote-without-quorum",
+        "shutdown-lock-limit", "stop-orphan-actions", "cancel-removed-actions", "fence-remote-without-quorum",
     ];
 
     private static readonly string[] Sections =
@@ -84,6 +83,12 @@ internal static class ClusterFindings
         ("placement-strategy", _) when value is not ("default" or "balanced") =>
             "of equal nodes with enough capacity, a service takes the one that stays emptiest",
         ("migration-limit", _) when CibText.Score(value) > 0 => "the guests of a node can migrate at the same time",
+        ("batch-limit" or "node-action-limit", _) when CibText.Score(value) > 0 =>
+            "each node has its own limits; set Quorate__ConcurrentStarts and Quorate__ConcurrentStops (see settings.md)",
+        ("load-threshold", _) => "operations are not throttled by a node's load",
+        ("fencing-timeout", _) => "set Quorate__FenceTimeoutSeconds instead (see settings.md)",
+        ("fencing-max-attempts", _) => "fencing is repeated until it succeeds",
+        ("shutdown-escalation", _) => "a node that shuts down has Quorate's time limit (see lease.md)",
         ("enable-acl", true) => "access is controlled by tokens (see security.md)",
         ("startup-fencing", false) => "a node that has been a member is fenced if it is missing when the cluster starts",
         ("node-health-strategy", _) when value != "none" =>

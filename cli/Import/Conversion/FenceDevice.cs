@@ -141,8 +141,11 @@ internal sealed class FenceDevice
                 case var (name, _) when name.EndsWith("action", StringComparison.Ordinal):
                     report.Differs(option.Id, $"{name} is ignored: Quorate sends off, status and on");
                     break;
+                case var (name, _) when name.Split('_', '-')[^1] is "timeout" or "retries" or "limit":
+                    report.Differs(option.Id, $"{name} is ignored: Quorate has its own limits and retries (see fencing.md)");
+                    break;
                 default:
-                    report.Note(option.Id, $"{option.Name} is not used; Quorate has its own time limits and retries");
+                    report.Note(option.Id, $"{option.Name} is not used");
                     break;
             }
         }

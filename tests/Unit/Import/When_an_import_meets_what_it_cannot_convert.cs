@@ -29,6 +29,20 @@ public sealed class When_an_import_meets_what_it_cannot_convert
         });
     }
 
+    [Theory]
+    [InlineData("batch-limit=0", "", 0)]
+    [InlineData("batch-limit=2", "", 1)]
+    [InlineData("node-action-limit=1", "", 1)]
+    [InlineData("load-threshold=50%", "", 1)]
+    [InlineData("stonith-timeout=300s", "", 1)]
+    [InlineData("stonith-max-attempts=3", "", 1)]
+    [InlineData("shutdown-escalation=1h", "", 1)]
+    [InlineData("", "pcmk_off_timeout=300s", 1)]
+    [InlineData("", "pcmk_reboot_retries=5", 1)]
+    [InlineData("", "pcmk_action_limit=1", 1)]
+    public void A_limit_that_is_not_kept_is_a_difference(string option, string parameter, int exitCode) => Assert.Equal(
+        exitCode, Of(Primitive("pdu", "stonith:fence_apc", $"pcmk_host_map=a:1;b:2;c:3 {parameter}"), options: option).ExitCode);
+
     [Fact]
     public void A_heuristic_is_converted_and_every_other_setting_of_Corosync_is_named()
     {

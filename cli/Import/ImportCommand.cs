@@ -42,6 +42,23 @@ internal static class ImportCommand
     private static async Task<int> RunAsync(
         string? cibFile, string? corosyncFile, bool verifies, bool asJson, CancellationToken cancellation)
     {
+        try
+        {
+            return await ConvertAsync(cibFile, corosyncFile, verifies, asJson, cancellation);
+        }
+        catch (OutOfMemoryException)
+        {
+            // Caught here, where the document is no longer referenced.
+            long mebibytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / (1024 * 1024);
+            await Console.Error.WriteLineAsync($"quorate: the CIB is too large for the {mebibytes} MiB of memory that this process may "
+                + "use; import it on a machine with more, or without its status: cibadmin --query --scope configuration");
+            return Unreadable;
+        }
+    }
+
+    private static async Task<int> ConvertAsync(
+        string? cibFile, string? corosyncFile, bool verifies, bool asJson, CancellationToken cancellation)
+    {
         corosyncFile ??= cibFile is null && File.Exists(LocalCorosync) ? LocalCorosync : null;
         string source =
             cibFile ?? (Console.IsInputRedirected ? "the local Pacemaker (to read a pipe, give -)" : "the local Pacemaker");

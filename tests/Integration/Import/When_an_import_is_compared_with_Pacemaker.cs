@@ -93,6 +93,18 @@ public sealed class When_an_import_is_compared_with_Pacemaker : IDisposable
         Assert.Contains(error, end.Error, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_file_that_does_not_fit_into_memory_is_refused()
+    {
+        string file = await WriteAsync($"<cib>{string.Concat(Enumerable.Repeat("<a b='c'/>", 400_000))}</cib>");
+        Dictionary<string, string> heap = new() { ["DOTNET_GCHeapHardLimit"] = "0x3000000" };
+
+        CommandEnd end = await CommandProcess.RunAsync(heap, "import", "pacemaker", file);
+
+        Assert.Equal((3, ""), (end.Code, end.Output));
+        Assert.Contains("too large for the 48 MiB", end.Error, StringComparison.Ordinal);
+    }
+
     private async Task<string> WriteAsync(string text)
     {
         string file = Path.Combine(_directory.FullName, "cib.xml");

@@ -28,7 +28,8 @@ internal static class ClusterTokenCommands
     public static Command Expire()
     {
         Option<int?> left = DurationOption.Create("--in", "The remaining time, such as 7d.", isRequired: true);
-        return Define(new("expire", "Set when the tokens of a name end.") { Name, left }, parsed => [("seconds", parsed.GetValue(left))]);
+        Command command = new("expire", "Set when the tokens of a name end, unless they end earlier.") { Name, left };
+        return Define(command, parsed => [("seconds", parsed.GetValue(left))]);
     }
 
     public static Command Revoke() => Define(new("revoke", "End the tokens of a name now.") { Name }, _ => []);

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.Http.Json;
 using System.Text.Json;
+using Quorate.Contracts.Views;
 using Quorate.Hosting.Access;
 using Quorate.Tests.Integration.Cli;
 
@@ -140,6 +142,40 @@ public sealed class When_tokens_are_asked_for(ApisUnderTokens apis) : IClassFixt
         Assert.Contains("observers-token-not cannot be read", absent.Error, StringComparison.Ordinal);
         Assert.Contains("asks for a token", face.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("nonsense", wrong.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_expiry_never_extends_a_token()
+    {
+        DateTimeOffset? first = await EndAfterAsync("POST", "/brief/add?role=observer&seconds=3600");
+
+        Assert.Equal(first, await EndAfterAsync("POST", "/brief/expire?seconds=7200"));
+        Assert.Equal(first, await EndAfterAsync("GET", ""));
+        await EndAfterAsync("POST", "/brief/expire?seconds=60");
+        Assert.True(await EndAfterAsync("GET", "") < first);
+
+        async Task<DateTimeOffset?> EndAfterAsync(string method, string path)
+        {
+            using HttpResponseMessage reply =
+                await apis.AskAsync("scheduler", method, $"/api/tokens{path}", apis.TokenOf(ApiRole.Operator));
+            return (await reply.Content.ReadFromJsonAsync<TokenView[]>())!.Single(token => token.Name == "brief").ExpiresAt;
+        }
+    }
+
+    /// <summary>Quorum replicas do not read revocations.</summary>
+    [Fact]
+    public async Task No_token_that_can_be_revoked_has_access_to_a_quorum_replica()
+    {
+        string token = apis.TokenOf(ApiRole.Operator);
+
+        using HttpResponseMessage revocation = await apis.AskAsync("scheduler", "POST", "/api/tokens/nodes-name/revoke", token);
+
+        Assert.Contains("quorate rotate", await revocation.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        foreach ((string method, string path) in apis.WaysInto("quorum").Where(way => !Open.Contains(way.Path)))
+        {
+            using HttpResponseMessage response = await apis.AskAsync("quorum", method, path, token);
+            Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
+        }
     }
 
     private static bool MayDo(string role, string method, string path) => path is "/heartbeats" or "/silence"

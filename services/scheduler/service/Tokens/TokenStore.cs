@@ -27,14 +27,14 @@ internal static class TokenStore
             .Select(row => new StoredToken(row.Hash, row.Name, row.Role, row.ExpiresAt)),
     ];
 
-    /// <summary>A token that has ended stays so.</summary>
-    public static Task WriteAsync(UnitOfWork work, StoredToken token, DateTimeOffset now, CancellationToken ct) =>
+    /// <summary>The end of a token never moves to a later time.</summary>
+    public static Task WriteAsync(UnitOfWork work, StoredToken token, CancellationToken ct) =>
         work.Connection.ExecuteAsync(new CommandDefinition(
             """
             INSERT INTO scheduler_token (hash, name, role, expires_at) VALUES (@Hash, @Name, @Role, @ExpiresAt)
             ON CONFLICT (hash) DO UPDATE SET expires_at = excluded.expires_at
-            WHERE scheduler_token.expires_at IS NULL OR scheduler_token.expires_at > @Now
+            WHERE scheduler_token.expires_at IS NULL OR scheduler_token.expires_at > excluded.expires_at
             """,
-            new { token.Hash, token.Name, token.Role, token.ExpiresAt, Now = now.ToUnixTimeMilliseconds() },
+            new { token.Hash, token.Name, token.Role, token.ExpiresAt },
             work.Transaction, cancellationToken: ct));
 }

@@ -24,7 +24,7 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
             .Uses(new RequestFields("role seconds", "") { Correction = _ => "?role=ROLE&seconds=N" });
         api.MapPost("/tokens/{name}/expire", (string name, TokensApi tokens, CancellationToken ct, int? seconds = null) =>
                 tokens.ExpireAsync(name, seconds, ct))
-            .WithSummary("Lets the valid tokens of this name expire after ?seconds=N.")
+            .WithSummary("Lets the valid tokens of this name expire after ?seconds=N, unless they expire earlier.")
             .Uses(new RequestFields("seconds", "") { Correction = _ => "?seconds=N" });
         api.MapPost("/tokens/{name}/revoke", (string name, TokensApi tokens, CancellationToken ct) => tokens.ExpireAsync(name, 0, ct))
             .WithSummary("Revokes all tokens of this name.").Uses(new RequestFields("", "") { Correction = _ => "no options" });
@@ -57,7 +57,8 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
             : valid.Length == 0 && seconds > 0 ? $"the token {name} has ended; add a new one"
             : null;
         // The time 0 is past on every clock.
-        StoredToken[] changed = [.. valid.Select(token => token with { ExpiresAt = seconds == 0 ? 0 : After(seconds) })];
+        long? end = seconds == 0 ? 0 : After(seconds);
+        StoredToken[] changed = [.. valid.Select(token => token.ExpiresAt < end ? token : token with { ExpiresAt = end })];
         return fault is not null ? ApiInput.BadRequest(fault)
             : TypedResults.Ok(valid.Length == 0 ? Views(named)
                 : await StoreAsync($"{(seconds == 0 ? "revoke" : "expire")}-token", changed, ct));
@@ -73,7 +74,7 @@ internal sealed class TokensApi(UnitOfWorkFactory units, ApiAccess access, Comma
             {
                 foreach (StoredToken token in tokens)
                 {
-                    await TokenStore.WriteAsync(work, token, Now, cancellation);
+                    await TokenStore.WriteAsync(work, token, cancellation);
                 }
 
                 await audit.RecordAsync(work, command, $"the {tokens[0].Role} token {tokens[0].Name}", cancellation);

@@ -34,4 +34,9 @@ public sealed record SimulatedServiceView
 
     /// <summary>Why the running service would not follow the configuration yet, for example because it is frozen; otherwise null.</summary>
     public string? WaitReason { get; init; }
+
+    /// <summary>
+    /// True if the submitted configuration does not change the service, and its action is also due without it. False for <c>stay</c>.
+    /// </summary>
+    public bool IsUnrelated { get; init; }
 }

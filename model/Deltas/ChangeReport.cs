@@ -22,7 +22,7 @@ public static class ChangeReport
             .. delta.Services.Select(service => simulated.GetValueOrDefault(service.Name) is { } outcome
                 ? Simulated(Assumed(delta, service), outcome)
                 : Assumed(delta, service)),
-            .. (outcomes ?? []).Where(outcome => outcome.Operations is [_, ..] && delta.Find(outcome.Name) is null)
+            .. (outcomes ?? []).Where(outcome => outcome is { Operations: [_, ..], IsUnrelated: false } && delta.Find(outcome.Name) is null)
                 .Select(outcome => Simulated(new ServiceEffect(outcome.Name, null, "", "", []), outcome)),
         ];
     }

@@ -139,7 +139,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
 
         await Console.Out.WriteLineAsync(IsJson
             ? JsonSerializer.Serialize(preview, EditingJson.Default.ConfigurationPreview)
-            : EditText.Join([$"Dry run: version {Version} remains active.", .. changes, .. EditText.Placement(preview.Simulation)]));
+            : EditText.Join([$"Dry run: version {Version} remains active.", .. changes, .. EditText.Placement(preview)]));
         return ExitCode.Done;
     }
 

@@ -12,9 +12,10 @@ internal static class EditText
     public static string Of(ConfigProblem finding) =>
         Join([$"{finding.Severity.ToString().ToLowerInvariant()} [{finding.Code}]: {finding.Text}"]);
 
-    /// <summary>The services that would start, stop, move or wait, and those that would remain down although enabled.</summary>
-    public static IEnumerable<string> Placement(SimulationView? simulation) =>
-        from service in simulation?.Services ?? []
+    /// <summary>The services that the edit would start, stop, move or delay, or leave down although they are enabled.</summary>
+    public static IEnumerable<string> Placement(ConfigurationPreview preview) =>
+        from service in preview.Simulation?.Services ?? []
+        where !preview.IsUnchanged && !service.IsUnrelated
         where service.Action is not ("stay" or "adjust") && service is not { Action: "none", State: Contracts.ServiceState.Disabled }
         where service.Operations is null || service.Action is "start" or "none" or "wait" // The report has the others.
         let action = service.Action == "none" ? "not run" : service.Action

@@ -33,6 +33,19 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
     }
 
     [Fact]
+    public async Task A_preview_omits_what_happens_without_the_edit()
+    {
+        await StartAsync(Web, "<service name='off' autostart='0'/>", "<service name='waiting' depend='service:off'/>");
+        await Cluster.FormAsync();
+        await Cluster.UntilAsync("web", ServiceState.Started, "n1");
+        await Cluster.SetAsync("n1", NodeState.Lost);
+
+        string printed = await ExpectAsync(0, "service:shop would start", "service add shop --dry-run");
+
+        Assert.DoesNotMatch("service:(web|waiting)", printed);
+    }
+
+    [Fact]
     public async Task Every_preview_knows_that_a_service_is_frozen_or_disabled()
     {
         await StartAsync(Web, "<service name='off' autostart='0'/>");

@@ -47,7 +47,7 @@ internal sealed class EditPreview(
         preview = preview with
         {
             Simulation = future,
-            Operations = [.. (future?.Services ?? []).SelectMany(service => service.Operations ?? [])],
+            Operations = [.. (future?.Services ?? []).Where(one => !one.IsUnrelated).SelectMany(one => one.Operations ?? [])],
             Findings = Views(found.Concat(read.Diagnostics)),
             ForceReason = check.Objection(responses),
         };

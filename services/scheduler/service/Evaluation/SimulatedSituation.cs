@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
+using Quorate.Model.Deltas;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
 using Quorate.Scheduler.Service.Store;
@@ -19,6 +20,9 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
 
     /// <summary>The assumed configuration and those that the services run by; empty unless a configuration was submitted.</summary>
     public ImmutableArray<ClusterConfiguration> Configurations { get; init; } = [];
+
+    /// <summary>The same moment without the submitted configuration; null if none was submitted.</summary>
+    public SimulatedSituation? Unedited { get; init; }
 
     /// <summary>The rows that cannot be read.</summary>
     public ImmutableArray<RowUnreadableException> Unreadable { get; init; } = [];
@@ -66,6 +70,24 @@ internal sealed record SimulatedSituation(EvaluationInput Live, EvaluationInput 
         Commands = commands,
         Configurations = Configurations,
     };
+
+    /// <summary>The services whose action in <paramref name="outcome"/> is not an effect of the submitted configuration.</summary>
+    public HashSet<ServiceName> UnrelatedIn(ForecastOutcome outcome, Func<SimulatedSituation, ForecastOutcome> forecast)
+    {
+        if (Unedited is null)
+        {
+            return [];
+        }
+
+        IEnumerable<ServiceName> edited =
+            ConfigurationDelta.Between(Live.Configuration, Assumed.Configuration).Services.Select(service => service.Name);
+        ServiceForecast[] others =
+            [.. outcome.Services.Where(service => service.Action != ForecastAction.Stay).ExceptBy(edited, service => service.Before.Name)];
+        return others.Length == 0 ? []
+            : [.. others.IntersectBy(forecast(Unedited).Services.Select(EffectOf), EffectOf).Select(service => service.Before.Name)];
+
+        static (ServiceName, ForecastAction, NodeName?) EffectOf(ServiceForecast one) => (one.Before.Name, one.Action, one.Node);
+    }
 
     private static bool IsOnline(MemberNode node) => node.State == NodeState.Online;
 

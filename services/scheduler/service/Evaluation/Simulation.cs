@@ -53,7 +53,11 @@ internal sealed class Simulation(
             [.. Commands(request).SelectMany(command => ForMembers(situation.Assumed.Configuration, command.Command, command.Service))];
         return UnknownName(situation, down, commands) is { } unknown
             ? (null, unknown, true)
-            : (View(situation, Forecast.Of(situation.Inquiry(commands, now) with { Target = request.Target }), offered, down), "", false);
+            : (View(situation, ForecastOf, offered, down), "", false);
+
+        ForecastOutcome ForecastOf(SimulatedSituation start) => Forecast.Of(
+            start.Inquiry(commands.RemoveAll(command => start.Assumed.Configuration.FindService(command.Service) is null), now)
+                with { Target = request.Target });
     }
 
     private async Task<SimulatedSituation?> ReadAsync(
@@ -74,6 +78,10 @@ internal sealed class Simulation(
         {
             Objection = offered is null || configuration.Digest == live.Configuration.Digest ? null : await ConfigurationChange.ObjectionAsync(work, live.Configuration, offered, ct),
             Unreadable = [.. unreadable],
+            Unedited = offered is null ? null : new SimulatedSituation(
+                live, SimulatedSituation.Assume(live, live.Configuration, down, now),
+                await new ConfigurationDifferences(logger).ChangeOfAsync(
+                    work, live.Configuration, live.Services.Select(service => service.Record), ct)),
             Configurations = offered is null ? [] : [configuration, live.Configuration, .. await OlderAsync(work, live, ct)],
         };
     }
@@ -122,14 +130,22 @@ internal sealed class Simulation(
             : null;
     }
 
-    private static SimulationView View(SimulatedSituation situation, ForecastOutcome outcome, ConfigurationResult? offered, ImmutableSortedSet<NodeName> down)
+    private static SimulationView View(
+        SimulatedSituation situation, Func<SimulatedSituation, ForecastOutcome> forecast, ConfigurationResult? offered,
+        ImmutableSortedSet<NodeName> down)
     {
+        ForecastOutcome outcome = forecast(situation);
+        HashSet<ServiceName> unrelated = situation.UnrelatedIn(outcome, forecast);
         EvaluationInput assumed = situation.Assumed;
         MembershipView membership = MembershipView.From(assumed.Newest);
         SimulatedServiceView[] services =
         [
             .. outcome.Services.Where(service => IsShown(situation, service.Before))
-                .Select(service => View(service, outcome, membership) with { Operations = offered is null ? null : service.Operations }),
+                .Select(service => View(service, outcome, membership) with
+                {
+                    Operations = offered is null ? null : service.Operations,
+                    IsUnrelated = unrelated.Contains(service.Before.Name),
+                }),
         ];
         return new SimulationView
         {

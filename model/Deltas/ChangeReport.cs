@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Model.Deltas;
 
@@ -45,6 +46,12 @@ public static class ChangeReport
         Reason = operation.Reason,
         Node = node,
     };
+
+    /// <summary>What the operator must do for the change to take effect.</summary>
+    internal static IEnumerable<string> ManualSteps(ClusterConfiguration current, ClusterConfiguration offered) =>
+        current.Quorum.Token == offered.Quorum.Token ? []
+            : ["totem/@token: the lease time is read from the local file at startup. Update the file of each quorum replica and scheduler, "
+                + "restart them one at a time, then restart the nodes"];
 
     private static IEnumerable<string> ElementsOf(ConfigurationDelta delta) =>
         delta.Elements.Select(element => $"{element.Element} is {element.Kind.ToString().ToLowerInvariant()}: {element.Reason}");

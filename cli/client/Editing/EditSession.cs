@@ -62,7 +62,8 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         }
 
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
-            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services)]
+            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services),
+                .. ChangeReport.ManualSteps(old, next)]
             : [];
         if (IsDryRun)
         {
@@ -80,8 +81,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         try
         {
             CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
-            IEnumerable<string> later = (reply.Reasons ?? []).Where(line => line.StartsWith("totem/@token", StringComparison.Ordinal));
-            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes, .. later] } : reply);
+            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
         }
         catch (NoAnswerException failure) when (failure is not AccessRefusedException)
         {

@@ -33,6 +33,15 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
     }
 
     [Fact]
+    public async Task A_new_lease_time_names_the_restarts_that_it_needs()
+    {
+        await StartAsync(Web);
+
+        await ExpectAsync(0, "restart the nodes", "config edit", editor: "sed -i 's|<clusternodes|<totem token=\"4000\"/>&|'");
+        await ExpectAsync(0, "restart the nodes", "config rollback --dry-run");
+    }
+
+    [Fact]
     public async Task A_preview_omits_what_happens_without_the_edit()
     {
         await StartAsync(Web, "<service name='off' autostart='0'/>", "<service name='waiting' depend='service:off'/>");

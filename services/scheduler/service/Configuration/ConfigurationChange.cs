@@ -216,7 +216,7 @@ internal sealed class ConfigurationChange(
     /// <summary>What lies between two configurations, a sentence each.</summary>
     public static IEnumerable<string> ChangesOf(
         ClusterConfiguration current, ClusterConfiguration offered, IReadOnlyList<SimulatedServiceView>? outcomes) =>
-        ChangeReport.Headings(ConfigurationDelta.Between(current, offered), outcomes).Concat(LaterOf(current, offered));
+        ChangeReport.Headings(ConfigurationDelta.Between(current, offered), outcomes).Concat(ChangeReport.ManualSteps(current, offered));
 
     private static async Task<string?> ObjectionAsync(UnitOfWork work, ClusterConfiguration current, ClusterConfiguration offered, CancellationToken ct)
     {
@@ -261,12 +261,6 @@ internal sealed class ConfigurationChange(
             : (await ServiceStore.ReadAllAsync(work.Connection, work.Transaction, static _ => { }, ct))
                 .Select(stored => IncompleteServices.ObjectionTo(offered, current, stored.Record)).OfType<string>().FirstOrDefault();
     }
-
-    /// <summary>What does not count at once.</summary>
-    private static IEnumerable<string> LaterOf(ClusterConfiguration current, ClusterConfiguration offered) =>
-        current.Quorum.Token == offered.Quorum.Token ? []
-            : ["totem/@token: the lease time is read from the local file at startup. Update the file of each quorum replica and scheduler, "
-                + "restart them one at a time, then restart the nodes"];
 
     /// <summary>A finding of the reader, with its line.</summary>
     public static string TextOf(ConfigProblem problem) =>

@@ -32,4 +32,10 @@ public sealed record InspectNode
 
     /// <summary>The resources of <see cref="ConfigurationText"/> to check.</summary>
     public IReadOnlyList<ResourceCheck>? Resources { get; init; }
+
+    /// <summary>The services that are frozen now, and whose resources the node must not restart. There is no response.</summary>
+    public IReadOnlyList<ServiceName>? Frozen { get; init; }
+
+    /// <summary>The services that are no longer frozen. There is no response.</summary>
+    public IReadOnlyList<ServiceName>? Unfrozen { get; init; }
 }

@@ -33,4 +33,7 @@ public sealed record InventoryEntry
 
     /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node, and from an older executor.</summary>
     public string? CheckResult { get; init; }
+
+    /// <summary>Whether the node treats the service as frozen; null from an older executor.</summary>
+    public bool? IsFrozen { get; init; }
 }

@@ -105,7 +105,10 @@ def restart_policy(alpha: Machine, gamma: Machine) -> None:
     require(lives("shop") == before, "the other container keeps running")
     alpha.run("quorate freeze shop")
     gamma.run("docker stop shop_web_1; quorate wait shop --for down; docker start shop_web_1; quorate wait shop --for degraded")
+    gamma.run("kill -KILL $(docker inspect --format '{{.State.Pid}}' shop_web_1); quorate wait shop --for down")
+    require(gamma.run(listing) != containers, "no policy applies during a freeze")
     alpha.run("quorate unfreeze shop")
+    wait("the policy applies after the freeze", lambda: gamma.run(listing) == containers)
 
 
 def slow_database(alpha: Machine, gamma: Machine) -> None:

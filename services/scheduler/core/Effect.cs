@@ -21,6 +21,9 @@ public abstract record Effect
     /// <summary>Have an incarnation stop its unmanaged copy of the service.</summary>
     public sealed record StopStray(NodeName Node, Incarnation Incarnation, ServiceName Service) : Effect;
 
+    /// <summary>Tell the owner whether the service is frozen.</summary>
+    internal sealed record AnnounceFreeze(NodeName Node, Incarnation Incarnation, ServiceName Service, bool IsFrozen) : Effect;
+
     /// <summary>Have a node cut off by its devices; the same request again changes nothing.</summary>
     public sealed record Fence(FenceNode Command) : Effect;
 

@@ -1,3 +1,4 @@
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 
@@ -46,6 +47,49 @@ public sealed class When_part_of_a_service_fails : IAsyncLifetime, IAsyncDisposa
         await File.WriteAllTextAsync(BreakerOf("d"), "");
         Assert.Equal(OperationOutcome.Failed, (await _node.OrderAsync(NodeAction.Convalesce, 4, digest, resource: "ocf:d")).Outcome);
         await _node.UntilAsync(() => _node.Failures.Any(failure => failure.Epoch == 4), "the service fails");
+    }
+
+    [Fact]
+    public async Task Nothing_is_repaired_during_a_freeze_even_by_the_next_executor()
+    {
+        await using ExecutingNode node = new() { IsGuardParent = true };
+        await PrepareAsync(node);
+        await node.OrderAsync(NodeAction.Start, 1, node.Configure(Part("x", "__independent_subtree='1'")));
+        await node.SendAsync(new InspectNode { Id = "1", Frozen = [new("service:web")] });
+        await node.UntilAsync(() => node.Inventories.LastOrDefault()?.Services is [{ IsFrozen: true }], "the node knows of the freeze");
+
+        await node.KillExecutorAsync();
+        File.Delete($"{node.Root}/x.runs");
+        await node.UntilAsync(() => node.Inventories.Last().Services is [{ FailedResource: "ocf:x" }], "the failure is named");
+
+        Assert.Equal(["start x"], await File.ReadAllLinesAsync($"{node.Root}/done"));
+        await node.SendAsync(new InspectNode { Id = "2", Unfrozen = [new("service:web")] });
+        await node.UntilAsync(() => File.Exists($"{node.Root}/x.runs"), "the subtree is restarted");
+        Assert.Empty(node.Failures);
+    }
+
+    [Fact]
+    public async Task A_non_critical_one_is_left_stopped_only_after_maintenance()
+    {
+        await StartedAsync(Part("main", "") + Part("extra", "__independent_subtree='2'"));
+        Order(OnLeaseLoss.Maintenance, 1);
+        await _node.UntilAsync(
+            () => _node.Heartbeat?.Promise is { OnLeaseLoss: OnLeaseLoss.Maintenance, IsOnLeaseLossApplied: true }, "maintenance");
+
+        File.Delete(StateOf("extra"));
+        await _node.UntilAsync(
+            () => _node.Inventories.Last().Services is [{ CheckResult: CheckResult.Failed, FailedResource: null }], "it is degraded");
+
+        Assert.Equal(["start main", "start extra"], Done());
+        Order(OnLeaseLoss.Stop, 2);
+        await _node.UntilAsync(() => Done().Contains("stop extra"), "it is left stopped");
+        Assert.Empty(_node.Failures);
+
+        void Order(OnLeaseLoss mode, long change) => _node.Amend = answer => answer with
+        {
+            StoredOnLeaseLoss = mode,
+            LeaseLossOrder = new() { OnLeaseLoss = mode, Era = 0, MaintenanceChange = change, ConfigurationVersion = 1 },
+        };
     }
 
     [Fact]

@@ -23,6 +23,25 @@ public sealed class When_a_service_is_frozen
         Assert.Null(decision.Order());
     }
 
+    [Fact]
+    public void Its_owner_is_told_until_its_inventory_agrees()
+    {
+        Cluster cluster = In(ServiceState.Started);
+        cluster.Searching.Add("a");
+
+        Assert.True(Told(cluster.Command("s", CommandKind.Freeze)));
+        Assert.True(Report(false));
+        Assert.Null(Report(true) ?? Report(null));
+        Assert.False(Told(cluster.Command("s", CommandKind.Unfreeze, request: "r2")));
+        Assert.False(Report(true));
+
+        static bool? Told(Decision decision) => decision.Effects.OfType<Effect.AnnounceFreeze>().SingleOrDefault()?.IsFrozen;
+
+        bool? Report(bool? isFrozen) => Told(cluster.Decide("s", new ServiceEvent.InventoryReported(
+            new("a"), Cluster.Life("a"),
+            new() { Service = cluster["s"].Name, Epoch = cluster["s"].Epoch, IsRunning = true, IsBusy = false, IsFrozen = isFrozen })));
+    }
+
     [Theory]
     [InlineData(ServiceState.Failed)]
     [InlineData(ServiceState.Uninitialized)]

@@ -11,6 +11,9 @@ public sealed record TakenOperation(OperateService Order, OperationEnded? Answer
     /// <summary>What was left stopped of the service since its start because it failed and is not critical, as <c>type:name</c>.</summary>
     public ImmutableArray<string> LeftStopped { get; init; } = [];
 
+    /// <summary>True while an operator has frozen the service.</summary>
+    public bool IsFrozen { get; init; }
+
     /// <summary>The W3C traceparent of what ordered it, so that an executor that is started anew goes on there; null when nobody recorded it.</summary>
     public string? Trace { get; init; }
 

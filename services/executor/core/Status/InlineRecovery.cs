@@ -59,6 +59,9 @@ public sealed record InlineRecovery
     /// <param name="step">Its place in start order, from 0.</param>
     public bool IsQuiesced(int step) => Quiesced.Count > 0 && WayTo(step).Any(place => Quiesced.Contains(place.Path));
 
+    /// <summary>False if the service can run without the resource at a step.</summary>
+    internal bool IsCritical(int step) => WayTo(step).All(place => place.Node.Independence != Independence.NonCritical);
+
     /// <summary>What a failed check leads to.</summary>
     /// <param name="step">The resource's place in start order, from 0.</param>
     /// <param name="now">Milliseconds of CLOCK_BOOTTIME.</param>

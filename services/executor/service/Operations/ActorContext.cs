@@ -68,6 +68,9 @@ internal sealed record ActorContext
     /// <summary>The actors of all services that have had work here.</summary>
     public required IReadOnlyDictionary<ServiceName, ServiceActor> Actors { get; init; }
 
+    /// <summary>True while the service is frozen or the node is in maintenance mode.</summary>
+    public Func<ServiceName, bool> IsRepairSuspended { get; init; } = static _ => false;
+
     /// <summary>False while a restart of the executor would lose the service's newest operation.</summary>
     public Func<ServiceName, bool> IsRecorded { get; init; } = static _ => true;
 

@@ -38,6 +38,8 @@ internal sealed class OperationStore(IOperationFiles files)
     public TakenOperation Begin(OperateService order) => new(order, Answer: null)
     {
         LeftStopped = order.Action is NodeAction.Start or NodeAction.Stop or NodeAction.Receive ? [] : Find(order.Service)?.LeftStopped ?? [],
+        IsFrozen = order.Action is not (NodeAction.Start or NodeAction.Stop or NodeAction.Receive)
+            && Find(order.RenamedFrom ?? order.Service) is { IsFrozen: true },
         Trace = Traces.Here,
     };
 }

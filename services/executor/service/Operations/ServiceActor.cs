@@ -324,7 +324,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         LocalTree expected = _local with { Monitor = [.. _local.Monitor.Where(run => !notExpected.Contains(run.Resource))] };
         TreeProbe probe = await context.Runner.ProbeAsync(service, expected, cancellation);
         context.Logger.ServiceAdopted(service.Value, _startEpoch, probe.Detail);
-        if (!probe.IsWhole && probe.Resource is { } resource)
+        if (!probe.IsWhole && probe.Resource is { } resource && _checks?.TryScheduleRepair(resource) != true)
         {
             context.Failed(service, _startEpoch, resource, probe.ExitCode, probe.Detail);
         }

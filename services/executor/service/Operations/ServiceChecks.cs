@@ -42,7 +42,7 @@ internal sealed class ServiceChecks
         }
 
         _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
-        AwaitFirstChecks(_runs.Keys);
+        AwaitFirstChecks([.. _runs.Keys]);
     }
 
     public TimeSpan Poll { get; init; } = StatusPoll.Default;
@@ -131,9 +131,9 @@ internal sealed class ServiceChecks
 
         ResourceNode part = _recovery.RestartedWith(step);
         string? failure = await RestartAsync(part, cancellation);
-        foreach (StatusCheck check in _runs.Keys.Where(_ => failure is not null))
+        if (failure is not null)
         {
-            _schedule = _schedule.Ended(check, _context.Clock.Now - (long)check.Interval.TotalMilliseconds);
+            MakeAllDue();
         }
 
         return new()
@@ -142,6 +142,22 @@ internal sealed class ServiceChecks
             Detail = failure ?? $"restarted {string.Join(", ", part.Children.Select(each => each.Label))}",
         };
     }
+
+    /// <summary>Makes the checks due after a failed probe. False if the resource's failure needs the recovery of the service.</summary>
+    public bool TryScheduleRepair(string resource)
+    {
+        bool isLocal = _runs.Keys.Any(check => check.Resource == resource && check.Interval > TimeSpan.Zero
+            && _recovery.Failed(check.Step, _context.Clock.Now).Step is not InlineStep.Fail);
+        if (isLocal)
+        {
+            MakeAllDue();
+        }
+
+        return isLocal;
+    }
+
+    private void MakeAllDue() => _schedule = _runs.Keys.Aggregate(
+        _schedule, (schedule, check) => schedule.Ended(check, _context.Clock.Now - (long)check.Interval.TotalMilliseconds));
 
     private bool HasPassed(StatusCheck check, AgentResult result) =>
         AgentMeaning.Judge(_runs[check].Class, result) == ResourceRunState.Running;
@@ -207,6 +223,15 @@ internal sealed class ServiceChecks
         string detail = AgentMeaning.Describe(_runs[check], result);
         _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
         (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now);
+        bool isRepair = step is InlineStep.Fail ? Unproven.Contains(check.Resource) : step is not InlineStep.Tolerate;
+        if (isRepair && _context.IsRepairSuspended(_service))
+        {
+            // Only the inventory reports it. A scheduler that resumes before this node would otherwise recover the whole service.
+            _first = _first.Fail(check, _context.Clock.Now);
+            _failing = step is InlineStep.Fail || !_recovery.IsCritical(check.Step) ? _failing : _failing.Add(check);
+            return true;
+        }
+
         if (step is InlineStep.Recover recover)
         {
             if (await RecoversAsync(recover.Resource, cancellation))
@@ -305,13 +330,15 @@ internal sealed class ServiceChecks
     }
 
     /// <summary>A request may depend on any resource, so each start also begins the start periods.</summary>
-    private void AwaitFirstChecks(IEnumerable<StatusCheck> started)
+    private void AwaitFirstChecks(IReadOnlyList<StatusCheck> started)
     {
+        _failing = _failing.Except(started);
         foreach (StatusCheck check in _runs.Keys)
         {
             if (RequestCheck.Of(_steps[check.Step]) is { } request)
             {
-                (_requests[check.Step], started) = (RequestFailures.AtStart(request, _context.Clock.Now), started.Append(check));
+                _requests[check.Step] = RequestFailures.AtStart(request, _context.Clock.Now);
+                started = [.. started, check];
             }
         }
 

@@ -64,12 +64,32 @@ internal sealed partial class ExecutorSession
         {
             _strays.Writer.TryWrite(strays);
         }
+        else if ((query.Frozen ?? query.Unfrozen) is not null)
+        {
+            SetFrozen(query.Frozen ?? [], isFrozen: true);
+            SetFrozen(query.Unfrozen ?? [], isFrozen: false);
+        }
         else
         {
             _inspector.Take(query, _work.Token);
         }
 
         return Task.CompletedTask;
+    }
+
+    private void SetFrozen(IReadOnlyList<ServiceName> services, bool isFrozen)
+    {
+        foreach (ServiceName service in services)
+        {
+            lock (_gate)
+            {
+                if (!_isEnding && _store.Find(service) is { } newest && newest.IsFrozen != isFrozen)
+                {
+                    Keep(newest with { IsFrozen = isFrozen });
+                    _heartbeats.TellSoon();
+                }
+            }
+        }
     }
 
     private async Task<ClusterConfiguration?> LoadAsync(string digest, CancellationToken cancellation)

@@ -79,6 +79,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Failed = TellFailure,
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
+            IsRepairSuspended = service => _lease.OnLoss.IsSuspended || _store.Find(service) is { IsFrozen: true },
             IsRecorded = _store.IsWritten,
             Actors = _actors,
         };

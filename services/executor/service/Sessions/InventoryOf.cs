@@ -16,6 +16,7 @@ internal static class InventoryOf
         Epoch = taken.Order.Epoch,
         IsRunning = actor is { MayRun: true },
         IsBusy = taken.IsBusy,
+        IsFrozen = taken.IsFrozen,
         StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
         IsPartial = actor is { IsPartial: true },
         LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,

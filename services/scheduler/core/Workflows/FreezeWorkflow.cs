@@ -30,6 +30,7 @@ internal static class FreezeWorkflow
         }
 
         draft.Next = service with { IsFrozen = true };
+        Announce(draft);
         draft.Become(service.State, $"frozen by an operator while {Text(service.State)}: recovery and relocation are suspended");
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);
         return draft.Done(draft.Next.Reason);
@@ -44,6 +45,7 @@ internal static class FreezeWorkflow
         }
 
         draft.Next = draft.Next with { IsFrozen = false };
+        Announce(draft);
         bool seeks = draft.Next is { State: ServiceState.Stopped, AwaitsTransition: false };
         draft.Become(draft.Next.State, $"unfrozen by an operator; {WhatUnfreezingDoes(draft)}");
         if (seeks)
@@ -54,6 +56,26 @@ internal static class FreezeWorkflow
 
         draft.Answer(command.RequestId, ResultCode.Success, [draft.Next.Reason]);
         return draft.Done(draft.Next.Reason);
+    }
+
+    /// <summary>Repeats the announcement if the owner's inventory shows that it was lost or overtaken.</summary>
+    public static void Reconcile(Draft draft, ServiceEvent.InventoryReported report)
+    {
+        if (report.Incarnation == draft.Next.OwnerIncarnation && report.Entry?.IsFrozen == !draft.Next.IsFrozen)
+        {
+            Announce(draft);
+        }
+    }
+
+    /// <summary>The owner repairs some failures by itself. An executor that cannot search may not know the message type.</summary>
+    private static void Announce(Draft draft)
+    {
+        if (draft.Next is { State: ServiceState.Started, Owner: { } owner, OwnerIncarnation: { } incarnation } service
+            && draft.Situation.Membership.Nodes.Any(
+                node => node is { State: NodeState.Online, CanSearch: true } && node.Incarnation == incarnation))
+        {
+            draft.Add(new Effect.AnnounceFreeze(owner, incarnation, service.Name, service.IsFrozen));
+        }
     }
 
     private static string WhatUnfreezingDoes(Draft draft) => draft.Next switch

@@ -26,6 +26,7 @@ internal static class InventoryCheck
 
         NoteProgress(draft, report);
         WaitingStop.Note(draft, report);
+        FreezeWorkflow.Reconcile(draft, report);
         FailedResources.Note(draft, report, isCurrent: CountsAsAbsent(service, report));
         if (StopConfirmation.TryResend(draft, report))
         {

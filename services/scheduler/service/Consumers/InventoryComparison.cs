@@ -114,6 +114,10 @@ internal sealed class InventoryComparison(
     private static bool Disagree(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory)
     {
         bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
+        if (isExpected && entries.GetValueOrDefault(record.Name)?.IsFrozen == !record.IsFrozen)
+        {
+            return true;
+        }
         if (isExpected && entries.GetValueOrDefault(record.Name) is { IsRunning: true } there && there.Epoch == record.Epoch
             && (there.IsPartial != record.IsPartial || IncompleteServices.IsNews(record, there) || PartialServices.IsNews(record, there)
                 || (there.CheckResult is { } result && CheckHistory.IsNews(record, result))

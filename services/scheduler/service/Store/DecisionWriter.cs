@@ -116,7 +116,8 @@ internal sealed class DecisionWriter(
             uow.Outbox.PublishAsync(command with { Reason = SchedulerJson.Storable(command.Reason) }, record.Name.Value),
         Effect.Answer answer => AnswerAsync(uow, record.Name, answer, ct),
         Effect.Raise raise => RaiseAsync(uow, record, raise),
-        Effect.Operate or Effect.Search or Effect.StopStray or Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
+        Effect.Operate or Effect.Search or Effect.StopStray or Effect.AnnounceFreeze => Task.CompletedTask,
+        Effect.NeedsPlacement or Effect.NeedsSweep => Task.CompletedTask,
         _ => throw new InvariantViolation($"unhandled effect: {effect.GetType().Name}"),
     };
 

@@ -5,7 +5,7 @@ using Quorate.Scheduler.Service.Sagas;
 
 namespace Quorate.Scheduler.Service.Store;
 
-/// <summary>Combines the search requests of many services, so that a node gets one message and not one for each service.</summary>
+/// <summary>Combines the searches and notices of many services, so that a node does not get a message for each service.</summary>
 internal static class SearchBatches
 {
     private const string Id = "search";
@@ -19,5 +19,10 @@ internal static class SearchBatches
         .. from stop in sagas.SelectMany(saga => saga.Effects).OfType<Effect.StopStray>()
            group stop.Service by (stop.Node, stop.Incarnation) into batch
            select (batch.Key.Node, batch.Key.Incarnation, new InspectNode { Id = Id, Strays = [.. batch] }),
+        .. from freeze in sagas.SelectMany(saga => saga.Effects.OfType<Effect.AnnounceFreeze>().TakeLast(1))
+           group freeze by (freeze.Node, freeze.Incarnation) into batch
+           let names = batch.ToLookup(one => one.IsFrozen, one => one.Service)
+           select (batch.Key.Node, batch.Key.Incarnation,
+               new InspectNode { Id = Id, Frozen = [.. names[true]], Unfrozen = [.. names[false]] }),
     ];
 }

@@ -10,8 +10,14 @@ namespace Quorate.Cli.Waiting;
 /// <summary>A service, the values of its health that end the wait, and the owner that it must have, if any.</summary>
 internal sealed record WaitGoal(ServiceName Service, IReadOnlyList<ServiceHealth> Health, NodeName? Node)
 {
+    /// <summary>True if a service that has just started must also pass its first checks.</summary>
+    public bool NeedsChecks { get; init; }
+
+    public bool AwaitsChecksOf(ServiceView service) =>
+        NeedsChecks && service is { Health: ServiceHealth.Ok or ServiceHealth.Degraded, CheckResult: CheckResult.Pending };
+
     public bool IsReachedBy(ServiceView service) =>
-        service.Health is { } health && Health.Contains(health) && (Node is null || service.Owner == Node);
+        service.Health is { } health && Health.Contains(health) && (Node is null || service.Owner == Node) && !AwaitsChecksOf(service);
 
     public override string ToString() =>
         $"{Service} to be {string.Join(" or ", Health.Select(value => HealthText.Word(value)))}{(Node is null ? "" : $" on {Node}")}";
@@ -81,7 +87,8 @@ internal sealed class HealthWait(Func<CancellationToken, Task<ClusterView>> read
             _ when goal.IsReachedBy(service) => new(service, null),
             _ when goal.Node is { } node && namesAreFinal && cluster.Nodes.All(one => one.Name != node) =>
                 new(service, Missing("node", node.Value, cluster.Nodes.Select(one => one.Name.Value))),
-            _ when isLate => new(service, $"timed out after {timeout.TotalSeconds:0} s waiting for {goal}. {HealthText.Sentence(service)}"),
+            _ when isLate => new(service, $"timed out after {timeout.TotalSeconds:0} s waiting for {goal}. {HealthText.Sentence(service)}"
+                + (goal.AwaitsChecksOf(service) ? "; it has not passed its first checks" : "")),
             _ => null,
         };
     }

@@ -29,7 +29,7 @@ internal static class WaitCommand
         Option<string?> node = new("--node") { Description = "Also wait until this node is the owner.", HelpName = "NODE" };
         Option<int> timeout = new("--timeout")
         {
-            Description = $"Seconds to wait, up to {TimeoutSecondsMax}. With 0, check once.",
+            Description = $"Seconds to wait, up to {TimeoutSecondsMax}. With 0, test only the current health.",
             HelpName = "SECONDS",
             DefaultValueFactory = _ => TimeoutSecondsDefault,
             CustomParser = ReadSeconds,
@@ -61,6 +61,8 @@ internal static class WaitCommand
 
     private static async Task<int> RunAsync(WaitGoal goal, TimeSpan timeout, bool asJson, CancellationToken cancellation)
     {
+        // Without a timeout, the command is a query of the current health.
+        goal = goal with { NeedsChecks = timeout > TimeSpan.Zero && goal.Health.Contains(ServiceHealth.Ok) };
         using ClusterApi api = ClusterApi.FromEnvironment();
         WaitResult result = await ProgressLine.WhileAsync(
             new HealthWait(token => ReadAsync(api, token), TimeProvider.System).RunAsync(goal, timeout, cancellation),

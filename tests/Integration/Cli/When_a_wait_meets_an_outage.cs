@@ -20,6 +20,19 @@ public sealed class When_a_wait_meets_an_outage
         Assert.Equal((ServiceHealth.Ok, null), (result.Service?.Health, result.Problem));
     }
 
+    [Theory]
+    [InlineData(CheckResult.Passed)]
+    [InlineData(null)] // from an older node
+    public async Task It_lasts_until_the_restarted_service_has_passed_its_checks(string? last)
+    {
+        Queue<ClusterView> responses = new([Cluster(ServiceHealth.Ok, CheckResult.Pending), Cluster(ServiceHealth.Ok, last)]);
+        HealthWait wait = new(_ => Task.FromResult(responses.Dequeue()), TimeProvider.System);
+
+        WaitResult result = await wait.RunAsync(Goal with { NeedsChecks = true }, TimeSpan.FromMinutes(1), CancellationToken.None);
+
+        Assert.Equal((last, null), (result.Service?.CheckResult, result.Problem));
+    }
+
     [Fact]
     public async Task A_request_that_hangs_does_not_outlast_the_timeout()
     {
@@ -28,7 +41,7 @@ public sealed class When_a_wait_meets_an_outage
         await Assert.ThrowsAsync<NoAnswerException>(() => wait.RunAsync(Goal, TimeSpan.FromMilliseconds(1), CancellationToken.None));
     }
 
-    private static ClusterView Cluster(ServiceHealth? health) => new()
+    private static ClusterView Cluster(ServiceHealth? health, string? checks = null) => new()
     {
         Name = "test",
         IsQuorate = true,
@@ -43,7 +56,7 @@ public sealed class When_a_wait_meets_an_outage
             new()
             {
                 Name = Goal.Service, State = ServiceState.Started, Epoch = 1, Flags = [], Restarts = 0, Since = default, Reason = "",
-                Health = health,
+                Health = health, CheckResult = checks,
             },
         ],
     };

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Tests.Integration.Executor;
 using Quorate.Tests.Integration.Guard;
@@ -119,6 +120,24 @@ public sealed class When_something_can_activate_a_unit : IAsyncLifetime, IAsyncD
             ["mail.socket is active and can start mail.service", "report.timer starts at boot and can start mail.service"],
             inspection.Starters?.Select(starter => starter.Reason));
         Assert.Equal((null, 0), (inspection.StartersIncomplete, inspection.Strays?.Count));
+    }
+
+    [SystemctlFact]
+    public async Task A_restart_by_systemd_fails_the_service_only_after_the_start_timeout()
+    {
+        _systemd.Unit("mail.service", Daemon, "Restart=always", "RestartSec=1h");
+        _systemd.Unit("late.service", Daemon, "Restart=always", "RestartSec=1h");
+        StopScenario service = await PrepareAsync("""
+            <systemd name='mail' unit='mail'><action name='status' depth='*' interval='1'/></systemd>
+            <systemd name='late' unit='late'><action name='status' depth='*' interval='1'/><action name='start' timeout='5'/></systemd>
+            """);
+        await service.SucceedAsync(NodeAction.Start);
+        await _node.UntilAsync(() => _node.Inventories.LastOrDefault()?.Services is [{ CheckResult: CheckResult.Passed }], "it works");
+
+        _systemd.Run("kill mail late");
+        await _node.UntilAsync(() => !_node.Failures.IsEmpty, "a unit fails");
+
+        Assert.All(_node.Failures, failure => Assert.Matches("systemd:late .*ActiveState=activating", failure.Detail));
     }
 
     private string Listener(string name) => $"[Socket]\nListenStream={_node.Root}/{name}.sock";

@@ -23,6 +23,7 @@ internal sealed class ServiceChecks
     private volatile ImmutableDictionary<StatusCheck, string> _degraded = ImmutableDictionary<StatusCheck, string>.Empty;
     private readonly bool _isPunctual;
     private readonly Dictionary<int, RequestFailures> _requests = [];
+    private readonly UnitRestarts _units = new();
     private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
@@ -209,13 +210,15 @@ internal sealed class ServiceChecks
             _requests[check.Step] = request = request.After(HasPassed(check, result), began);
         }
 
+        // A unit that has not worked since its start is probably in a restart loop.
+        bool isExcused = _units.Excuses(_steps[check.Step], result, began) && !_first.Awaits(check);
         if (HasPassed(check, result))
         {
             return true;
         }
 
         NoteDegraded(check, result);
-        return request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
+        return isExcused || request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
     }
 
     private async Task<bool> RecoverAsync(StatusCheck check, AgentResult result, CancellationToken cancellation)

@@ -32,6 +32,18 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
     }
 
     [Fact]
+    public async Task An_invalid_target_stops_neither_the_scheduler_nor_another_target()
+    {
+        await using WebhookReceiver receiver = await WebhookReceiver.StartAsync();
+        await using SchedulerCluster cluster = await StartAsync(1, $"a:Url={receiver.Url}", "absent:UrlFile=/nonexistent");
+
+        await cluster.FormAsync();
+
+        await Eventually.HoldsAsync("an alert", () => !receiver.Received.IsEmpty);
+        Assert.Contains("target absent has invalid", await cluster.First.Http.GetStringAsync("/api/status"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_failure_is_retried_and_a_rejected_alert_is_dropped_with_a_warning()
     {
         await using WebhookReceiver receiver = await WebhookReceiver.StartAsync(200, 503, 400);
@@ -94,7 +106,9 @@ public sealed class When_alerts_are_delivered(RealEngines servers) : IClassFixtu
     [InlineData("a:Script=/x a:Severity=high", "Severity must")]
     public void An_invalid_setting_is_reported_without_the_URL(string settings, string expected)
     {
-        string message = Assert.Throws<SettingsException>(() => With(settings.Split(' '))(new ServiceCollection())).Message;
+        IConfigurationSection target = new ConfigurationBuilder().AddCommandLine(settings.Split(' ')).Build().GetChildren().Single();
+
+        string message = Assert.Throws<SettingsException>(() => AlertTarget.Read(target)).Message;
 
         Assert.Contains(expected, message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", message, StringComparison.Ordinal);

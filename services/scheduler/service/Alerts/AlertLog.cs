@@ -18,4 +18,8 @@ internal static partial class AlertLog
     [LoggerMessage(EventId = 1273, Level = LogLevel.Error,
         Message = "Cannot read event {Id}, so it raises no alert: {Reason}. Upgrade all schedulers to the same release")]
     public static partial void AlertEventUnreadable(this ILogger logger, string id, string reason);
+
+    [LoggerMessage(EventId = 1274, Level = LogLevel.Error,
+        Message = "Alert target {Target} receives no alerts: {Reason}. Correct the setting and restart the scheduler")]
+    public static partial void AlertTargetInvalid(this ILogger logger, string target, string reason);
 }

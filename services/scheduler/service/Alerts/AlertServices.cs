@@ -1,3 +1,4 @@
+using Quorate.Hosting.Settings;
 using Quorate.Scheduler.Service.Api;
 
 namespace Quorate.Scheduler.Service.Alerts;
@@ -8,8 +9,20 @@ internal static class AlertServices
     public static void AddAlerts(this IServiceCollection services, IConfiguration settings)
     {
         services.AddSingleton<EventAlerts>();
-        foreach (AlertTarget target in settings.GetSection("Quorate:Alerts").GetChildren().Select(AlertTarget.Read))
+        foreach (IConfigurationSection section in settings.GetSection("Quorate:Alerts").GetChildren())
         {
+            AlertTarget target;
+            try
+            {
+                target = AlertTarget.Read(section);
+            }
+            catch (SettingsException failure)
+            {
+                // All schedulers usually have the same settings, and no service is recovered without one.
+                new InvalidAlertTarget(section.Key, failure.Message).Register(services);
+                continue;
+            }
+
             foreach (AlertFeed feed in AlertFeed.Of(target.Name))
             {
                 services.AddSingleton<IHostedService>(

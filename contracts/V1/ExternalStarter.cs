@@ -1,6 +1,6 @@
 namespace Quorate.Contracts.V1;
 
-/// <summary>A setting of a node that can start a resource outside cluster control. Part of <see cref="NodeInspection"/>.</summary>
+/// <summary>A setting of a node that can start or stop a resource outside cluster control. See <see cref="NodeInspection"/>.</summary>
 public sealed record ExternalStarter
 {
     public required ServiceName Service { get; init; }

@@ -37,4 +37,7 @@ public sealed record NodeInspection
 
     /// <summary>Why <see cref="Starters"/> may be incomplete; null if every resource was checked.</summary>
     public string? StartersIncomplete { get; init; }
+
+    /// <summary>The units that systemd would stop before the node hands over its services; null from an older release.</summary>
+    public IReadOnlyList<ExternalStarter>? ShutdownConflicts { get; init; }
 }

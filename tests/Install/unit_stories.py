@@ -35,7 +35,10 @@ def shut_down_owner(testbed: Testbed) -> None:
     for machine in testbed.machines.values():
         for name, text in UNITS.items():
             machine.write(f"/etc/systemd/system/{name}.service", text)
-    alpha.type("quorate resource add site systemd unit=front@1; quorate service add late autostart=0 --unit late; quorate start late gamma")
+    alpha.type("quorate resource add site systemd unit=front@1")
+    if "stops too early" not in " ".join(alpha.type("quorate service add late autostart=0 --unit late").split()):
+        raise Failure("service add did not warn of After=multi-user.target")
+    alpha.type("quorate start late gamma")
     for unit in ("nginx", "front@1"):
         wait(f"{unit} is ordered", partial(owner.succeeds, f"systemctl show --property=Before {unit} | grep quorate-order"), SECONDS_MAX)
     owner.type("systemctl daemon-reload; journalctl --unit quorate-node | grep 'late.service is ordered after'")

@@ -36,7 +36,7 @@ internal static class ServiceAdvice
         // A finding without a service says that a node was not checked completely.
         FindingView[] open =
         [
-            .. doctor.Findings.Where(finding => finding is { Check: "autostart" or "stray", Severity: not "ok" }
+            .. doctor.Findings.Where(finding => finding is { Check: "autostart" or "shutdown-order" or "stray", Severity: not "ok" }
                 && (finding.Service ?? service) == service),
         ];
         string name = ShellWord.Of(service);

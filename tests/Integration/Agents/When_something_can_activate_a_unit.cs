@@ -140,6 +140,21 @@ public sealed class When_something_can_activate_a_unit : IAsyncLifetime, IAsyncD
         Assert.All(_node.Failures, failure => Assert.Matches("systemd:late .*ActiveState=activating", failure.Detail));
     }
 
+    [SystemctlFact]
+    public async Task An_inspection_names_a_stopped_unit_that_cannot_be_ordered_for_shutdown()
+    {
+        _systemd.Unit("quorate-node.service", Daemon);
+        _systemd.Unit("multi-user.target", "Wants=quorate-node.service", "After=quorate-node.service");
+        _systemd.Unit("late.service", "After=multi-user.target", Daemon);
+        StopScenario service = await PrepareAsync("<systemd name='mail' unit='mail'/><systemd name='late' unit='late'/>");
+        _systemd.Run("start multi-user.target");
+
+        NodeInspection inspection = await service.InspectAsync();
+
+        Assert.Equal(["systemd:late"], inspection.ShutdownConflicts?.Select(conflict => conflict.Resource));
+        Assert.Equal((null, 0), (inspection.StartersIncomplete, inspection.Starters?.Count));
+    }
+
     private string Listener(string name) => $"[Socket]\nListenStream={_node.Root}/{name}.sock";
 
     private void Connect()

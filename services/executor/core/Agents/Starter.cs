@@ -6,11 +6,16 @@ internal sealed record Starter(string Reason, string Remedy, bool IsCertain = tr
     /// <summary>The guard runs this action itself, and never passes it to an agent.</summary>
     public const string Action = "find-starters";
 
+    private const string Shutdown = "shutdown";
+
+    /// <summary>True if the setting does not start the resource, but stops it too early. An older executor skips such a line.</summary>
+    public bool IsShutdownConflict { get; init; }
+
     public static IEnumerable<Starter> Parse(string output) =>
         from line in output.Split('\n')
         let fields = line.Split('\t')
-        where fields.Length == 3
-        select new Starter(fields[0], fields[1], fields[2] == bool.TrueString);
+        where fields is [_, _, _] or [_, _, _, Shutdown]
+        select new Starter(fields[0], fields[1], fields[2] == bool.TrueString) { IsShutdownConflict = fields[^1] == Shutdown };
 
-    public string ToLine() => $"{Reason}\t{Remedy}\t{IsCertain}\n";
+    public string ToLine() => $"{Reason}\t{Remedy}\t{IsCertain}{(IsShutdownConflict ? $"\t{Shutdown}" : "")}\n";
 }

@@ -25,7 +25,7 @@ internal sealed class StarterSearch(CheckContext context)
             found.AddRange(context.Run switch
             {
                 { Class: AgentClass.Systemd } run when context.IsInstalled(SystemdUnit.Program) =>
-                    await UnitStarters.FindAsync(context, run.Type),
+                    (await UnitStarters.FindAsync(context, run.Type)).Concat(await ShutdownOrder.FindConflictsAsync(context)),
                 { Class: AgentClass.Lsb } => await OfScriptAsync(),
                 { Type: "VirtualDomain" } when context.IsInstalled("virsh") => await OfGuestAsync(),
                 { Type: "LVM-activate" or "LVM" } when context.IsInstalled("lvm") => await OfVolumeAsync(),

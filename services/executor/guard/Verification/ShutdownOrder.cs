@@ -11,6 +11,7 @@ namespace Quorate.Executor.Guard.Verification;
 internal sealed class ShutdownOrder
 {
     private const string NodeUnit = "quorate-node.service";
+    private const string Remedy = "Remove that dependency, which is usually After=multi-user.target, and restart the service";
     private const string OwnGroups = "/proc/self/cgroup";
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
@@ -36,12 +37,9 @@ internal sealed class ShutdownOrder
         await context.TryAsync(SystemdUnit.Program, "stop", "--job-mode=ignore-dependencies", "--", link);
 
         // systemd resolves an ordering cycle by dropping a job, which could be the stop of the node.
-        string later = await context.ExecuteAsync(
-            SystemdUnit.Program, "list-dependencies", "--before", "--all", "--plain", "--full", NodeUnit);
-        if (names.Intersect(later.Split(' ', '\n')).FirstOrDefault() is { } conflict)
+        if (names.Intersect(await LaterUnitsAsync(context)).FirstOrDefault() is { } conflict)
         {
-            throw new IOException($"{conflict} is ordered after {NodeUnit}, so systemd stops it before the handover. "
-                + "Remove that dependency, which is usually After=multi-user.target, and restart the service");
+            throw new IOException($"{Describe(conflict)}. {Remedy}");
         }
 
         await context.ExecuteAsync(
@@ -49,4 +47,30 @@ internal sealed class ShutdownOrder
             $"--description=Shutdown order of {context.Run.Type}", $"--property=Before={NodeUnit}",
             $"--property=After={string.Join(' ', names).Replace(@"\", @"\\", StringComparison.Ordinal)}", "true");
     }
+
+    /// <summary>Finds the parts of a unit that cannot be ordered. Changes nothing.</summary>
+    /// <exception cref="IOException">systemd failed.</exception>
+    public static async Task<List<Starter>> FindConflictsAsync(CheckContext context)
+    {
+        string[] later = await LaterUnitsAsync(context);
+        List<Starter> found = [];
+        foreach (UnitProperties unit in await new UnitGraph(context).MembersAsync(context.Run.Type))
+        {
+            // systemd unloads a stopped unit, which is then missing from the list.
+            string order = await context.ExecuteAsync(SystemdUnit.Program, "show", "--property=After", "--", unit.Name);
+            if (new UnitProperties(unit.Name, order).Values("After").Intersect(later).Any())
+            {
+                found.Add(new(Describe(unit.Name), $"{Remedy}.") { IsShutdownConflict = true });
+            }
+        }
+
+        return found;
+    }
+
+    private static string Describe(string unit) => $"{unit} is ordered after {NodeUnit}, so systemd stops it before the handover";
+
+    /// <summary>The node's unit, and the loaded units that start after it.</summary>
+    private static async Task<string[]> LaterUnitsAsync(CheckContext context) =>
+        (await context.ExecuteAsync(SystemdUnit.Program, "list-dependencies", "--before", "--all", "--plain", "--full", NodeUnit))
+            .Split(' ', '\n');
 }

@@ -100,10 +100,10 @@ internal sealed class NodeInspector(
             response, checks, ParallelChecksMax, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), timeout.Token, cancellation);
 
         (StrayCopy[] copies, int missed) = await strays;
-        (List<ExternalStarter>? starters, string? incomplete) = greeting.FindsStarters
-            ? await StarterCheck.RunAsync(read, run => parts.Guard.RunAsync(CheckGroup, run, timeout.Token), timeout.Token)
-            : default;
-        return response with { Strays = copies, UncheckedServices = missed, Starters = starters, StartersIncomplete = incomplete };
+        response = greeting.FindsStarters
+            ? await StarterCheck.AddAsync(response, read, run => parts.Guard.RunAsync(CheckGroup, run, timeout.Token), timeout.Token)
+            : response;
+        return response with { Strays = copies, UncheckedServices = missed };
     }
 
     /// <summary>One resource of each agent comes first, so that a check that runs out of time has covered every agent.</summary>

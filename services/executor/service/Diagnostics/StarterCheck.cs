@@ -12,10 +12,11 @@ internal static class StarterCheck
     private const int TimeoutMilliseconds = 10_000;
 
     /// <summary>Clones and shared file systems are left out, because they may be active on all nodes.</summary>
-    public static async Task<(List<ExternalStarter>? Starters, string? Incomplete)> RunAsync(
-        ClusterConfiguration configuration, Func<AgentInvocation, Task<AgentResult>> run, CancellationToken timeout)
+    public static async Task<NodeInspection> AddAsync(
+        NodeInspection response, ClusterConfiguration configuration, Func<AgentInvocation, Task<AgentResult>> run,
+        CancellationToken timeout)
     {
-        List<ExternalStarter> found = [];
+        List<ExternalStarter> found = [], conflicts = [];
         string? incomplete = null;
         try
         {
@@ -26,14 +27,17 @@ internal static class StarterCheck
                     AgentResult result = await run(monitor with { Action = Starter.Action, TimeoutMilliseconds = TimeoutMilliseconds });
                     timeout.ThrowIfCancellationRequested();
                     incomplete ??= result.IsSuccess ? null : $"{monitor.Resource}: {result.Reason}";
-                    found.AddRange(Starter.Parse(result.Output).Select(starter => new ExternalStarter
+                    foreach (Starter starter in Starter.Parse(result.Output))
                     {
-                        Service = service.Name,
-                        Resource = monitor.Resource,
-                        Reason = starter.Reason,
-                        Remedy = starter.Remedy,
-                        IsCertain = starter.IsCertain,
-                    }));
+                        (starter.IsShutdownConflict ? conflicts : found).Add(new ExternalStarter
+                        {
+                            Service = service.Name,
+                            Resource = monitor.Resource,
+                            Reason = starter.Reason,
+                            Remedy = starter.Remedy,
+                            IsCertain = starter.IsCertain,
+                        });
+                    }
                 }
             }
         }
@@ -42,6 +46,6 @@ internal static class StarterCheck
             incomplete = "not all resources were checked in time";
         }
 
-        return (found, incomplete);
+        return response with { Starters = found, ShutdownConflicts = conflicts, StartersIncomplete = incomplete };
     }
 }

@@ -4,7 +4,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Scheduler.Core.Diagnostics;
 
-/// <summary>The findings of <see cref="Doctor"/> about settings of a node that can start a service outside cluster control.</summary>
+/// <summary>The findings about settings of a node that start or stop a service outside cluster control.</summary>
 internal static class StarterFindings
 {
     public static IEnumerable<FindingView> Of(NodeEvidence node)
@@ -20,6 +20,17 @@ internal static class StarterFindings
                 Text = $"{starter.Resource} of {starter.Service} {(starter.IsCertain ? "can" : "may")} start on {name} "
                     + $"outside the cluster's control: {starter.Reason}.",
                 Remedy = starter.Remedy,
+            };
+        }
+
+        foreach (ExternalStarter conflict in node.Inspection?.ShutdownConflicts ?? [])
+        {
+            yield return warning with
+            {
+                Check = "shutdown-order",
+                Service = conflict.Service,
+                Text = $"{conflict.Resource} of {conflict.Service} stops too early when {name} shuts down: {conflict.Reason}.",
+                Remedy = conflict.Remedy,
             };
         }
 

@@ -59,6 +59,9 @@ def _expect_same_standbys(scene: Scene) -> None:
     scene.final_checks.append(
         lambda: "the primary dropped a healthy standby"
         if '"synchronous_standby_names" changed' in journal.read([scene.roles["primary"]], began, "quorate-postgresql") else None)
+    scene.final_checks.append(
+        lambda: "a standby left the running primary"
+        if 'parameter "primary_conninfo"' in journal.read(scene.testbed.servers, began, "quorate-postgresql") else None)
 
 
 INCIDENTS: dict[str, Fault] = {

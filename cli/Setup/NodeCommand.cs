@@ -90,13 +90,16 @@ internal static class NodeCommand
             Description = "Also restart Quorate's daemons here, and engines that were updated. This moves the node's services.",
         };
         Option<IPAddress?> address = SetupCommand.AddressOption();
-        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart, address };
-        return SetupCommand.Define(command, (parsed, steps, machine) => (parsed.GetValue(address), parsed.GetValue(restart)) switch
-        {
-            (null, var restarts) => MachineRefresh.RunAsync(restarts, steps, machine),
-            ({ } chosen, false) => MachineRefresh.BindAsync(chosen, steps, machine),
-            _ => throw new SetupException("--address takes effect with a reboot; omit --restart"),
-        });
+        Option<bool> all = new("--all-addresses") { Description = "Undo --address, and listen on all addresses. Not in an IPv6 cluster." };
+        Command command = new("refresh", "Update this machine's generated files and the broker's permissions.") { restart, address, all };
+        return SetupCommand.Define(command, (parsed, steps, machine) =>
+            (parsed.GetValue(address), parsed.GetValue(all), parsed.GetValue(restart)) switch
+            {
+                (null, false, var restarts) => MachineRefresh.RunAsync(restarts, steps, machine),
+                (not null, true, _) => throw new SetupException("give either --address or --all-addresses"),
+                (var chosen, _, false) => MachineRefresh.BindAsync(chosen, steps, machine),
+                _ => throw new SetupException("a change of the address takes effect with a reboot; omit --restart"),
+            });
     }
 
     /// <summary>An operator's copy of a unit from release 0.3.0 starts the machine service by this name.</summary>

@@ -61,16 +61,23 @@ internal static class MachineRefresh
     }
 
     /// <summary><c>quorate node refresh --address</c>. The processes read it at their start.</summary>
-    public static async Task BindAsync(IPAddress address, SetupSteps steps, LocalMachine machine)
+    /// <param name="address">Null for <c>--all-addresses</c>.</param>
+    public static async Task BindAsync(IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
         await (steps.IsDryRun ? Task.CompletedTask : HostsFile.RefreshAsync(machine.Cluster, machine));
         SetupException.ThrowIfAny([await NetworkChecks.CheckOwnAddressAsync(machine.Layout.Role, address, machine.Cancellation)]);
         string[] peers = machine.Cluster.RunsReplica(machine.Node) ? machine.Peers.Others(machine.Cluster) : [];
-        await Task.WhenAll(peers.Select(peer => CheckAddressAsync(peer, address, machine)));
-        await steps.RunAsync($"set the address {address}; reboot this machine to complete the change", async () =>
+        await (address is null ? Task.CompletedTask : Task.WhenAll(peers.Select(peer => CheckAddressAsync(peer, address, machine))));
+        string change = address is null ? "listen on all addresses" : $"set the address {address}";
+        await steps.RunAsync($"{change}; reboot this machine to complete the change", async () =>
         {
-            machine.Store.Save(machine.State with { Address = address.ToString() });
+            machine.Store.Save(machine.State with { Address = address?.ToString() });
             await machine.Store.RegenerateAsync();
+            if (address is null)
+            {
+                machine.Host.Delete(MachineFiles.SocketDropIn);
+                await machine.Units.ReadFilesAsync();
+            }
 
             // systemd closes a socket whose address has changed.
             await machine.Units.RestartIfRunningAsync("quorate-setup.socket");

@@ -51,6 +51,7 @@ services:
       RABBITMQ_NODENAME: rabbit@rabbitmq
       ERL_EPMD_ADDRESS: ""
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
       - ./deploy/containers/engines/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/41-timeouts.conf:ro,z
@@ -62,6 +63,7 @@ services:
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq2
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
       - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z
@@ -77,6 +79,7 @@ services:
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq3
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
       - ./deploy/containers/engines/rabbitmq.conf:/etc/rabbitmq/conf.d/21-limits.conf:ro,z

@@ -90,6 +90,7 @@ rabbitmq_environment() { # DIR AMQP_PORT DISTRIBUTION_PORT EPMD_PORT [NAME]
     "RABBITMQ_ENABLED_PLUGINS_FILE=$1/plugins" "RABBITMQ_CONF_ENV_FILE=$1/no-such-file" "RABBITMQ_PID_FILE=$1/pid" \
     "RABBITMQ_FEATURE_FLAGS_FILE=$1/feature_flags" "RABBITMQ_GENERATED_CONFIG_DIR=$1/generated" "RABBITMQ_SCHEMA_DIR=$1/schema" \
     "RABBITMQ_ADVANCED_CONFIG_FILE=$1/advanced.config" "$(grep -v '^#' "$ENGINE_SETTINGS/rabbitmq-cluster.env")" \
+    "RABBITMQ_SERVER_START_ARGS=-rabbit quorum_wal_max_size_bytes 33554432" \
     "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=$ERLANG_TUNING +sbwt none +sbwtdcpu none +sbwtdio none -kernel net_setuptime 2 \
 -kernel inet_dist_use_interface {127,0,0,1}"
 }

@@ -10,11 +10,12 @@ Release: 1
 Summary: High-availability resource group manager
 License: Apache-2.0
 AutoReqProv: no
-Requires: glibc >= %{glibc_version}, libgcc, libstdc++, openssl-libs, krb5-libs, ca-certificates
-Requires: bash, iproute, kmod, perl-interpreter, procps-ng, psmisc, util-linux, resource-agents
-Requires: coreutils, findutils, grep, shadow-utils
+# Red Hat and SUSE name their packages differently, so libraries are required by their own names.
+Requires: glibc >= %{glibc_version}, libgcc_s.so.1()(64bit), libstdc++.so.6()(64bit), libssl.so.3()(64bit), libgssapi_krb5.so.2()(64bit)
+Requires: bash, ca-certificates, coreutils, findutils, grep, kmod, psmisc, util-linux, resource-agents
+Requires: (iproute or iproute2), (perl-interpreter or perl), (procps-ng or procps), (shadow-utils or shadow)
 Requires: (policycoreutils if selinux-policy)
-Recommends: rabbitmq-server >= 3.10, postgresql-server >= 15, patroni, patroni-etcd, etcd >= 3.4, fence-agents-all
+Recommends: rabbitmq-server >= 3.10, postgresql-server >= 15, patroni, patroni-etcd, python3, etcd >= 3.4, fence-agents-all
 Conflicts: rgmanager
 
 %description

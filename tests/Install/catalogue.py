@@ -18,6 +18,7 @@ import isolation
 import layout_changes
 import migration
 import process_faults
+import server_stories
 import setup_stories
 import upgrade as upgrades
 import upkeep
@@ -39,6 +40,7 @@ PRODUCT = (*DAEMONS, "model", "cli", "client", "agents")
 CLUSTERS = {name: Needs(name, layout, installation.install) for name, layout in REDUNDANT_LAYOUTS.items()}
 REPLICATED = Needs("replicated", THREE, partial(installation.install, has_replicated_queues=True))
 TRIXIE = replace(CLUSTERS["three"], name="trixie", image=lambda _: images.machine_image("trixie"))
+NEWEST = replace(REPLICATED, name="newest", image=lambda _: images.newest_image())
 CLONES = Needs("clones", THREE, installation.install, lambda _: images.clone_image())
 CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: images.engine_image(is_bare=False))
 HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
@@ -112,6 +114,9 @@ def _incidents() -> Iterator[Story]:
     yield storm(REPLICATED, 15)
     yield from (incident(REPLICATED, title) for title in NEED_BROKER_CLUSTER)
     yield from (accounts(TRIXIE), incident(TRIXIE, "leader-loss"), storm(TRIXIE, 15))
+    yield Story(TRIXIE, "address", lambda stage: stage.storm.play("address", server_stories.undo_address, False), SETUP, 240, destroys=True)
+    yield Story(NEWEST, "versions", lambda stage: stage.storm.play("versions", server_stories.untested_engine, False), SETUP, 60)
+    yield from (incident(NEWEST, title) for title in ("stalled-etcd-25s", "power-loss", "separate-brokers"))
 
 
 def _upgrades() -> Iterator[Story]:

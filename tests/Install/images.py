@@ -8,6 +8,7 @@ from shell import ROOT, Failure, attempt, run, say
 
 BUILD_SECONDS_MAX = 1800
 PACKAGES = ROOT / ".build/packages"
+NEWEST_ENGINES = "/var/cache/quorate/newest"  # delete it to get later releases
 RELEASES = ("bookworm", "trixie")
 
 
@@ -26,6 +27,18 @@ def clone_image() -> str:
     say(f"building {image}")
     recipe = (ROOT / "tests/Install/Dockerfile.clones").read_text()
     run("docker", "build", "--quiet", "--build-arg", f"BASE={base}", "--tag", image, "-", stdin=recipe, seconds=BUILD_SECONDS_MAX)
+    return image
+
+
+def newest_image() -> str:
+    """A Debian 13 machine with the newest RabbitMQ and PostgreSQL of conda-forge."""
+    base, image = machine_image("trixie"), "quorate-test-machine:newest"
+    say(f"building {image}")
+    script = """source "$ROOT/scripts/build.sh"; source "$ROOT/scripts/engines.sh"
+        conda_prefix rabbitmq-server && conda_prefix postgresql || die "install micromamba, or see $ENGINES_DIRECTORY/*.log" """
+    run("env", f"ROOT={ROOT}", f"QUORATE_ENGINES_DIRECTORY={NEWEST_ENGINES}", "bash", "-c", script, seconds=BUILD_SECONDS_MAX)
+    run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PREFIXES={NEWEST_ENGINES}", f"--tag={image}",
+        f"--file={ROOT}/tests/Install/Dockerfile.newest", NEWEST_ENGINES, seconds=BUILD_SECONDS_MAX)
     return image
 
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Quorate.Machine.Core.Layout;
 using RabbitMQ.Client;
 using RabbitMQ.Client.Exceptions;
 
@@ -39,7 +40,8 @@ internal sealed class RabbitMqServer : IAsyncDisposable
     /// <summary>A private one, whose users may be changed.</summary>
     /// <param name="plugins">Their names, separated by commas.</param>
     /// <param name="configuration">Further lines of rabbitmq.conf.</param>
-    public static async Task<RabbitMqServer> StartOwnAsync(string plugins = "", string configuration = "")
+    /// <param name="peer">Shares its cookie and name server, so that both can form a cluster.</param>
+    public static async Task<RabbitMqServer> StartOwnAsync(string plugins = "", string configuration = "", RabbitMqServer? peer = null)
     {
         string directory = Directory.CreateTempSubdirectory("quorate-rabbitmq-").FullName;
         int port = FreePort.Find();
@@ -52,6 +54,11 @@ internal sealed class RabbitMqServer : IAsyncDisposable
             namesDirectory, $"epmd -port {namesPort} -address 127.0.0.1", "kill -KILL $server", new Dictionary<string, string>());
         await names.ListensAsync(namesPort, StartWait);
         Dictionary<string, string> settings = SettingsOf(directory, port, namesPort);
+        if (peer is not null)
+        {
+            (settings["HOME"], settings["ERL_EPMD_PORT"]) = (peer.Settings["HOME"], peer.Settings["ERL_EPMD_PORT"]);
+        }
+
         ServerProcess server = ServerProcess.Start(directory, $"{Programs}/rabbitmq-server", $"kill -TERM $(cat {directory}/pid)", settings);
         await server.ListensAsync(port, StartWait);
         RabbitMqServer started = new($"amqp://guest:guest@127.0.0.1:{port}/", server, names, directory, settings);
@@ -87,6 +94,7 @@ internal sealed class RabbitMqServer : IAsyncDisposable
         ["RABBITMQ_GENERATED_CONFIG_DIR"] = $"{directory}/generated",
         ["RABBITMQ_FEATURE_FLAGS_FILE"] = $"{directory}/feature_flags",
         ["RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS"] = "+S 2:2 +sbwt none -kernel inet_dist_use_interface {127,0,0,1}",
+        ["RABBITMQ_SERVER_START_ARGS"] = EngineSettings.RaftLimitArguments,
         ["ERL_EPMD_PORT"] = $"{namesPort}",
         ["ERL_EPMD_ADDRESS"] = "127.0.0.1",
     };

@@ -22,6 +22,15 @@ public sealed class When_the_brokers_are_checked
     }
 
     [Fact]
+    public void A_broker_keeps_its_data_while_its_separation_is_unfinished()
+    {
+        BrokerSituation clustered = new(Works, []) { IsIndependent = true, Inspection = Whole };
+
+        Assert.Equal(Remedy.None, (clustered with { AwaitsLayout = true }).Diagnose().First);
+        Assert.Equal(Remedy.Rebuild, clustered.Diagnose().First);
+    }
+
+    [Fact]
     public void A_broker_that_starts_slowly_keeps_its_data()
     {
         BrokerSituation loading = new(Down, [Works, Works]) { IsStarting = true, IsLoading = true };

@@ -10,6 +10,8 @@ internal static class EngineFiles
     public const string SocketDirectory = "/run/quorate-postgresql";
     public const string BootstrapFile = "/etc/quorate/etcd/bootstrap";
     public const string BrokerProgram = "/usr/lib/rabbitmq/bin/rabbitmq-server";
+    public const string LocalBrokerProgram = "/usr/local/lib/rabbitmq/sbin/rabbitmq-server";
+    public const string PatroniWrapper = "/opt/quorate/quorate-patroni";
     public const string BrokerAdvancedFile = $"{RabbitDirectory}/advanced.config";
 
     private const string Authority = MachinePaths.AuthorityFile;
@@ -125,6 +127,7 @@ internal static class EngineFiles
             RABBITMQ_MNESIA_BASE=/var/lib/quorate-rabbitmq/data
             RABBITMQ_LOG_BASE=/var/lib/quorate-rabbitmq/log
             RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="{distribution} -kernel net_setuptime 2 {SmallRuntime} -run file eval {LogFilterFile}"
+            RABBITMQ_SERVER_START_ARGS="{EngineSettings.RaftLimitArguments}"
             RABBITMQ_CTL_ERL_ARGS="{distribution} {EngineSettings.ToolArguments} +S 1 +sbwt none +sbwtdcpu none +sbwtdio none"
 
             """ + Line("ERL_INETRC=", isIpv6 ? $"{RabbitDirectory}/inetrc" : null);

@@ -21,6 +21,9 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     /// <summary>RabbitMQ's default is 512 MiB, all of which it also keeps in memory.</summary>
     public const string RaftLimit = "raft.wal_max_size_bytes = 33554432";
 
+    /// <summary>The same limit for RabbitMQ 4.3. Earlier releases do not start with its key in rabbitmq.conf.</summary>
+    public const string RaftLimitArguments = "-rabbit quorum_wal_max_size_bytes 33554432";
+
     /// <summary>For RabbitMQ's tools: a tick every 500 ms and a long timeout suit a broker with any of the tick times below.</summary>
     public const string ToolArguments = "-kernel net_ticktime 20 -kernel net_tickintensity 40";
 

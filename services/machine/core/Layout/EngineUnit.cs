@@ -19,10 +19,11 @@ internal sealed record EngineUnit(string Kind, string Title, string Name, string
 
     public static EngineUnit Database { get; } = new(
         "database", "PostgreSQL", "quorate-postgresql", "/var/lib/quorate-postgresql/data",
-        ["/usr/bin/patroni", "/opt/quorate/quorate-patroni"], []);
+        ["/usr/bin/patroni", "/usr/local/bin/patroni", EngineFiles.PatroniWrapper], []);
 
     public static EngineUnit Broker { get; } = new(
-        "broker", "RabbitMQ", "quorate-rabbitmq", "/var/lib/quorate-rabbitmq/data", [EngineFiles.BrokerProgram],
+        "broker", "RabbitMQ", "quorate-rabbitmq", "/var/lib/quorate-rabbitmq/data",
+        [EngineFiles.BrokerProgram, EngineFiles.LocalBrokerProgram, "/usr/sbin/rabbitmq-server"],
         ["/etc/quorate/rabbitmq/environment", "/etc/quorate/rabbitmq/rabbitmq.conf", EngineFiles.BrokerAdvancedFile]);
 
     public string SuspendedFile => $"{MachinePaths.RepairDirectory}/{Kind}.suspended";

@@ -47,6 +47,9 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
     /// <summary>The broker has no peers, and can start again without its data at any time.</summary>
     public bool IsIndependent { get; init; }
 
+    /// <summary>A change of the layout is unfinished. This broker may be the one that is to keep the messages.</summary>
+    public bool AwaitsLayout { get; init; }
+
     public long FreeBytes { get; init; } = long.MaxValue;
 
     public int InstalledVersion { get; init; }
@@ -95,6 +98,8 @@ internal sealed record BrokerSituation(BrokerState Local, IReadOnlyList<BrokerSt
             { IsStarting: true, Local: BrokerState.Down } => new("does not start", StartWait, hasPeer ? rebuild : Remedy.None),
             { Local: BrokerState.Down } => new("accepts no connections", Wait, Remedy.Restart, rebuild),
             { Local: BrokerState.Stalled } => new("does not accept messages", Wait, Remedy.Restart, rebuild),
+            { IsIndependent: true, Inspection.Members: > 1, AwaitsLayout: true } =>
+                new("is still in a cluster of brokers") { Advice = "Repeat the command that began to change the layout" },
             { IsIndependent: true, Inspection.Members: > 1 } => new("is still in a cluster of brokers", Wait, rebuild),
             { IsIndependent: false, Inspection.Members: 1 } when hasPeer =>
                 new("is not in the cluster of the other brokers", Wait, rebuild),

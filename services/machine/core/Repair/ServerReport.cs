@@ -16,7 +16,7 @@ internal sealed record ServerReport(string Server, string[] Servers, string[] En
     public string? ActiveBroker { get; init; }
 }
 
-/// <param name="Kind">An engine's kind, or disk, certificate or restart.</param>
+/// <param name="Kind">An engine's kind, or disk, certificate, restart or version.</param>
 /// <param name="Severity">One of the constants.</param>
 /// <param name="Text">Names the server and the cause, without a final period.</param>
 /// <param name="Remedy">The next step for an operator.</param>

@@ -73,7 +73,8 @@ internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
 
     private async Task<string> FindProgramAsync(string name, int? version) =>
         await DatabasePrograms.FindAsync(version, machine) is var (directory, _) ? $"{directory}/{name}"
-        : SystemProgram.Find(name) ?? throw new SetupException($"{name} is missing; install postgresql-client");
+        : SystemProgram.Find(name)
+            ?? throw new SetupException($"{name} is missing; install {Distribution.Of(machine.Host.Read).PostgresClient}");
 
     /// <summary>A service file keeps the password out of the command line.</summary>
     private async Task<string> RunAsync(string connection, string program, params string[] arguments)
@@ -86,7 +87,7 @@ internal sealed class DatabaseDump(BackupArchive archive, LocalMachine machine)
             ("host", address?.IdnHost ?? given.Host), ("port", address?.Port ?? given.Port), ("dbname", given.Database),
             ("user", given.Username), ("password", given.Password), ("sslmode", mode), ("sslcert", given.SslCertificate),
             ("sslkey", given.SslKey), ("connect_timeout", 10),
-            ("sslrootcert", given.RootCertificate ?? (mode.Contains('-') ? "/etc/ssl/certs/ca-certificates.crt" : null)),
+            ("sslrootcert", given.RootCertificate ?? (mode.Contains('-') ? Distribution.FindAuthorityBundle(machine.Host.Exists) : null)),
         ];
         archive["service"] =
             "[db]\n" + string.Concat(settings.Where(one => one.Value is not null).Select(one => $"{one.Name}={one.Value}\n"));

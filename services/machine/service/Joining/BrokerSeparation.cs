@@ -20,6 +20,9 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
 
         string[] servers = [.. cluster.JoinedServers().OrderBy(server => server == machine.Node)];
         SetupException.ThrowIfAny(await Task.WhenAll(servers.Select(FindObstacleAsync)));
+
+        // The change cannot be undone, so it does not begin with a broker that could not complete it.
+        await (cluster.HasBrokerCluster ? BrokerInspector.RequireAsync(machine) : Task.CompletedTask);
         await (cluster.HasStandbyBrokers ? Task.CompletedTask : steps.RunAsync("save the users, queues and bindings", async () =>
         {
             await Retry.UntilAsync("RabbitMQ", () => new DefinitionWatch(machine).TryCopyAsync(), machine);

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Quorate.Machine.Core.Repair;
+using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Database;
 
@@ -32,20 +34,27 @@ internal static class Preflight
             ? MachinePaths.StateDirectories.Skip(NodeDirectories) : MachinePaths.StateDirectories.Append(MachineFiles.SecretsDirectory))
             .Where(directory => Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
             .Select(directory => $"{directory} has files of another installation; move it away if that is no longer used"));
+        Distribution distribution = Distribution.Of(machine.Host.Read);
         (bool IsMissing, string Package)[] packages =
         [
             (!File.Exists(RabbitCluster.Control), "quorate"),
             (!Directory.Exists("/usr/lib/ocf"), "resource-agents"),
-            ((role.RunsDatabase || role.IsWitness) && SystemProgram.Find("etcd") is null, "etcd-server"),
-            (role.RunsDatabase && SystemProgram.Find("patroni") is null, "patroni and python3-etcd"),
+            ((role.RunsDatabase || role.IsWitness) && SystemProgram.Find("etcd") is null, distribution.Etcd),
+            (role.RunsDatabase && SystemProgram.Find("patroni") is null, distribution.Patroni),
+            (role.RunsDatabase && !File.Exists("/usr/bin/python3"), "python3"),
             (role.RunsDatabase && await DatabasePrograms.FindAsync(role.PostgresVersion, machine) is null,
-                role.PostgresVersion is { } version ? $"postgresql {version}, as on the other servers" : "postgresql (15 or later)"),
-            (role.RunsBroker && !File.Exists(EngineFiles.BrokerProgram), "rabbitmq-server"),
+                distribution.Postgres(role.PostgresVersion)),
+            (role.RunsBroker && BrokerPrograms.Find() is null, distribution.Broker),
         ];
         problems.AddRange(packages.Where(entry => entry.IsMissing).Select(entry => $"a package is missing; install {entry.Package}"));
         string?[] names = await Task.WhenAll(role.Servers.Union(role.PlannedNodes)
             .Select(name => NetworkChecks.CheckNameAsync(name, role.Node, role.Servers.Contains(name), machine.Cancellation, role.IsIpv6)));
         problems.AddRange(names.Append(await NetworkChecks.CheckOwnAddressAsync(role, address, machine.Cancellation)).OfType<string>());
+        foreach (ServerProblem found in problems.Count == 0 ? await EngineVersions.CheckAsync(role, machine) : [])
+        {
+            machine.Host.Log(LogEvent.Warning, $"{found.Text}. {found.Remedy}");
+        }
+
         return problems;
     }
 

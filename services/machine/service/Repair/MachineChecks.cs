@@ -5,7 +5,7 @@ using Quorate.Machine.Service.Engines;
 namespace Quorate.Machine.Service.Repair;
 
 /// <summary>
-/// The problems of a server that only an operator can solve: its disk, its certificate, and engines that need a restart.
+/// The problems of a server that only an operator can solve: its disk, its certificate, and engines that are untested or outdated.
 /// </summary>
 internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
 {
@@ -15,18 +15,22 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
     /// <summary>Engines are compared with their files in every tenth round, and in every round while one is outdated.</summary>
     private const int OutdatedRounds = 10;
 
+    /// <summary>About an hour. The first check is in the second round, so that it does not slow down a boot.</summary>
+    private const int VersionRounds = 120;
+
     /// <summary>A day after the hourly renewal should have succeeded.</summary>
     private static readonly TimeSpan CertificateWarningBefore = Certificates.RenewBefore - TimeSpan.FromDays(1);
 
     private volatile ServerProblem? _certificate;
     private volatile ServerProblem? _restart;
+    private volatile ServerProblem[] _versions = [];
     private int _round;
 
     public IEnumerable<ServerProblem> Problems()
     {
         (string path, long free) =
             MachinePaths.StateDirectories.Select(path => (path, Free: machine.Host.FreeBytes(path))).MinBy(disk => disk.Free);
-        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart, OfGrant() }.OfType<ServerProblem>();
+        return new[] { OfDisk(machine.Node, path, free), _certificate, _restart, OfGrant() }.OfType<ServerProblem>().Concat(_versions);
     }
 
     /// <param name="isEngineDown">A server's address may have changed.</param>
@@ -40,7 +44,8 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
                 : OfCertificate(machine.Node, certificate.NotAfter.ToUniversalTime(), DateTime.UtcNow);
         }
 
-        if (_round++ % OutdatedRounds == 0 || _restart is not null)
+        int round = _round++;
+        if (round % OutdatedRounds == 0 || _restart is not null)
         {
             bool[] isOutdated = await Task.WhenAll(engines.Select(engine => engine.IsOutdatedAsync(machine)));
             string names = string.Join(", ", engines.Where((_, index) => isOutdated[index]).Select(engine => engine.Title));
@@ -52,6 +57,11 @@ internal sealed class MachineChecks(EngineUnit[] engines, LocalMachine machine)
         if (isEngineDown)
         {
             await HostsFile.RefreshAsync(machine.Cluster, machine);
+        }
+
+        if (round % VersionRounds == 1)
+        {
+            _versions = await EngineVersions.CheckAsync(machine.Layout.Role, machine);
         }
     }
 

@@ -5,11 +5,11 @@ internal sealed class BrokerEngine(LocalMachine machine) : IEngine
 {
     // As RabbitMQ's maintenance mode does, this stops the leaders: ra:transfer_leadership blocks a queue if the target loses the
     // election. They return as followers. A queue is skipped unless two other replicas run.
-    private const string MoveQueues = """
+    public const string MoveQueues = BrokerInspector.NodesOf + """
         Runs = fun(Name, Node) -> lists:member(Node, nodes()) andalso is_pid(rpc:call(Node, erlang, whereis, [Name], 1000)) end,
         Leaders = [{Name, node()} || Queue <- rabbit_amqqueue:list(), amqqueue:get_type(Queue) =:= rabbit_quorum_queue,
             {Name, _} <- [amqqueue:get_pid(Queue)], ra_leaderboard:lookup_leader(Name) =:= {Name, node()},
-            length([Node || Node <- maps:get(nodes, amqqueue:get_type_state(Queue), []), Runs(Name, Node)]) > 1],
+            length([Node || Node <- NodesOf(Queue), Runs(Name, Node)]) > 1],
         [catch rabbit_quorum_queue:stop_server(Leader) || Leader <- Leaders],
         [timer:sleep(1500) || Leaders =/= []],
         [catch rabbit_quorum_queue:restart_server(Leader) || Leader <- Leaders],
@@ -39,14 +39,13 @@ internal sealed class BrokerEngine(LocalMachine machine) : IEngine
         ClusterRecord cluster = machine.Cluster;
         string? seed = cluster.HasBrokerCluster ? cluster.Members[^1].Sponsor ?? cluster.Servers[0] : null;
         await (seed is null ? OperatorDefinitions.SaveAsync(machine) : Task.CompletedTask);
-        if (seed is null ? await BrokerInspector.ReadAsync(machine) is { Members: 1 } : seed == machine.Node)
+        if (seed is null ? !await _broker.LeaveUnlessLastAsync(machine.Node) : seed == machine.Node)
         {
             await Unit.StopAsync(machine);
             await machine.Units.StartAsync(Unit.Name);
             return;
         }
 
-        await (seed is null ? _broker.TryLeaveAsync(machine.Node) : Task.CompletedTask);
         await Unit.ClearAsync(machine);
         await (seed is null ? Task.CompletedTask : new RabbitCluster(machine, seed).RemoveAsync(machine.Node));
         await (seed is null ? _broker.FoundAsync() : _broker.StartAsync(machine.Node, seed));

@@ -6,16 +6,27 @@ namespace Quorate.Machine.Service.Engines.Broker;
 /// <summary>Reads a <see cref="BrokerInspection"/> from this server's broker.</summary>
 internal static class BrokerInspector
 {
-    // Written for RabbitMQ 3.10 and 4. A replica is named by the first part of the queue's pid.
-    private const string Expression = """
+    /// <summary>Defines the Erlang function NodesOf. RabbitMQ 4.3 stores a queue's members as a map, and earlier ones as a list.</summary>
+    public const string NodesOf = """
+        NodesOf = fun(Queue) ->
+            case amqqueue:get_type_state(Queue) of #{nodes := #{} = Ids} -> maps:keys(Ids); #{nodes := Names} -> Names end
+        end,
+        """;
+
+    // A replica is named by the first part of the queue's pid. A queue without a leader can be deleted, so a result of an unknown form
+    // must fail the inspection.
+    private const string Expression = NodesOf + """
         {Members, Running} = case whereis(mnesia_controller) of
             undefined -> {rabbit_nodes:list_members(), rabbit_nodes:list_running()};
             _ -> {mnesia:system_info(db_nodes), mnesia:system_info(running_db_nodes)}
         end,
         Describe = fun(Queue) ->
             {Replica, _} = amqqueue:get_pid(Queue),
-            Nodes = maps:get(nodes, amqqueue:get_type_state(Queue), []),
-            Leads = fun(Node) -> case catch ra:members({Replica, Node}, 1000) of {ok, _, _} -> true; _ -> false end end,
+            Nodes = NodesOf(Queue),
+            Leads = fun(Node) ->
+                try ra:members({Replica, Node}, 1000) of {ok, _, _} -> true; {timeout, _} -> false; {error, _} -> false
+                catch exit:_ -> false end
+            end,
             #{name => element(4, amqqueue:get_name(Queue)), isMember => lists:member(node(), Nodes), runs => whereis(Replica) =/= undefined,
               hasLeader => lists:any(Leads, [Node || Node <- Nodes, lists:member(Node, Running)])}
         end,
@@ -30,7 +41,7 @@ internal static class BrokerInspector
     // itself, because a busy machine may not run rabbitmqctl again in time. A consumer on a lost broker stays listed, and does not count.
     private const string Cleaning = """
         IsUnused = fun(Queue) ->
-            case catch ra:leader_query({element(1, amqqueue:get_pid(Queue)), node()}, fun rabbit_fifo:query_consumers/1, 1000) of
+            case catch ra:leader_query({element(1, amqqueue:get_pid(Queue)), node()}, {rabbit_fifo, query_consumers, []}, 1000) of
                 {ok, {_, Consumers}, _} ->
                     [] =:= [Each || Each <- maps:values(Consumers), lists:member(node(element(1, Each)), [node() | nodes()])];
                 _ -> false
@@ -52,14 +63,28 @@ internal static class BrokerInspector
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(40);
 
-    /// <summary>Null if the broker does not respond.</summary>
+    /// <summary>Null if the inspection fails, which says nothing about the broker's data.</summary>
     /// <param name="cleans">Also removes the queues of processes that have ended.</param>
-    public static async Task<BrokerInspection?> ReadAsync(LocalMachine machine, bool cleans = false)
+    public static async Task<BrokerInspection?> ReadAsync(LocalMachine machine, bool cleans = false) =>
+        await RequireAsync(machine, cleans).OrNullAsync();
+
+    /// <exception cref="SetupException">The inspection failed.</exception>
+    public static async Task<BrokerInspection> RequireAsync(LocalMachine machine, bool cleans = false)
     {
         string expression = cleans ? Cleaning + Expression : Expression;
-        string? output = await machine.TryRunAsync([RabbitCluster.Control, "eval", expression], TimeMax);
-        return output?.Split('\n').FirstOrDefault(line => line.StartsWith('{')) is { } json
-            ? MachineJson.Read<BrokerInspection>(json)
-            : null;
+        try
+        {
+            string output = await machine.RunAsync([RabbitCluster.Control, "eval", expression], TimeMax);
+
+            // RabbitMQ 4 lists no members if it cannot read its metadata.
+            return output.Split('\n').FirstOrDefault(line => line.StartsWith('{')) is { } json
+                && MachineJson.Read<BrokerInspection>(json) is { Members: > 0, Running: > 0 } seen
+                ? seen : throw new SetupException("it lists no running member");
+        }
+        catch (Exception failure) when (Failure.IsExpected(failure))
+        {
+            string reason = failure.Message.Replace($" {expression}", "", StringComparison.Ordinal);
+            throw new SetupException($"cannot inspect RabbitMQ: {reason}") { IsTransient = true };
+        }
     }
 }

@@ -36,7 +36,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
         : await Probe(server).TestAsync(machine.Cancellation) == BrokerState.Works;
 
     /// <summary>True if this server's broker would start with another major version, and so leave the cluster.</summary>
-    public bool ChangesVersion() => Probe(machine.Node).Version is { } running && running.Major != RabbitCluster.InstalledVersion();
+    public bool ChangesVersion() => Probe(machine.Node).Version is { } running && running.Major != BrokerPrograms.MajorVersion();
 
     public async Task<Diagnosis> DiagnoseAsync(bool mayChange)
     {
@@ -52,8 +52,9 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
             IsLoading = await IsLoadingAsync(isStarting, states[0]),
             IsSuspended = Unit.IsSuspended(machine),
             IsIndependent = IsIndependent,
+            AwaitsLayout = machine.State.Layout != machine.Layout.Key,
             FreeBytes = machine.Host.FreeBytes(Unit.Home),
-            InstalledVersion = RabbitCluster.InstalledVersion(),
+            InstalledVersion = BrokerPrograms.MajorVersion(),
             ClusterVersion =
                 servers.Where((_, index) => index > 0 && states[index] == BrokerState.Works).Max(peer => Probe(peer).Version?.Major),
         };
@@ -186,7 +187,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
             _formation = await stored.ReadAsync(OwnFormation);
             if (requestsNew && _formation.Number == OwnFormation)
             {
-                _formation = await stored.RequestAsync(_formation, machine.Node, RabbitCluster.InstalledVersion(), servers);
+                _formation = await stored.RequestAsync(_formation, machine.Node, BrokerPrograms.MajorVersion(), servers);
             }
         }
         catch (Exception failure) when (Failure.IsExpected(failure))
@@ -225,7 +226,7 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
             sponsor = peers.Where((_, index) => works[index]).FirstOrDefault("");
             return sponsor.Length > 0;
         }, machine, StartTimeMax);
-        if (RabbitCluster.InstalledVersion() is var own && (own == 0 || own == Probe(sponsor).Version?.Major))
+        if (BrokerPrograms.MajorVersion() is var own && (own == 0 || own == Probe(sponsor).Version?.Major))
         {
             await (wasMember ? new RabbitCluster(machine, sponsor).RemoveAsync(machine.Node) : Task.CompletedTask);
             await machine.Units.StartAsync(Unit.Name, StartTimeMax);

@@ -1,5 +1,5 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
+using Quorate.Machine.Core.Repair;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
@@ -12,16 +12,6 @@ internal sealed class RabbitCluster(LocalMachine machine, string? server = null)
     private const int AttemptsMax = 3;
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(2);
-
-    /// <summary>The installed major version, from the name of the directory with its programs; 0 if that has none.</summary>
-    public static int InstalledVersion()
-    {
-        string? directory =
-            File.Exists(EngineFiles.BrokerProgram)
-                ? Path.GetDirectoryName(File.ResolveLinkTarget(EngineFiles.BrokerProgram, returnFinalTarget: true)?.FullName) : null;
-        return int.TryParse(
-            directory?.Split("rabbitmq_server-")[^1].Split('.')[0], CultureInfo.InvariantCulture, out int major) ? major : 0;
-    }
 
     /// <summary>Starts this server's broker, and joins that of the sponsor if there is one.</summary>
     public async Task StartAsync(string node, string? sponsor)
@@ -55,13 +45,40 @@ internal sealed class RabbitCluster(LocalMachine machine, string? server = null)
         await BrokerUsers.ImportAsync(machine.Cluster, machine);
     }
 
-    /// <summary>Takes this server's broker out of its cluster, as far as that works. Its data is then useless.</summary>
-    public async Task TryLeaveAsync(string node)
+    /// <summary>Takes this server's broker out of its cluster, which erases its data. False if it is the only member.</summary>
+    /// <exception cref="SetupException">It is not certain that the other brokers have the queues.</exception>
+    public async Task<bool> LeaveUnlessLastAsync(string node)
     {
-        foreach (string[] command in (string[][])[["queues", "shrink", EngineFiles.BrokerName(node)], ["stop_app"], ["reset"]])
+        if (await BrokerInspector.ReadAsync(machine) is not { } seen)
         {
-            await machine.TryRunAsync([Control, .. command], TimeMax);
+            // An interrupted attempt can have left the broker or its application stopped.
+            await machine.Units.StartAsync(EngineUnit.Broker.Name, TimeMax);
+            await RunAsync("start_app");
+            seen = await BrokerInspector.RequireAsync(machine);
         }
+
+        if (seen.Members == 1)
+        {
+            return false;
+        }
+
+        SetupException Refusal(string reason) => new($"RabbitMQ on {node} stays in its cluster, because {reason}") { IsTransient = true };
+        if (seen.Running < seen.Members)
+        {
+            throw Refusal("another member is down; see quorate-rabbitmqctl cluster_status");
+        }
+
+        // This succeeds even if it fails for a queue.
+        await RunAsync("queues", "shrink", EngineFiles.BrokerName(node));
+        BrokerInspection shrunk = await BrokerInspector.RequireAsync(machine);
+        if (shrunk.Queues.FirstOrDefault(queue => queue is { IsMember: true, IsTemporary: false }) is { } kept)
+        {
+            throw Refusal($"queue {kept.Name} needs its replica; add another with quorate-rabbitmqctl queues grow, or delete the queue");
+        }
+
+        await RunAsync("stop_app");
+        await RunAsync("reset");
+        return true;
     }
 
     /// <summary>Makes a running broker without data a member of the sponsor's cluster.</summary>

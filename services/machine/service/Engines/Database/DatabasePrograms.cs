@@ -39,15 +39,15 @@ internal static class DatabasePrograms
     {
         await machine.RunAsync(
             ["ln", "--symbolic", "--force", "--no-target-directory", directory, EngineFiles.ProgramsLink]);
-        await machine.RunAsync(["sync", Path.GetDirectoryName(EngineFiles.ProgramsLink) ?? "/"]);
+        await machine.RunAsync(["sync", "--data", Path.GetDirectoryName(EngineFiles.ProgramsLink) ?? "/"]);
     }
 
-    /// <summary>Finds a major version of PostgreSQL (null: the newest) in Debian's, PGDG's or Red Hat's layout.</summary>
+    /// <summary>Finds a major version of PostgreSQL (null: the newest) in Debian's, PGDG's, SUSE's or Red Hat's layout.</summary>
     public static async Task<(string Directory, int Version)?> FindAsync(int? wanted, LocalMachine machine)
     {
         string? directory = Enumerable.Range(wanted ?? VersionMin, wanted is null ? VersionsSearched : 1).Reverse()
-            .SelectMany(version => new[] { $"/usr/lib/postgresql/{version}/bin", $"/usr/pgsql-{version}/bin" }).Append("/usr/bin")
-            .FirstOrDefault(candidate => machine.Host.Exists($"{candidate}/postgres"));
+            .SelectMany(version => new[] { $"/usr/lib/postgresql/{version}", $"/usr/pgsql-{version}", $"/usr/lib/postgresql{version}" })
+            .Append("/usr").Select(prefix => $"{prefix}/bin").FirstOrDefault(candidate => machine.Host.Exists($"{candidate}/postgres"));
         return directory is not null
             && (await machine.RunAsync([$"{directory}/postgres", "--version"])).Split(' ', '.') is [_, _, var major, ..]
             && int.TryParse(major, CultureInfo.InvariantCulture, out int number) && number >= VersionMin && number == (wanted ?? number)

@@ -76,7 +76,7 @@ internal sealed class DatabaseUpgrade(LocalMachine machine)
         }
 
         await machine.RunAsync(machine.Host.Exists(Data) ? ["rm", "-rf", Copy] : ["mv", Copy, Data]);
-        await machine.RunAsync(["sync", EngineUnit.Database.Home]);
+        await machine.RunAsync(["sync", "--data", EngineUnit.Database.Home]);
         string programs = await DatabasePrograms.RequireAsync(DatabasePrograms.DataVersion(machine), machine);
         await DatabasePrograms.SelectAsync(programs, machine);
         string identifier = (await AsOwnerAsync($"{programs}/pg_controldata", Data)).Split('\n')

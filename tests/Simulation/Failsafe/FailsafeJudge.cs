@@ -39,7 +39,7 @@ internal sealed class FailsafeJudge
         if (!_cluster.Store.WasRestored
             && _cluster.Store.Peek<NodeLeases>(NodeLeases.KeyOf(used.Node))?.Find(used.Incarnation) is { FailsafeReplicas.Ids: var ids } row
             && row.GrantedSequence < used.Sequence
-            && (row.IsSelfFencing || _cluster.Configuration.FindNode(used.Node) is not { KeepsOnLeaseLoss: true })
+            && (row.IsSelfFencing || !IsKept(used.Node))
             && 2 * ids.Count(id => _extensions.Contains((used.Incarnation, used.Sequence, id))) <= ids.Length)
         {
             _cluster.World.Violate($"{used.Incarnation} uses an extension without a majority of [{row.FailsafeReplicas}]");
@@ -51,6 +51,9 @@ internal sealed class FailsafeJudge
         !installation.IsOldVersion && _cluster.AllMachines.All(machine =>
             machine.Failsafe.Of != machine.Incarnation || !machine.IsOn || installation.Leases.Any(lease =>
                 lease.Incarnation == machine.Incarnation && lease.Replicas == machine.Failsafe.Promise?.Current)));
+
+    private bool IsKept(NodeName node) => _cluster.Configuration.FindNode(node) is { KeepsOnLeaseLoss: true }
+        || _cluster.Site?.MachineOf(_cluster.QuorumHosts[0]).Pair is not null;
 
     private void OnCommitting(Transaction transaction, string key, object? before, object after)
     {

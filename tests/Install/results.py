@@ -26,7 +26,8 @@ class Results:
         self.directory = directory
 
     def begin(self, story: str) -> Path:
-        attempt = self.directory / story / f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}.{time.time_ns() % 10**9:09}"
+        seconds, nanoseconds = divmod(time.time_ns(), 10**9)
+        attempt = self.directory / story / f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime(seconds))}.{nanoseconds:09}"
         attempt.mkdir(parents=True)
         return attempt
 

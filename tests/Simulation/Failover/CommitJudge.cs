@@ -10,6 +10,9 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
     /// <summary>An operator has accepted that the servers' histories may differ.</summary>
     public bool IsLossAccepted { get; private set; }
 
+    /// <summary>Lets another judge accept a loss that has begun since its last review.</summary>
+    public Action? BeforeCheck { get; set; }
+
     /// <summary>Gives up the commits that this server lacks.</summary>
     public void AcceptLoss(PostgresServer survivor)
     {
@@ -31,6 +34,7 @@ internal sealed class CommitJudge(IDatabaseServers cluster)
 
     public void RequireAllCommits(PostgresServer server, string occasion)
     {
+        BeforeCheck?.Invoke();
         if (CountMissing(server) is > 0 and var lost)
         {
             cluster.World.Violate($"{server.Name} {occasion} without {lost} acknowledged commits");

@@ -39,6 +39,7 @@ internal sealed class Miswiring(Site site)
     {
         _world.Tell($"step: the device of {victim.Name} switches {(outlet is null ? "a spare outlet" : $"the machine {outlet.Name}")}");
         (Victim, _outlet) = (victim, outlet);
+        site.Pair?.Judge.BeforeCheck = Observe;
     }
 
     /// <summary>True for the incarnation that the device has falsely reported as off.</summary>

@@ -162,7 +162,7 @@ internal sealed class ServiceTransitions(
         if (sagas.Any(saga => saga.Effects.OfType<Effect.NeedsSweep>().Any()))
         {
             signals.NeedSweep();
-                }
+        }
     }
 
     private void Announce(IReadOnlyList<ServiceSaga> sagas)

@@ -82,7 +82,8 @@ def measure_pacemaker(options: argparse.Namespace, nodes: int, fence_delay: int)
         cluster = Pacemaker(stack, stack.enter_context(workload(nodes, options.services, options.token, options.keep, fence_delay)))
         if len(set(cluster.machines[cluster.victim].run("stat --format %d /var/lib /var/lib/{pacemaker/cib,corosync}").split())) > 1:
             raise SystemExit("bench: Pacemaker's state is not on the disk that the backup loads")
-        return [measure_backup(cluster) for _ in range(options.runs)]
+        runs = [measure_backup(cluster) for _ in range(options.runs)]
+    return runs
 
 
 def main() -> None:

@@ -20,12 +20,22 @@ public sealed class When_the_membership_is_republished
         Show(view, generation: 1);
         Task running = republisher.RunAsync(stop.Token);
 
-        await time.PassAsync(Timing.Ttl - Timing.TickInterval);
+        await time.NextTimerAsync(); // The first generation has ended this wait.
+        time.Advance(await time.NextTimerAsync());
+        DateTimeOffset first = time.GetUtcNow();
+        TimeSpan pause = await time.NextTimerAsync();
         Assert.Equal([1], bus.Generations);
-        await time.PassAsync(Timing.TickInterval);
+
+        time.Advance(pause);
+        time.Advance(await time.NextTimerAsync());
+        await time.NextTimerAsync();
         Assert.Equal([1, 1], bus.Generations);
+        Assert.Equal(Timing.Ttl, time.GetUtcNow() - first);
+
         Show(view, generation: 2);
-        await time.PassAsync(Timing.TickInterval);
+        await time.NextTimerAsync();
+        time.Advance(Timing.TickInterval);
+        await time.NextTimerAsync();
         Assert.Equal([1, 1, 2], bus.Generations);
 
         await stop.CancelAsync();
@@ -35,27 +45,19 @@ public sealed class When_the_membership_is_republished
     private static void Show(ReplicaView view, long generation) =>
         view.Show(ArbiterState.New, new() { Generation = generation, IsQuorate = true, Votes = 1, VotesNeeded = 1, Nodes = [] }, []);
 
-    /// <summary>Advances one tick at a time, and returns when the loop waits again.</summary>
+    /// <summary>Tells when the loop waits again, and for how long.</summary>
     private sealed class SteppedTime : FakeTimeProvider
     {
-        private readonly Channel<bool> _waits = Channel.CreateUnbounded<bool>();
+        private readonly Channel<TimeSpan> _waits = Channel.CreateUnbounded<TimeSpan>();
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-            _waits.Writer.TryWrite(true);
+            _waits.Writer.TryWrite(dueTime);
             return timer;
         }
 
-        public async Task PassAsync(TimeSpan span)
-        {
-            for (; span > TimeSpan.Zero; span -= Timing.TickInterval)
-            {
-                await _waits.Reader.ReadAsync();
-                Advance(Timing.TickInterval);
-                await _waits.Reader.WaitToReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
-            }
-        }
+        public Task<TimeSpan> NextTimerAsync() => _waits.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromMinutes(1));
     }
 
     private sealed class Recorder : IBusSender

@@ -27,6 +27,7 @@ internal static class Coverage
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
+        : broken is Mutation.FencesOutOfTurn ? Schedule.FirstSiteSeed + 25_000 // Few schedules let two commands cross.
         : broken >= Mutation.RollingUnchecked ? Schedule.FirstHonestySeed
         : broken >= Mutation.PromotedUncompared ? Schedule.FirstUpkeepSeed
         : broken is Mutation.SignOfLifeIgnored or Mutation.FencedNodeWaits ? Schedule.FirstMiswiredSeed

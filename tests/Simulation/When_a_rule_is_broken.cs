@@ -10,16 +10,14 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
     /// <summary>Seeds that spare a long search. If one is outdated, the search runs, and the output names a new one.</summary>
     private static readonly Dictionary<Mutation, ulong> KnownSeeds = new()
     {
-        [Mutation.AcknowledgedByName] = 30,
-        [Mutation.ArbiterForgets] = 33,
-        [Mutation.MembershipUnchecked] = 44,
-        [Mutation.VersionUnchecked] = 44,
-        [Mutation.RestartSkipsWait] = 1_000_038,
-        [Mutation.NewSetAlone] = 1_000_054,
-        [Mutation.StartInFailsafe] = 1_000_040,
-        [Mutation.RefusalIgnored] = 1_000_042,
+        [Mutation.AcknowledgedByName] = 53,
+        [Mutation.ArbiterForgets] = 92,
+        [Mutation.MembershipUnchecked] = 100,
+        [Mutation.RestartSkipsWait] = 1_000_055,
+        [Mutation.NewSetAlone] = 1_000_009,
+        [Mutation.ExtendedNodeIsSilent] = 1_000_045,
+        [Mutation.RefusalIgnored] = 1_000_134,
         [Mutation.ReleaseUncompared] = 2_000_178,
-        [Mutation.FencesOutOfTurn] = 5_001_087,
         [Mutation.FenceOrderForgotten] = 5_001_864,
         [Mutation.LateLinkIsLost] = 6_000_016,
         [Mutation.SlowIsBroken] = 9_000_121,

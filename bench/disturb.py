@@ -103,7 +103,8 @@ def main() -> None:
         figures = measure_idle(cluster) if "idle" in options.only else {}
         for seconds in OUTAGE_SECONDS if "network" in options.only else ():
             figures |= measure_outage(cluster, seconds)
-        print_figures("Quorate", figures)
+        if figures:
+            print_figures("Quorate", figures)
         if "backup" not in options.only:
             return
         results = {"Quorate": [measure_backup(cluster) for _ in range(options.runs)]}

@@ -82,7 +82,8 @@ internal sealed class QuorumReplica : IBusSender
         MaintenanceAnswers maintenance = new(_store, configuration, time, Log<MaintenanceAnswers>());
         ReplicaReporter reporter = new(timing, options, view, keeper, this, time);
         MembershipTicker ticker = new(
-            _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, generations, Log<MembershipTicker>());
+            _store, configuration, timing, options, failsafe, view, fencing, maintenance, witness, time, generations,
+            Log<MembershipTicker>());
         PairFenceRecorder recorder = new(_store, configuration, view, options, time, generations, Log<PairFenceRecorder>());
         _loops =
         [

@@ -22,12 +22,15 @@ public sealed class When_clusters_are_generated
         [
             259, 375, 449, 544, 1589, 1686, 1946, 2135, 2908, 3212, 4218, 4792, 6923, 7019, 9024, 11697, 13003, 15437, 16877,
             20139, 20739, 31988, 33959, 35297, 37140, 39217, 49650, 78283, 87231,
-            17527, 21206, 33888, 42737, 44644, 58297, 62545, 93928,
+            17527, 21206, 33888, 42737, 44644, 58297, 62545, 93928, 32913, 52258, 60749,
         ],
         seed => Assert.Null(FirstFault(seed)));
 
     /// <summary>The search ranks nodes as the first choice does, and an exclusive service displaces only one other.</summary>
     [Theory]
+    [InlineData(571, 0, "1 1 1 1 -1")] // a host keeps its first choice
+    [InlineData(4363, 4, "0 -1 2 3 3 0 0 2 -1 0")] // dependents that restart anyway make room in a drain
+    [InlineData(4493, 3, "1 1 2 -1 -1 0 -1")] // and for a ban
     [InlineData(281, 0, "-1 2 1 -1 2")]
     [InlineData(2738, 1, "-1 -1 1 3 3 2")]
     [InlineData(2905, 0, "1 -1 -1 2 -1 -1")]

@@ -65,6 +65,9 @@ internal sealed class LayoutEntry(ServiceDefinition definition, ServiceRecord re
     /// <summary>True if the first choice moves or stops it only for the sake of another service.</summary>
     public bool IsGivingWay { get; set; }
 
+    /// <summary>True if it runs, but is going to stop because a hard dependency has to leave its node.</summary>
+    public bool RestartsAnyway { get; set; }
+
     /// <summary>True while the current branch of a search has decided its node.</summary>
     public bool IsDecided { get; set; }
 

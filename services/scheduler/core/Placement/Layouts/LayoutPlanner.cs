@@ -81,7 +81,8 @@ internal sealed class LayoutPlanner(Layout layout)
         }
 
         // The stop of its host or dependency takes it along, in the right order.
-        if (!layout.Supports(entry, entry.Home) || _graph.Dependencies(entry.Record.Name).Select(EntryOf).Any(IsStopping)
+        if (entry.RestartsAnyway || !layout.Supports(entry, entry.Home)
+            || _graph.Dependencies(entry.Record.Name).Select(EntryOf).Any(IsStopping)
             || (entry.GivesWayTo ?? RivalOf(entry, entry.Home)) is not { } winner)
         {
             return entry.Plan is { Action: PlacementAction.Stop } ? null : @case.LeaveBusy($"it runs on {owner}");

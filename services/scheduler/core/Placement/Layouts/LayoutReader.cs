@@ -29,6 +29,7 @@ internal sealed class LayoutReader(Board board, EntryStates states, Dictionary<S
         }
 
         WeakenDisplaced();
+        MarkRestarts();
         PlaceFirstChoices();
         return _layout;
     }
@@ -141,6 +142,24 @@ internal sealed class LayoutReader(Board board, EntryStates states, Dictionary<S
                 displaced.Record.Name, each => Entries[each].Dependents.Select(dependent => dependent.Record.Name), passes: null))
             {
                 Entries[name].Claim = displaced.IsRunning || !Entries[name].IsRunning ? Claim.Waiting : Entries[name].Claim;
+            }
+        }
+    }
+
+    private void MarkRestarts()
+    {
+        Queue<LayoutEntry> next = new(Entries.Values.Where(entry =>
+            entry is { Dependents.Length: > 0, Claim: Claim.Returning, Definition.InClone: null }
+            && entry.Record.Journey?.Intent != Intent.Recover && !Lifecycle.IsMigratory(entry.Definition)
+            && (board.MayRun(entry.Record) || entry.Record.Journey is { Intent: Intent.Relocate, RequestIds.IsEmpty: false })));
+        while (next.TryDequeue(out LayoutEntry? leaving))
+        {
+            foreach (LayoutEntry dependent in leaving.Dependents.Where(other =>
+                other is { IsRunning: true, IsFixed: false, RestartsAnyway: false, Definition.InClone: null }
+                && (other.Needs.Contains((leaving, true)) || other.Follows(leaving))))
+            {
+                dependent.RestartsAnyway = true;
+                next.Enqueue(dependent);
             }
         }
     }

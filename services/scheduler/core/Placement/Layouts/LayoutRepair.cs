@@ -72,7 +72,7 @@ internal sealed class LayoutRepair(Layout layout)
             {
                 entry.IsHopeless = false;
                 entry.StartsAhead = entry.Needs.Select(need => StartsUntil(need.Entry))
-                    .Concat(entry.Hosts.Select(hosts => hosts.Min(StartsUntil))).DefaultIfEmpty().Max();
+                    .Concat(entry.Hosts.Select(hosts => StartsUntilHosted(entry, hosts))).DefaultIfEmpty().Max();
                 Array.ForEach(entry.Dependents, next.Enqueue);
             }
         }
@@ -80,6 +80,11 @@ internal sealed class LayoutRepair(Layout layout)
         static bool CannotJoin(LayoutEntry follower, LayoutEntry host) =>
             follower is { IsPlaced: false, IsRunning: false, Definition: { Exclusive: > 0, InClone: null } }
             && host.Definition.InClone is null;
+
+        // A follower without a node has not fitted beside the instances that have started, so it waits for the others.
+        static int StartsUntilHosted(LayoutEntry follower, LayoutEntry[] hosts) =>
+            follower is { IsPlaced: false, Plan.HasNoNode: true } && hosts.Any(host => host.Record.State == ServiceState.Starting)
+                ? 1 : hosts.Min(StartsUntil);
 
         static int StartsUntil(LayoutEntry needed) =>
             needed is { IsRunning: true, Record.State: ServiceState.Started } ? 0 : needed.StartsAhead + 1;
@@ -172,6 +177,11 @@ internal sealed class LayoutRepair(Layout layout)
         foreach (long rank in lower)
         {
             yield return new(Unlimited, rank, MayReturn: false);
+        }
+
+        if (_entries.Exists(other => other.RestartsAnyway))
+        {
+            yield return new(Unlimited, entry.Rank + 1, MayReturn: false, MovesRestarting: true);
         }
 
         yield return new(Unlimited, entry.Rank + 1);

@@ -10,9 +10,10 @@ namespace Quorate.Scheduler.Core.Placement.Layouts;
 /// <param name="MayReturn">False if no relocation may end where it began.</param>
 /// <param name="KeepsPlans">True if the starts and moves of the first choice must stand.</param>
 /// <param name="Supplants">True if exclusive services that do not run yet may lose their nodes to one with a lower number.</param>
+/// <param name="MovesRestarting">True if running services that restart anyway may get other nodes.</param>
 internal readonly record struct SearchLimits(
     int Depth, long DropsFrom = long.MaxValue, int Disturbances = 0, bool MayStop = false, bool MayReturn = true, bool KeepsPlans = false,
-    bool Supplants = false);
+    bool Supplants = false, bool MovesRestarting = false);
 
 /// <summary>Finds a node for one service and for all that it needs, by backtracking.</summary>
 /// <remarks>
@@ -100,11 +101,11 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
 
         Steps += entry.Eligible is null ? nodes * StepsPerDecision : 0;
         int origin = layout.Board.IndexOf(entry.Record.Journey?.Origin);
-        for (int pass = 0; pass < (goal.Depth < limits.Depth ? 2 : 1); pass++)
+        for (int pass = 0; pass < (entry.Hosts.Length > 0 ? 4 : 2); pass += goal.Depth < limits.Depth ? 1 : 2)
         {
             foreach (int node in EligibleNodes.Of(layout, entry))
             {
-                if (!IsCutShort && goal.Allows(node) && layout.Fits(entry, node) == (pass == 0) && HonorsCommand(entry, node, origin))
+                if (!IsCutShort && goal.Allows(node) && PassOf(entry, node) == pass && HonorsCommand(entry, node, origin))
                 {
                     Set(entry, node, isDecided: true);
                     if (Solve(goal with { IsArriving = true }))
@@ -119,6 +120,9 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
 
         return false;
     }
+
+    /// <summary>A follower goes to its hosts before it makes them take another node.</summary>
+    private int PassOf(LayoutEntry entry, int node) => (layout.HasHosts(entry, node) ? 0 : 2) + (layout.Fits(entry, node) ? 0 : 1);
 
     private bool FitsAnywhere(Goal goal, int nodes)
     {
@@ -248,7 +252,7 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
 
         int node = entry.Node;
         List<LayoutEntry> affected = WithDependents(entry, onlyStopping: false);
-        if (entry.IsAtHome && affected.Exists(other => other.IsAtHome && !MayDisturb(other)))
+        if (IsSettled(entry) && affected.Exists(other => IsSettled(other) && !MayDisturb(other)))
         {
             return false;
         }
@@ -300,7 +304,9 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
         return all;
     }
 
-    private bool MayLeave(LayoutEntry entry) => entry is { IsFixed: false, IsDecided: false } && (!entry.IsAtHome || MayDisturb(entry))
+    private bool IsSettled(LayoutEntry entry) => entry.IsAtHome && !(limits.MovesRestarting && entry.RestartsAnyway);
+
+    private bool MayLeave(LayoutEntry entry) => entry is { IsFixed: false, IsDecided: false } && (!IsSettled(entry) || MayDisturb(entry))
         && !(limits.KeepsPlans && entry.Plan is { GivesNode: true });
 
     private bool MayDisturb(LayoutEntry entry) => limits.Disturbances > 0 && entry is { IsFixed: false, Definition.InClone: null }
@@ -316,7 +322,7 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
     private void Set(LayoutEntry entry, int node, bool isDecided)
     {
         _trail.Push((entry, entry.Node, entry.IsDecided, _disturbed));
-        _disturbed += entry.IsAtHome && node != entry.Home ? 1 : 0;
+        _disturbed += IsSettled(entry) && node != entry.Home ? 1 : 0;
         entry.IsDecided = isDecided;
         layout.Put(entry, node);
     }

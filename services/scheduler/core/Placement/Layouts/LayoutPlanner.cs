@@ -63,8 +63,9 @@ internal sealed class LayoutPlanner(Layout layout)
         if (!entry.IsRunning)
         {
             // It cannot wait for its own dependents to make room, because they leave only ahead of its stop.
-            return IsStopping(entry) && NodeOf(entry) is { } refuge && !@case.CanTake(refuge) && _graph.Dependents(entry.Record.Name)
-                .Any(name => EntryOf(name) is { IsRunning: true, IsAtHome: false })
+            return NodeOf(entry) is { } refuge && !@case.CanTake(refuge) && _graph.Dependents(entry.Record.Name).Any(name =>
+                EntryOf(name) is { IsRunning: true, IsAtHome: false } dependent
+                && (IsStopping(entry) || (dependent.RestartsAnyway && entry.Plan?.AwaitedNode is not null)))
                 ? @case.PutOn(refuge, PlacementAction.Relocate, $"it has to leave {owner}; moving to {refuge}") : null;
         }
 

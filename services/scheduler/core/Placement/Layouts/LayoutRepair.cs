@@ -47,6 +47,7 @@ internal sealed class LayoutRepair(Layout layout)
             ILookup<bool, LayoutEntry> byPlaced = missing.Where(entry => !entry.IsHopeless).ToLookup(entry => entry.IsPlaced);
             AdmitAll([.. byPlaced[true]]);
             AdmitAll([.. byPlaced[false]]);
+            YieldToReady([.. byPlaced[false]]);
         }
 
         _entries.Where(entry => entry is { IsRunning: true, IsAtHome: false }).OrderBy(entry => entry.Rank).ToList().ForEach(Spare);
@@ -114,7 +115,7 @@ internal sealed class LayoutRepair(Layout layout)
     private void AdmitAll(List<LayoutEntry> missing)
     {
         // Those that fit as things stand go first, so that a first choice is changed only if that lets one more service run.
-        missing.RemoveAll(entry => new LayoutSearch(layout, entry, new(Depth: 0, MayReturn: false), FitStepsMax).Run());
+        missing.RemoveAll(Fit);
         missing.RemoveAll(entry => entry.IsTied && Deepen(entry, new(Unlimited, MayReturn: false, KeepsPlans: true), keepsResult: true));
         missing.RemoveAll(Admit);
         if (missing.RemoveAll(Supplant) > 0)
@@ -129,6 +130,29 @@ internal sealed class LayoutRepair(Layout layout)
             missing.RemoveAll(Admit);
         }
     }
+
+    /// <summary>The next evaluation would give the room that was made for a waiting service to an equal one that is ready.</summary>
+    private void YieldToReady(List<LayoutEntry> equals)
+    {
+        List<LayoutEntry> later = equals.FindAll(entry => entry is { IsPlaced: true, Claim: Claim.Waiting, StartsAhead: > 0 });
+        if (later.Count == 0 || later.Exists(entry => entry.Dependents.Any(other => other.IsPlaced)))
+        {
+            return;
+        }
+
+        Dictionary<LayoutEntry, int> nodes = later.ToDictionary(entry => entry, entry => entry.Node);
+        later.ForEach(Abandon);
+        if (equals.Exists(entry => entry is { IsPlaced: false, StartsAhead: 0 } && Fit(entry)))
+        {
+            AdmitAll(equals.FindAll(entry => !entry.IsPlaced));
+        }
+        else
+        {
+            later.ForEach(entry => layout.Put(entry, nodes[entry]));
+        }
+    }
+
+    private bool Fit(LayoutEntry entry) => new LayoutSearch(layout, entry, new(Depth: 0, MayReturn: false), FitStepsMax).Run();
 
     /// <summary>Once its dependencies run, an exclusive service displaces one with a higher number, so that one need not start.</summary>
     private bool Supplant(LayoutEntry entry) =>

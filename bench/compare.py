@@ -39,16 +39,20 @@ def measure_idle(name: str, cluster: Cluster, seconds: int) -> Figures:
     return figures
 
 
+def time_status(cluster: Cluster) -> float:
+    return statistics.median(timeit.repeat(cluster.status, number=1, repeat=COMMAND_SAMPLES))
+
+
 def measure_commands(cluster: Cluster) -> Figures:
     work = cluster.work
-    status = timeit.repeat(cluster.status, number=1, repeat=COMMAND_SAMPLES)
+    status = time_status(cluster)
     relocations = []
     for _ in range(COMMAND_SAMPLES):
         avoided = [work.owners()[MOVED], *([cluster.victim] if len(work.nodes) > 2 else [])]
         target = next(node for node in work.nodes if node not in avoided)
         relocations += work.time_starts([MOVED], partial(cluster.relocate, target))
         time.sleep(0.5)
-    return {"status (s)": statistics.median(status), "relocate (s)": statistics.median(relocations)}
+    return {"status (s)": status, "relocate (s)": statistics.median(relocations)}
 
 
 def measure_loss(name: str, cluster: Cluster, role: str) -> Figures:
@@ -116,10 +120,11 @@ def measure_cluster(name: str, options: argparse.Namespace, runs: int) -> list[F
     with ExitStack() as stack:
         cluster = start_cluster(name, stack, options, roles[0])
         placed_at = time.time()
+        early = {} if options.skip_commands else {"status just after the start (s)": time_status(cluster)}
         time.sleep(0 if options.skip_idle else options.warm_up)
         results = [{} if options.skip_idle else measure_idle(name, cluster, options.idle) for _ in range(runs)]
         for figures in [] if options.skip_commands else results:
-            commands = measure_commands(cluster)
+            commands = early | measure_commands(cluster)
             print_figures(name, commands)
             figures |= commands
         if any(at > placed_at and service != MOVED for at, _, service in cluster.work.starts()):

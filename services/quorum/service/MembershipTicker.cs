@@ -250,11 +250,9 @@ internal sealed class MembershipTicker(
         }
 
         TimeSpan now = Monotonic;
-        Watch watch = _watch.Next(reading with { EndedAt = now }, configuration.Current, timing);
-        TimeSpan dueAt = FencingDue.NextAt(watch, reading, configuration.Current, timing) is { } due && due > now ? due : now;
-        ImmutableArray<FencingClaim> claims = FencingDue.Find(watch.ContinuedUntil(dueAt), reading, configuration.Current, timing)
-            .RemoveAll(claim => claim.Seen is not null || !stored.Exists(row => row.Node == claim.Node));
-        if (dueAt - now <= timing.HeartbeatInterval && _deferral.Next(claims, view.FailingFenceChecks, dueAt).Ready is [_, ..] ready)
+        (TimeSpan dueAt, ImmutableArray<FencingClaim> claims) =
+            FencingDue.AfterLoss(_watch, reading with { EndedAt = now }, stored, configuration.Current, timing);
+        if (_deferral.Next(claims, view.FailingFenceChecks, dueAt).Ready is [_, ..] ready)
         {
             _plannedFencing = time.CreateTimer(_ => fencing.Offer(ready), null, dueAt - now, Timeout.InfiniteTimeSpan);
         }

@@ -37,6 +37,16 @@ public static class FencingDue
         .Where(due => due > reading.BeganAt)
         .Min();
 
+    /// <summary>The first fences of rows that were just changed, and when they are due. None if that is over a heartbeat away.</summary>
+    internal static (TimeSpan DueAt, ImmutableArray<FencingClaim> Claims) AfterLoss(
+        Watch before, Reading reading, IReadOnlyList<LeaseRow> changed, ClusterConfiguration configuration, QuorumTiming timing)
+    {
+        (Watch watch, TimeSpan now) = (before.Next(reading, configuration, timing), reading.EndedAt);
+        TimeSpan dueAt = NextAt(watch, reading, configuration, timing) is { } due && due > now ? due : now;
+        return (dueAt, dueAt - now > timing.HeartbeatInterval ? [] : Find(watch.ContinuedUntil(dueAt), reading, configuration, timing)
+            .RemoveAll(claim => claim.Seen is not null || !changed.Any(row => row.Node == claim.Node)));
+    }
+
     /// <summary>
     /// What was switched off for an incarnation that has ended, and whoever was to switch it on again died before. Never while a later
     /// life of the node is lost or being fenced: a device that comes on then could hide that another one never went off.

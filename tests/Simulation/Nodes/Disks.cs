@@ -89,12 +89,17 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
 {
     private const int WriteMax = 30;
 
+    /// <summary>An executor that ends meanwhile loses the write.</summary>
+    private const int QueuedWriteTime = 1500;
+
     private readonly World _world = machine.Cluster.World;
+    private readonly Dictionary<ServiceName, TakenOperation> _queued = [];
     private Incarnation _incarnation;
 
     public IOperationFiles OpenOperations(Incarnation incarnation)
     {
         _incarnation = incarnation;
+        _queued.Clear();
         machine.Operations = machine.Operations.Of == incarnation ? machine.Operations : (incarnation, []);
         return this;
     }
@@ -115,11 +120,27 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
             judge.CheckStart();
         }
 
-        machine.Operations.Taken[taken.Order.Service] = taken;
+        (ServiceName service, var files) = (taken.Order.Service, machine.Operations.Taken);
+        _queued[service] = taken;
+        if (taken.MayBeWrittenLater && taken.Order.Epoch % 3 > 0)
+        {
+            _world.After(QueuedWriteTime, life, Complete);
+            return new TimeoutException("the disk does not respond");
+        }
+
+        Complete();
         return null;
+
+        void Complete()
+        {
+            if (_queued.Remove(service, out TakenOperation? newest))
+            {
+                files[service] = newest;
+            }
+        }
     }
 
-    public bool IsWritten(ServiceName service) => true;
+    public bool IsWritten(ServiceName service) => !_queued.ContainsKey(service);
 
     public void Close()
     {

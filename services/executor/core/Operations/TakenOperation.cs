@@ -19,4 +19,11 @@ public sealed record TakenOperation(OperateService Order, OperationEnded? Answer
 
     /// <summary>True while it has no answer.</summary>
     public bool IsBusy => Answer is null;
+
+    /// <summary>True if the next executor can restore the operation from the guard's journal, or from a resend.</summary>
+    internal bool MayBeWrittenLater => this is
+    {
+        Order.Action: NodeAction.Start or NodeAction.Stop, Answer: null or { Outcome: OperationOutcome.Succeeded },
+        LeftStopped: [], IsFrozen: false,
+    };
 }

@@ -26,6 +26,9 @@ internal sealed class OperationFiles(string root, Incarnation incarnation, ILogg
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
+    /// <summary>Even without a flush, creating a file can wait seconds for the journal of a busy file system.</summary>
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(100);
+
     private readonly string _directory = Path.Combine(root, incarnation.Value);
     private readonly DiskWriter _disk = new();
 
@@ -41,7 +44,12 @@ internal sealed class OperationFiles(string root, Incarnation incarnation, ILogg
         return files.Select(TryRead).OfType<TakenOperation>().DistinctBy(taken => taken.Order.Service);
     }
 
-    public Exception? Write(TakenOperation taken) => _disk.Write(taken.Order.Service.Value, () => Save(taken), DiskWriter.OptionalWait);
+    public Exception? Write(TakenOperation taken)
+    {
+        string text = JsonSerializer.Serialize(taken, Json);
+        ServiceName service = taken.Order.Service;
+        return _disk.Write(service.Value, () => Save(service, text), taken.MayBeWrittenLater ? ShortWait : DiskWriter.OptionalWait);
+    }
 
     public bool IsWritten(ServiceName service) => _disk.IsWritten(service.Value);
 
@@ -70,11 +78,11 @@ internal sealed class OperationFiles(string root, Incarnation incarnation, ILogg
         }
     }
 
-    private void Save(TakenOperation taken)
+    private void Save(ServiceName service, string text)
     {
-        string name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(taken.Order.Service.Value)));
+        string name = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(service.Value)));
         string file = Path.Combine(Directory.CreateDirectory(_directory).FullName, $"{name}.json");
-        File.WriteAllText($"{file}.new", JsonSerializer.Serialize(taken, Json));
+        File.WriteAllText($"{file}.new", text);
         File.Move($"{file}.new", file, overwrite: true);
     }
 }

@@ -279,7 +279,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     /// <summary>An answer that the disk does not take is an answer all the same; an executor started anew finds it out again by probing.</summary>
     private void Keep(TakenOperation answered)
     {
-        if (_store.Put(answered) is { } failure)
+        if (_store.Put(answered) is { } failure and not TimeoutException) // the write is still queued
         {
             _logger.AnswerNotKept(answered.Order.Service.Value, answered.Order.Epoch, failure.Message);
         }

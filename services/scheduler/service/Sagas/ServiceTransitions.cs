@@ -68,7 +68,7 @@ internal sealed class ServiceTransitions(
     /// <summary>Writes what the sagas decided. Their rows must be locked, and unchanged since they were opened.</summary>
     public Task SaveAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
     {
-        if (sagas.Count > 0 && sagas.All(OnlyRecordsReport))
+        if (sagas.Count > 0 && sagas.All(OrdersNothingNew))
         {
             work.Wait = CommitWait.AfterRelease;
         }
@@ -144,10 +144,11 @@ internal sealed class ServiceTransitions(
         };
     }
 
-    /// <summary>The plan that follows a report need not queue behind its flush.</summary>
-    private static bool OnlyRecordsReport(ServiceSaga saga) =>
+    /// <summary>A plan need not queue behind the flush of a report, nor a result behind that of a resend.</summary>
+    private static bool OrdersNothingNew(ServiceSaga saga) =>
         saga.Steps.TrueForAll(step => step.Input.Event is not (null or ServiceEvent.CommandReceived))
-        && saga.Effects.All(effect => effect is Effect.NeedsPlacement or Effect.NeedsSweep or Effect.Raise);
+        && saga.Effects.All(effect =>
+            effect is Effect.NeedsPlacement or Effect.NeedsSweep or Effect.Raise or Effect.Operate { Command.Attempt: > 1 });
 
     private void RequestPlacement(IReadOnlyList<ServiceSaga> sagas)
     {

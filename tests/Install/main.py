@@ -12,6 +12,7 @@ import images
 import installation
 import testbed
 from arguments import parse_arguments
+from fencing import set_fence_devices
 from incidents import NEED_FENCE_DEVICES, incidents_of
 from layout import PAIR, THREE
 from lender import NEEDS_FILE, Lender, kept_needs
@@ -59,7 +60,9 @@ def choose_stories(options: Namespace) -> list[Story | Suite]:
             needs = replace(choose_cluster(options), package=lambda _: images.package(options.old_packages))
             return [catalogue.upgrade(needs, "upgrade", options.debian)]
         case "up":
-            return [catalogue.accounts(choose_cluster(options))]
+            needs = choose_cluster(options)
+            devices = Story(needs, "fence-devices", lambda stage: set_fence_devices(stage.bed.servers[0], options.fence), (), 2)
+            return [catalogue.accounts(needs), *[devices] * (options.fence is not None)]
         case "guests":
             names = ["guest-pair" if name == "pair" else f"guests/{name}" for name in options.names or ["*"]]
             options.reuse |= NEEDS_FILE.exists() and all(name.split("/")[0] == kept_needs() for name in names)

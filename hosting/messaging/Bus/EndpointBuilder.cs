@@ -25,7 +25,7 @@ public sealed class EndpointBuilder
     private readonly List<Type> _services = [];
     private Type[] _boundWhenPossible = [];
     private Func<IServiceProvider, IFilter<ConsumeContext>>? _batchFilter;
-    private Action? _connected;
+    private Action<IServiceProvider>? _connected;
     private bool _wasApplied;
 
     internal EndpointBuilder(string queue) => Queue = queue;
@@ -132,6 +132,12 @@ public sealed class EndpointBuilder
     public EndpointBuilder OfOneLife(TimeSpan unused, Action connected)
     {
         ExpiresAfter = unused;
+        return OnConnected(_ => connected());
+    }
+
+    /// <summary>Called when the endpoint first consumes, and after each reconnection.</summary>
+    internal EndpointBuilder OnConnected(Action<IServiceProvider> connected)
+    {
         _connected = connected;
         return this;
     }
@@ -156,7 +162,7 @@ public sealed class EndpointBuilder
         }
         if (_connected is { } connected)
         {
-            endpoint.ConnectReceiveEndpointObserver(new ConnectedObserver(connected));
+            endpoint.ConnectReceiveEndpointObserver(new ConnectedObserver(() => connected(services)));
         }
         endpoint.AddDeserializer(new TypedJsonFactory(bus.Options.BusPrefix), isDefault: false);
         endpoint.AddDeserializer(new CheckedEnvelopeFactory(bus.Options.BusPrefix), isDefault: false);

@@ -79,7 +79,8 @@ public static class SchedulerHost
         services.AddSingleton<IGaugeSource, FlappingGauges>();
         services.AddHostedService<Evaluator>();
         services.AddHostedService<DeadlineTicker>();
-        services.AddHostedService<CommandSweep>().AddHostedService<CloneCommandWorker>();
+        services.AddSingleton<CommandSweep>().AddHostedService(static provider => provider.GetRequiredService<CommandSweep>());
+        services.AddHostedService<CloneCommandWorker>();
         services.AddHostedService<HistoryCleaning>();
         services.AddSingleton<EventBell>();
         services.AddHostedService(static provider => provider.GetRequiredService<EventBell>());
@@ -163,6 +164,7 @@ public static class SchedulerHost
     {
         services.AddQuorateEndpoint(Queue, endpoint => endpoint
             .Bounds(prefetch: 32, concurrency: 32)
+            .OnConnected(static provider => provider.GetRequiredService<CommandSweep>().NoteConnection())
             .Batches<ServiceSaga, OperationEnded>(singlesMax: 6) // each session is a server process, and needs a verification (rule S14)
             .BindsWhenPossible(typeof(BanService), typeof(UnbanService)) // the broker may still have the permissions of 0.4.0
             .Saga<ServiceStateMachine, ServiceSaga, ServiceSagaStore>()

@@ -8,6 +8,7 @@ using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Locks;
 using Quorate.Hosting.Outbox;
+using Quorate.Scheduler.Service.Deadlines;
 using Quorate.Scheduler.Service.Store;
 using Quorate.Tests.Integration.Engines;
 
@@ -209,6 +210,20 @@ public abstract class When_something_breaks(RealEngines? servers) : A_scheduler(
 
         await Cluster.PassUntilAsync("it is answered", () => Cluster.Answers.Any(answer => answer is { RequestId: "lost", Result: ResultCode.Success }));
         Assert.Equal(ServiceState.Started, (await Cluster.GetAsync("off")).State);
+    }
+
+    [Fact, Trait("Rule", "S13")]
+    public async Task An_accepted_command_is_sent_again_as_soon_as_the_scheduler_reconnects()
+    {
+        await StartAsync(Web, """<service name="off" autostart="0"/>""");
+        await Cluster.FormAsync();
+        await Cluster.UntilAsync("off", ServiceState.Disabled);
+        await LoseAsync("lost", Cluster.Time.GetUtcNow() - TimeSpan.FromSeconds(1));
+
+        Cluster.First.Services.GetRequiredService<CommandSweep>().NoteConnection();
+
+        await Eventually.HoldsAsync("it is answered while the clock stands still", () =>
+            Task.FromResult(Cluster.Answers.Any(answer => answer is { RequestId: "lost", Result: ResultCode.Success })));
     }
 
     [Fact, Trait("Rule", "S13")]

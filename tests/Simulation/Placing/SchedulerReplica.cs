@@ -59,7 +59,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
         [
             new Evaluator(_store, loader, _transitions, applier, this, _signals, _looks, _speed, Timing, time, Log<Evaluator>()).RunAsync,
             new DeadlineTicker(_store, _transitions, _looks, progress, Timing, time, Log<DeadlineTicker>()).RunAsync,
-            new CommandSweep(_store, _looks, time, Log<CommandSweep>()).RunAsync,
+            new CommandSweep(_store, _looks, time, Log<CommandSweep>(), Inline).RunAsync,
             _ => cluster.SendOutboxAsync(Life),
         ];
     }

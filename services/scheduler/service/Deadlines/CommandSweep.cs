@@ -14,7 +14,8 @@ namespace Quorate.Scheduler.Service.Deadlines;
 /// removed by hand. They are sent again, which is harmless, and after a while answered as failed: every accepted command has an answer.
 /// </summary>
 internal sealed class CommandSweep(
-    ISchedulerStore store, ArbiterLooks looks, TimeProvider time, ILogger<CommandSweep> logger) : BackgroundService
+    ISchedulerStore store, ArbiterLooks looks, TimeProvider time, ILogger<CommandSweep> logger,
+    TaskCreationOptions continuations = Wakeup.OnThreadPool) : BackgroundService
 {
     private const int BatchMax = 100;
 
@@ -25,15 +26,32 @@ internal sealed class CommandSweep(
 
     private static readonly TimeSpan GiveUpAfter = TimeSpan.FromMinutes(10);
 
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
+
+    private readonly Wakeup _reconnected = new(time, continuations);
+    private int _connections;
+
+    /// <summary>After a reconnection, commands are sent again at once, because their messages may have stayed on another broker.</summary>
+    public void NoteConnection()
+    {
+        if (Interlocked.Increment(ref _connections) > 1)
+        {
+            _reconnected.Raise();
+        }
+    }
+
     public async Task RunAsync(CancellationToken ct)
     {
         OutageLog outage = new(logger, "Checking pending commands", time);
+        Task reconnected = _reconnected.Next;
         while (!ct.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(Interval, time, ct);
-                await store.RunAsync(SweepAsync, ct);
+                bool isUrgent = await _reconnected.WaitAsync(reconnected, Interval, ct);
+                Task next = isUrgent ? _reconnected.Next : reconnected;
+                await store.RunAsync(work => SweepAsync(work, isUrgent ? TimeSpan.Zero : SendAgainAfter), ct);
+                reconnected = next;
                 outage.Succeeded();
             }
             catch (OperationCanceledException) when (ct.IsCancellationRequested)
@@ -43,16 +61,18 @@ internal sealed class CommandSweep(
             catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
             {
                 outage.Failed(failure).TickFailed(failure.Message);
+                await Task.Delay(reconnected.IsCompleted ? RetryPause : TimeSpan.Zero, time, ct)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
-    private async Task<int> SweepAsync(ISchedulerTransaction work)
+    private async Task<int> SweepAsync(ISchedulerTransaction work, TimeSpan age)
     {
         DateTimeOffset now = time.GetUtcNow();
-        IReadOnlyList<OperationRow> rows = await work.LockUntakenCommandsAsync(now - SendAgainAfter, now - GiveUpAfter, BatchMax);
+        IReadOnlyList<OperationRow> rows = await work.LockUntakenCommandsAsync(now - age, now - GiveUpAfter, BatchMax);
         if (rows.Count > 0)
         {
             await looks.ReadVerifiedAsync(work);

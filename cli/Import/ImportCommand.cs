@@ -94,5 +94,6 @@ internal static class ImportCommand
 
     private static string Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Where(Path.IsPathRooted)
             .Select(directory => Path.Combine(directory, program)).FirstOrDefault(File.Exists)
-        ?? SystemProgram.Find(program) ?? throw new SetupException($"{program} is missing; install the package pacemaker-cli-utils");
+        ?? SystemProgram.Find(program)
+        ?? throw new SetupException($"{program} is missing; install the package pacemaker-cli-utils (RHEL and SLES: pacemaker-cli)");
 }

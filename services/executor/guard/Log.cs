@@ -17,7 +17,7 @@ internal sealed class Log(Action<string, int, string> add)
         Add("warn", 1428, $"the executor did not accept the new incarnation within {waited.TotalSeconds:F0} s; killing it");
 
     public void ExecutorGone(string how, TimeSpan backOff) =>
-        Add("warn", 1403, $"executor exited ({how}); restarting it in {backOff.TotalMilliseconds:F0} ms with the same incarnation");
+        Add("warn", 1403, $"executor exited ({how}); restarting it in {backOff.TotalMilliseconds:F0} ms");
 
     public void LeaseExpired(Incarnation incarnation, long lateMilliseconds) =>
         Add("crit", 1404, $"lease of incarnation {incarnation} expired {lateMilliseconds} ms ago without a renewal: stopping all services");

@@ -27,7 +27,8 @@ internal static partial class Log
     public static partial void SessionBegins(this ILogger logger, string node, string incarnation, int entries, string containment);
 
     [LoggerMessage(EventId = 1301, Level = LogLevel.Information,
-        Message = "Node {Node} was admitted as incarnation {Incarnation} in generation {Generation}, lease of {TtlMilliseconds} ms")]
+        Message = "Node {Node} was admitted as incarnation {Incarnation} to the quorum formed in generation {Generation}, "
+            + "lease of {TtlMilliseconds} ms")]
     public static partial void Admitted(this ILogger logger, string node, string incarnation, long generation, long ttlMilliseconds);
 
     [LoggerMessage(EventId = 1302, Level = LogLevel.Warning,

@@ -69,7 +69,8 @@ internal static class ControlPlaneLoss
         plane is { DatabaseHosts: { } hosts, StreamingStandbys: < 2 and var streaming } && streaming < hosts.Count - 1
         && hosts.Any(host => IsHost(host.Split(':')[0], node))
         && !(plane.Servers ?? []).Any(server => server.Problems.Any(problem => Problems.Disables(problem, Problems.Database)))
-            ? ("the database may be left without a primary and a standby, so no service fails over", "Restore the missing standby.")
+            ? ($"the database may be left without a primary and a standby, so no service fails over, unless the missing one is on {node}",
+                "Restore the missing standby.")
             : null;
 
     private static (string, string)? OfOutage(ClusterView cluster, ControlPlaneView plane) =>

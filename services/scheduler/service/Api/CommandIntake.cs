@@ -58,6 +58,7 @@ internal sealed class CommandIntake(
     /// <summary>What the caller of such a mistake is told.</summary>
     public static string UsedForAnother(OperationRow stored) =>
         $"requestId {stored.RequestId} was used for another command: {stored.Command} {(stored.Service.Length > 0 ? stored.Service : stored.Node ?? Cluster)}"
+        + (stored is { Service.Length: > 0, Node: { } node } ? $", node {node}" : "")
         + (stored is { Incarnation: { } life, Node.Length: > 0 } ? $", incarnation {life}" : "");
 
     /// <summary>A request id for a caller who gave none.</summary>

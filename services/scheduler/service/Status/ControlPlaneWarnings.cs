@@ -51,7 +51,8 @@ internal static class ControlPlaneWarnings
     {
         if (areReplicasKnown && CountUp(plane.QuorumReplicas) == 1)
         {
-            yield return SinglePoint("quorum", "The only working quorum replica", "without it all leases expire. Run three replicas");
+            string remedy = plane.QuorumReplicas.Count < 3 ? "Run three replicas" : "Check the other replicas";
+            yield return SinglePoint("quorum", "The only working quorum replica", $"without it all leases expire. {remedy}");
         }
         if (areReplicasKnown && CountUp(plane.Schedulers) == 1)
         {

@@ -18,7 +18,7 @@ internal static class Coverage
     {
         Mutation.EvaluationUnlocked => "the token: of two evaluators the later one alone applies its plan",
         Mutation.InboxForgotten => "each receiver: epochs, sequences, and the look at the command's row",
-        Mutation.CommandTakenAgain => "the inbox, and that a second copy is sent only when the first has waited for long",
+        Mutation.CommandTakenAgain => "the inbox, and that a second copy is sent only when the first is probably lost",
         Mutation.AnswerUnchecked => "a journey that has ended names no command any more",
         _ => null,
     };
@@ -27,7 +27,8 @@ internal static class Coverage
     public static ulong FirstSeed(this Mutation broken) =>
         broken is Mutation.SearchFindsNothing ? Schedule.FirstSearchSeed
         : broken is >= Mutation.PromotionBeforeFencing and <= Mutation.FollowerStopsLast ? Schedule.FirstCloneSeed
-        : broken is Mutation.FencesOutOfTurn ? Schedule.FirstSiteSeed + 25_000 // Few schedules let two commands cross.
+        : broken is Mutation.FencesOutOfTurn ? Schedule.FirstSiteSeed + 36_000 // Few schedules let two commands cross.
+        : broken is Mutation.FenceOrderForgotten ? Schedule.FirstSiteSeed + 4_500
         : broken >= Mutation.RollingUnchecked ? Schedule.FirstHonestySeed
         : broken >= Mutation.PromotedUncompared ? Schedule.FirstUpkeepSeed
         : broken is Mutation.SignOfLifeIgnored or Mutation.FencedNodeWaits ? Schedule.FirstMiswiredSeed

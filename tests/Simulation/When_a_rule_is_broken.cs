@@ -11,17 +11,20 @@ public sealed class When_a_rule_is_broken(ITestOutputHelper output)
     private static readonly Dictionary<Mutation, ulong> KnownSeeds = new()
     {
         [Mutation.AcknowledgedByName] = 53,
-        [Mutation.ArbiterForgets] = 92,
-        [Mutation.MembershipUnchecked] = 100,
-        [Mutation.RestartSkipsWait] = 1_000_055,
-        [Mutation.NewSetAlone] = 1_000_009,
+        [Mutation.ArbiterForgets] = 5,
+        [Mutation.MembershipUnchecked] = 32,
+        [Mutation.VersionUnchecked] = 28,
+        [Mutation.DeadlineDoneWhenPublished] = 22,
+        [Mutation.RowsUnlocked] = 48,
+        [Mutation.RestartSkipsWait] = 1_000_007,
+        [Mutation.NewSetAlone] = 1_000_157,
         [Mutation.ExtendedNodeIsSilent] = 1_000_045,
-        [Mutation.RefusalIgnored] = 1_000_134,
+        [Mutation.RefusalIgnored] = 1_000_074,
         [Mutation.ReleaseUncompared] = 2_000_178,
-        [Mutation.FenceOrderForgotten] = 5_001_864,
+        [Mutation.FenceOrderForgotten] = 5_004_600,
         [Mutation.LateLinkIsLost] = 6_000_016,
-        [Mutation.SlowIsBroken] = 9_000_121,
-        [Mutation.PromotedUncompared] = 9_000_028,
+        [Mutation.SlowIsBroken] = 9_000_026,
+        [Mutation.PromotedUncompared] = 9_000_003,
     };
 
     public static TheoryData<string> EveryMutation =>

@@ -38,7 +38,7 @@ public sealed class When_everything_goes_wrong
     public void No_rule_is_violated_with_clones() => Play(Schedule.FirstCloneSeed, 20);
 
     [Fact]
-    public void Nor_while_no_instance_has_a_score() => Play(1_500_098, 1, "its agent has set no promotion score");
+    public void Nor_while_no_instance_has_a_score() => Play(1_500_001, 1, "its agent has set no promotion score");
 
     [Fact]
     public void Nor_while_a_node_with_a_fabric_device_waits_for_a_grant()
@@ -104,7 +104,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(Schedule.FirstBrokenAgentSeed, 10, "is broken, and does no Status", "proves nothing", "Syntax error")]
     [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
     [InlineData(Schedule.FirstUpkeepSeed, 16, "is rolled back", "has an older copy", "operator: replaces", "is starved")]
-    [InlineData(Schedule.FirstHonestySeed, 20, "drain succeeds", "drain fails", "drill fails", "restart fails", "alert: Resolved")]
+    [InlineData(Schedule.FirstHonestySeed, 26, "drain succeeds", "drain fails", "drill fails", "restart fails", "alert: Resolved")]
     public void Nor_in_more_schedules(ulong firstSeed, int schedules, params string[] happenings) =>
         Play(firstSeed + CommonSchedules, schedules, happenings);
 

@@ -95,10 +95,12 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
     private readonly World _world = machine.Cluster.World;
     private readonly Dictionary<ServiceName, TakenOperation> _queued = [];
     private Incarnation _incarnation;
+    private long _openedAt;
 
     public IOperationFiles OpenOperations(Incarnation incarnation)
     {
         _incarnation = incarnation;
+        _openedAt = _world.Now;
         _queued.Clear();
         machine.Operations = machine.Operations.Of == incarnation ? machine.Operations : (incarnation, []);
         return this;
@@ -115,7 +117,8 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
 
     public Exception? Write(TakenOperation taken)
     {
-        if (taken is { IsBusy: true, Order.Action: NodeAction.Start })
+        // A new executor at once restores the records of starts that its guard has begun. Those were judged when they were accepted.
+        if (taken is { IsBusy: true, Order.Action: NodeAction.Start } && _world.Now > _openedAt)
         {
             judge.CheckStart();
         }

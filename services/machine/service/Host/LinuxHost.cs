@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Npgsql;
 using Quorate.Hosting.Files;
@@ -18,8 +17,6 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
     /// <summary>By connection string, of which there are a few for each server.</summary>
     private readonly ConcurrentDictionary<string, NpgsqlDataSource> _databases = new();
 
-    private Tuple<string, X509Certificate2>? _certificate;
-
     public TimeProvider Time => TimeProvider.System;
 
     public HttpMessageInvoker Http => field ??= new(new SocketsHttpHandler
@@ -31,7 +28,7 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         {
             CertificateChainPolicy = Certificates.TrustOnly(Cluster.Authority),
             RemoteCertificateValidationCallback = Certificates.AcceptOnly(Cluster.Founding),
-            LocalCertificateSelectionCallback = (_, _, _, _, _) => OwnCertificate(),
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => Certificates.Own(),
         },
     });
 
@@ -115,14 +112,6 @@ internal sealed class LinuxHost(Action<LogEvent, string> log) : IHost
         {
             return [];
         }
-    }
-
-    /// <summary>Patroni closes each connection, and parsing the key again for each handshake is expensive.</summary>
-    private X509Certificate2 OwnCertificate()
-    {
-        string pem = File.ReadAllText(MachinePaths.CertificateFile);
-        return (_certificate is { } known && known.Item1 == pem ? known : _certificate = new(pem, X509Certificate2.CreateFromPem(pem, pem)))
-            .Item2;
     }
 
     // The mode is set explicitly, because a strict umask would lock out the daemons' users.

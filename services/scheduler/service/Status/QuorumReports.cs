@@ -96,7 +96,7 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
         (string state, string? detail) = report switch
         {
             _ when age > report.ValidFor => (ComponentState.Unknown, $"no report for {(long)age.TotalSeconds} s"),
-            { LacksDatabase: true } => (ComponentState.Degraded, "the database does not respond to it in time"),
+            { LacksDatabase: true } => (ComponentState.Degraded, "has not read the database in time"),
             { Message.IsTrusted: false } => (ComponentState.Degraded, "the database lost committed data; run `quorate arbiter status`"),
             _ => (ComponentState.Up, null),
         };

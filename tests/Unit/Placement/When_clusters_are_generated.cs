@@ -31,6 +31,8 @@ public sealed class When_clusters_are_generated
     [InlineData(571, 0, "1 1 1 1 -1")] // a host keeps its first choice
     [InlineData(4363, 4, "0 -1 2 3 3 0 0 2 -1 0")] // dependents that restart anyway make room in a drain
     [InlineData(4493, 3, "1 1 2 -1 -1 0 -1")] // and for a ban
+    [InlineData(7182, 0, "0 1 2 2 0 -1 -1 -1 1")] // the first choice runs the same services
+    [InlineData(7329, 2, "3 -1 -1 1 1 -1")] // or one more
     [InlineData(281, 0, "-1 2 1 -1 2")]
     [InlineData(2738, 1, "-1 -1 1 3 3 2")]
     [InlineData(2905, 0, "1 -1 -1 2 -1 -1")]

@@ -145,6 +145,21 @@ public sealed class When_the_first_choice_strands_a_service
     }
 
     [Fact]
+    public void A_start_for_an_earlier_cause_keeps_an_exclusive_service_off_its_node_without_the_search()
+    {
+        PlacementSituation situation = With(
+            "<service name='web'/><service name='solo' exclusive='1'/><service name='x'/><service name='y'/>", "x b", "y c")
+            .Cluster.Placement with { IsFirstChoiceOnly = true };
+        ServicePlan web = Planner.Plan(situation, new PlacementEvent.ServicesNeedPlacement([new("service:web")])).Services.Single();
+        situation = situation with { Earlier = new Dictionary<ServiceName, ServicePlan> { [web.Service] = web } };
+
+        PlacementPlan plan = Planner.Plan(situation, new PlacementEvent.ServicesNeedPlacement([new("service:solo")]));
+
+        Assert.Equal(new NodeName("a"), web.Node);
+        Assert.Null(plan.Services.Single().Node);
+    }
+
+    [Fact]
     public void A_lack_of_room_is_not_blamed_on_a_dependency()
     {
         ClonedCluster cluster = With("<service name='db'/><service name='shop' depend='db' uses='memory=33'/>", "db a");

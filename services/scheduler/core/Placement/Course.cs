@@ -34,6 +34,11 @@ internal sealed class Course
     /// <summary>Those that an error of our own would set aside, and the error.</summary>
     public ImmutableDictionary<ServiceName, string> SetAside { get; private set; } = ImmutableDictionary<ServiceName, string>.Empty;
 
+    public IReadOnlyDictionary<ServiceName, ServiceRecord> Records => _records;
+
+    /// <summary>The services that a node would have stopped at some point.</summary>
+    public IEnumerable<ServiceName> Interrupted => _courses.Where(course => course.Value.WasStopped).Select(course => course.Key);
+
     private MembershipView Membership => _inquiry.Situation.Membership;
 
     private PlacementSituation Situation => _inquiry.Situation with
@@ -47,9 +52,9 @@ internal sealed class Course
     /// <summary>Goes on until nothing moves any more.</summary>
     /// <param name="causes">Of the first look.</param>
     /// <returns>False when something still moved after the last look.</returns>
-    public bool Settle(ImmutableArray<PlacementEvent> causes)
+    public bool Settle(ImmutableArray<PlacementEvent> causes, int roundsMax = Forecast.RoundsMax)
     {
-        for (int round = 0; round < Forecast.RoundsMax; round++)
+        for (int round = 0; round < roundsMax; round++)
         {
             ImmutableArray<PlacementEvent> wanted = _wanted.Count == 0 ? [] : [new PlacementEvent.ServicesNeedPlacement([.. _wanted])];
             ImmutableArray<PlacementEvent> asked = [.. round == 0 ? causes : [], .. wanted];
@@ -168,7 +173,7 @@ internal sealed class Course
         return hasMoved || _applied.Count > 0;
     }
 
-    private void Apply(IEnumerable<ServicePlan> plans)
+    public void Apply(IEnumerable<ServicePlan> plans)
     {
         foreach (ServicePlan plan in plans)
         {

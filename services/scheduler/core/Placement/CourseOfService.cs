@@ -14,6 +14,8 @@ internal sealed class CourseOfService(ServiceRecord before, ForecastTree? resour
     private ImmutableArray<NodeScore> _scores = [];
     private bool _isRenamedInPlace;
 
+    public bool WasStopped => _done.Contains(NodeAction.Stop);
+
     /// <summary>A decision moved it, for this reason.</summary>
     public void Says(string reason)
     {

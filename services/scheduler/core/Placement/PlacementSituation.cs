@@ -34,5 +34,8 @@ public sealed record PlacementSituation
     /// <summary>The plans for other causes of the same evaluation. They are applied in place of later ones, and have their room.</summary>
     internal IReadOnlyDictionary<ServiceName, ServicePlan> Earlier { get; init; } = ReadOnlyDictionary<ServiceName, ServicePlan>.Empty;
 
+    /// <summary>True to plan without a lookahead.</summary>
+    internal bool IsFirstChoiceOnly { get; init; }
+
     public required DateTimeOffset Now { get; init; }
 }

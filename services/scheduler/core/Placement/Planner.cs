@@ -25,7 +25,7 @@ public static class Planner
         Arrangements arrangements = Arrange(board, concerned, cause);
         List<ServicePlan> plans = PlanAll(board, concerned, cause, arrangements);
         Layout? layout = Lookahead.Find(board, plans, cause, arrangements);
-        if (layout is not null && Lookahead.Corrects(layout, plans))
+        if (layout is not null && Lookahead.Corrects(layout, plans) && !FirstChoiceForecast.IsNoWorse(layout, plans))
         {
             board = board.Following(layout);
             plans = PlanAll(board, concerned, cause, arrangements.OnlyNotes());
@@ -39,6 +39,7 @@ public static class Planner
     {
         (PlacementSituation situation, StopOrderPlanner stops) = (board.Situation, new(board));
         HashSet<ServiceName> named = [.. concerned.Select(record => record.Name)];
+        Dictionary<ServiceName, ServicePlan> earlier = PlaceEarlierStarts(board);
         IEnumerable<ServiceRecord> inOrder = concerned
             .Concat((board.Layout?.Leaving ?? arrangements.Movers).Where(record => named.Add(record.Name)))
             .OrderBy(record => situation.Configuration.FindService(record.Name) is { Exclusive: > 0 and var rank } ? rank : int.MaxValue)
@@ -49,7 +50,8 @@ public static class Planner
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))
             .ThenBy(record => record.Name);
         List<ServicePlan> plans = [.. inOrder
-            .Select(record => board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements, stops))
+            .Select(record => earlier.GetValueOrDefault(record.Name)
+                ?? board.Renames.Plan(record) ?? PlanOne(board, record, cause, arrangements, stops))
             .Select(board.Held.MarkWait)];
         foreach ((ServiceRecord record, ServiceName by) in board.Displaced)
         {
@@ -62,6 +64,23 @@ public static class Planner
 
         Evict(board, plans, cause);
         return plans.ConvertAll(stops.WithTimeout);
+    }
+
+    /// <summary>The starts for another cause of the same evaluation are carried out, so the filters must count them.</summary>
+    private static Dictionary<ServiceName, ServicePlan> PlaceEarlierStarts(Board board)
+    {
+        Dictionary<ServiceName, ServicePlan> starts = [];
+        foreach ((ServiceName name, ServicePlan plan) in board.Situation.Earlier)
+        {
+            if (plan is { GivesNode: true, Interrupts: false, Rename: null, Node: { } node } && board.Find(name) is { } record
+                && board.Situation.Configuration.FindService(name) is { } definition)
+            {
+                board.Place(node, definition, record);
+                starts[name] = plan;
+            }
+        }
+
+        return starts;
     }
 
     /// <summary>Replaces the plans that would leave a service where another needs its room.</summary>

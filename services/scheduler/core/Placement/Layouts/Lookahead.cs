@@ -11,6 +11,7 @@ internal static class Lookahead
     {
         if (board.Situation is not
             {
+                IsFirstChoiceOnly: false,
                 Configuration: { HasCompetition: true, ResourceManager.IsDisabled: false },
                 Membership: { IsQuorate: true, IsLocked: false, IsMaintenance: false },
             } situation)

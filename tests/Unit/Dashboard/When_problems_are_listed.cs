@@ -74,6 +74,16 @@ public sealed class When_problems_are_listed
             CodesOf(cluster));
     }
 
+    [Theory]
+    [InlineData(1, "no quorum (1 of 2 votes)")]
+    [InlineData(2, "has enough votes")]
+    public void A_missing_quorum_is_blamed_on_the_votes_only_if_they_are_too_few(int votes, string text)
+    {
+        ClusterView cluster = WithLostNode with { IsQuorate = false, Votes = votes, VotesNeeded = 2 };
+
+        Assert.Contains(text, ClusterFindings.Of(Configuration, cluster, []).Single(finding => finding.Code == "no-quorum").Text);
+    }
+
     [Fact]
     public void A_lock_precedes_a_stopped_service_and_that_precedes_its_dependent()
     {

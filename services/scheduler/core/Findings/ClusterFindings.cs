@@ -35,7 +35,12 @@ internal static class ClusterFindings
 
     private static IEnumerable<FindingView> OfModes(ClusterView cluster)
     {
-        if (!cluster.IsQuorate)
+        if (!cluster.IsQuorate && cluster.Votes > 0 && cluster.Votes >= cluster.VotesNeeded)
+        {
+            yield return New("no-quorum", Critical, "The cluster has enough votes, but no quorum has formed yet.",
+                "Wait for a minute. If this remains, read the logs of the quorum replicas.");
+        }
+        else if (!cluster.IsQuorate)
         {
             string missing = string.Join(", ", cluster.Nodes.Where(node => node.State != NodeState.Online).Select(node => node.Name));
             yield return New("no-quorum", Critical, $"The cluster has no quorum ({cluster.Votes} of {cluster.VotesNeeded} votes).",

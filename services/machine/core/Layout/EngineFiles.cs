@@ -152,7 +152,8 @@ internal static class EngineFiles
         ETCD_PEER_KEY_FILE={EtcdCertificate}
         # Only servers have certificates of this authority, and a server may connect from any of its addresses.
         ETCD_EXPERIMENTAL_PEER_SKIP_CLIENT_SAN_VERIFICATION=true
-        ETCD_AUTO_COMPACTION_RETENTION=1
+        # Patroni rewrites its keys every second, and nothing reads their history.
+        ETCD_AUTO_COMPACTION_RETENTION=2m
         # Changes are durable in the log, so the database file need not follow at once.
         ETCD_BACKEND_BATCH_INTERVAL=10s
         # By default, the heap grows to twice what is in use.

@@ -42,7 +42,7 @@ internal sealed class EngineSettings(TimeSpan lease, bool awaitsFencing = false)
     /// <summary>Lines for etcd's environment.</summary>
     /// <remarks>etcd keeps its log in memory until a snapshot, by default for 100,000 entries.</remarks>
     public string Etcd =>
-        $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true\nETCD_SNAPSHOT_COUNT=10000";
+        $"ETCD_HEARTBEAT_INTERVAL={Scale(100)}\nETCD_ELECTION_TIMEOUT={Scale(500)}\nETCD_PRE_VOTE=true\nETCD_SNAPSHOT_COUNT=1000";
 
     /// <summary>How long the active broker may be silent. Its successor is then ready before a lost node is fenced.</summary>
     public TimeSpan BrokerSilenceMax => TimeSpan.FromMilliseconds(Scale(1200));

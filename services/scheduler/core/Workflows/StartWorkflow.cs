@@ -220,8 +220,10 @@ internal static class StartWorkflow
         bool wasOnTheWay = service.State is ServiceState.Recovering || service.Journey is { Origin: not null } or { StartsFailed: > 0 };
         if (wasOnTheWay)
         {
-            // Nothing has failed. The start of its dependency triggers a new plan.
-            bool waits = plan.Result == ResultCode.Depend && service.Journey is { StartsFailed: 0 };
+            // Nothing has failed. It waits for other services, and later plans keep its reason current.
+            bool isCrowdedOut = plan is { HasNoNode: true, Result: ResultCode.Fail or ResultCode.Exclusive }
+                && service is { Hold: null, Journey.Tried.IsEmpty: true };
+            bool waits = (plan.Result == ResultCode.Depend || isCrowdedOut) && service.Journey is { StartsFailed: 0 };
             int failures = service.StartFailures + (waits ? 0 : 1);
             draft.Next = service with
             {

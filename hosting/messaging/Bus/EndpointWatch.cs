@@ -57,14 +57,14 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
     /// <summary>Looks once.</summary>
     internal async Task LookAsync(CancellationToken cancellationToken)
     {
-        WatchedEndpoint[] silent = [.. Endpoints.Where(endpoint => endpoint.Silence > SilenceMax)];
+        WatchedEndpoint[] silent = [.. Endpoints.Where(endpoint => endpoint.IsOverdue)];
         if (silent.Length == 0 || !await IsReachableAsync(cancellationToken))
         {
             return;
         }
         foreach (WatchedEndpoint endpoint in silent)
         {
-            if (endpoint.Silence is not { } silence || silence <= SilenceMax)
+            if (endpoint.Silence is not { } silence || !endpoint.IsOverdue)
             {
                 continue; // It came back meanwhile, or moved to a new connection.
             }

@@ -81,6 +81,22 @@ public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixt
         Assert.Equal(2, _transports.Count);
     }
 
+    [Fact]
+    public async Task A_slow_broker_gets_more_time_with_each_restart_up_to_a_limit()
+    {
+        (EndpointWatch watch, _) = Watched();
+        List<int> transports = [];
+
+        for (int look = 0; look < 11; look++)
+        {
+            _time.Advance(EndpointWatch.SilenceMax + TimeSpan.FromSeconds(1));
+            await watch.LookAsync(default);
+            transports.Add(_transports.Count);
+        }
+
+        Assert.Equal([2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5], transports);
+    }
+
     /// <summary>A watch that ended over it would never start an endpoint anew.</summary>
     [Fact]
     public async Task Where_the_broker_cannot_even_be_asked_it_is_asked_again()

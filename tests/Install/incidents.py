@@ -154,6 +154,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
     THREE: {
         "broker-loss": brokers.broker_loss,
         "active-broker-loss": standby_brokers.active_broker_loss,
+        "slow-broker": standby_brokers.slow_broker,
         "separate-brokers": standby_brokers.separate,
         "brief-standby": brief_standby,
         "drain-without-etcd": etcd_stalls.drain_without_etcd,

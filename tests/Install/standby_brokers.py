@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 import pika  # type: ignore  # it has no type hints
 
 from api import AMQP_PORT
+from engines import ENGINES
 from installation import operate
 from machine import Machine
 from scene import Scene, Skipped
@@ -18,6 +19,8 @@ QUEUE = "observer.-a \"queue\". é"
 EXCHANGE = "CommandAnswered"
 USER = ("guest of honour", "secret")
 COPY_SECONDS_MAX = 90
+SLOW_SECONDS = 4
+HUNG_SECONDS_MAX = 45
 
 
 @contextlib.contextmanager
@@ -76,6 +79,24 @@ def active_broker_loss(scene: Scene) -> None:
     victim.restore_power()
     judge.expect_redundancy()
     _expect_copies(scene, {"a key": False, "observer.-a": False, USER[0]: False})
+
+
+def slow_broker(scene: Scene) -> None:
+    """The active broker stays through a short stall, and is replaced if it hangs."""
+    if scene.testbed.has_broker_cluster():
+        raise Skipped("the brokers are a cluster")
+    judge, broker = scene.judge, ENGINES["rabbitmq"]
+    victim = scene.testbed.machines[scene.testbed.servers[0].active_broker() or ""]
+    other = scene.testbed.machines[scene.others(victim)[0]]
+    for signal in "STOP", "CONT":
+        broker.signal(victim, signal)
+        judge.hold(SLOW_SECONDS)
+    if other.active_broker() != victim.name:
+        judge.report(f"a stall of {SLOW_SECONDS} s replaced the active broker")
+    broker.signal(victim, "STOP")
+    judge.expect("another broker", lambda: "it is still active" if other.active_broker() == victim.name else None, HUNG_SECONDS_MAX)
+    broker.signal(victim, "CONT")
+    judge.expect_service()
 
 
 def separate(scene: Scene) -> None:

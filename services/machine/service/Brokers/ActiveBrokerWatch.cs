@@ -12,9 +12,14 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     private const int SettlingFactor = 3;
 
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(10);
+
+    /// <summary>A change makes all clients reconnect, so on busy machines it would overload the next broker too.</summary>
+    private static readonly TimeSpan SlownessMax = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan RetestPause = TimeSpan.FromMilliseconds(200);
 
-    private (string Term, BrokerProbe Probe, Moment Since)? _watched;
+    private (string Term, string Server, BrokerProbe Probe, Moment Since)? _watched;
+    private Moment? _sinceWorked;
     private volatile string? _failedTerm;
     private volatile bool _isTestOutdated;
 
@@ -29,17 +34,26 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
         {
             await DisposeAsync();
             _watched = choice?.Active is { } server && server != machine.Node
-                ? (choice.Term, new(server, machine) { Stores = false }, machine.Mark()) : null;
+                ? (choice.Term, server, new(server, machine) { Stores = false }, machine.Mark()) : null;
+            _sinceWorked = machine.Mark();
         }
 
-        if (_watched is var (term, probe, since))
+        if (_watched is var (term, active, probe, since))
         {
             _isTestOutdated = false;
             Task<BrokerState> test = probe.TestAsync(machine.Cancellation, countsConsumers: false);
-            await ((Task)test).WaitAsync(silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1), machine.Host.Time)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Note(test.IsCompleted || _isTestOutdated ? _failedTerm : term, term);
-            Note(await test == BrokerState.Works || _isTestOutdated ? null : term, term);
+            TimeSpan half = silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1) / 2;
+            bool isEnded;
+            do
+            {
+                await ((Task)test).WaitAsync(half, machine.Host.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                isEnded = test.IsCompleted;
+                bool isTolerated = Works(test) || await IsOnlySlowAsync(active, half) || Works(test) || _isTestOutdated;
+                Note(isTolerated ? null : term, term);
+            }
+            while (!isEnded);
+
+            _sinceWorked = await test == BrokerState.Works ? machine.Mark() : _sinceWorked;
         }
     }
 
@@ -76,6 +90,22 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     }
 
     public ValueTask DisposeAsync() => _watched?.Probe.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static bool Works(Task<BrokerState> test) => test is { IsCompletedSuccessfully: true, Result: BrokerState.Works };
+
+    /// <summary>The kernel accepts connections for a starved broker, but not for one that has exited or whose machine is lost.</summary>
+    private async Task<bool> IsOnlySlowAsync(string server, TimeSpan timeout)
+    {
+        using CancellationTokenSource limit = new(timeout, machine.Host.Time);
+        try
+        {
+            return _sinceWorked?.Elapsed < SlownessMax && await AcceptsConnectionAsync(server, limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+    }
 
     private async Task<bool> AcceptsConnectionAsync(string server, CancellationToken cancellation)
     {

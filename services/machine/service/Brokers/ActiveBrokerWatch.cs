@@ -40,6 +40,8 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
 
         if (_watched is var (term, active, probe, since))
         {
+            // A successful retest ends a network outage, whose length must not count against the broker.
+            _sinceWorked = _isTestOutdated ? machine.Mark() : _sinceWorked;
             _isTestOutdated = false;
             Task<BrokerState> test = probe.TestAsync(machine.Cancellation, countsConsumers: false);
             TimeSpan half = silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1) / 2;

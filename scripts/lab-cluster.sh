@@ -7,6 +7,7 @@ readonly SETTLED_SECONDS=2 SETTLE_SECONDS_MAX=40
 readonly SERVICE_START_SECONDS_MAX=60
 readonly CLUSTER_START_SECONDS_MAX=120
 readonly INIT_START_SECONDS_MAX=10
+readonly NODE_NICE=-15
 readonly TTL_DEFAULT=10000     # milliseconds, of the lease; the stop deadline is half of it
 readonly TOKEN_GENERATED=3000  # without --ttl the stop deadline remains that of the default, as in an installation
 readonly STOP_DEADLINE_MIN=500 # milliseconds
@@ -210,6 +211,17 @@ start_node() { # NODE
   [[ -z $NETWORK ]] || spawn "reset-$node" "$DIR/log/$node.log" env "QUORATE_LAB_ID=$LAB_ID" /bin/sh -c \
     'tail --pid="$0" --sleep-interval=0.2 --follow /dev/null; ip -n "$1" -4 address flush secondary' \
     "$(pid_of "init-$node")" "$(namespace_of "$node")"
+}
+
+# Gives a guard and its next executor the priority of quorate-node.service, so that the restart fits into the lease on a busy machine.
+# Nodes do not start with it, because several that start together would starve the engines.
+raise_guard_priority() { # EXECUTOR_PID
+  local guard threads
+  read -r guard < <(ps -o ppid= --pid "$1")
+  threads=("/proc/$guard/task"/*)
+  renice --priority "$NODE_NICE" --pid "${threads[@]##*/}" >/dev/null 2>&1 || true # a thread may have ended
+  # With autogroups, a nice value counts only within its session.
+  echo "$NODE_NICE" 2>/dev/null >"/proc/$guard/autogroup" || true
 }
 
 # The executor of a node. The kernel keeps 15 characters of a program's name.

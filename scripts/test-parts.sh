@@ -46,6 +46,13 @@ counter() { # FILE NAME
   sed -n "s/.*<Counters .*\b$2=\"\([0-9]*\)\".*/\1/p" "$1" | head -n 1
 }
 
+# The message and our stack frames of the first failed tests, from a result file.
+failures_in() { # FILE
+  perl -0777 -ne 'while ($count++ < 4 && m{testName="([^"]*)"[^>]*outcome="Failed".*?<Message>(.*?)</Message>(.*?)</ErrorInfo>}gs) {
+    my ($name, $message, $stack) = ($1, substr($2, 0, 2000), $3);
+    print "$name:\n$message\n", map { "  at $_\n" } $stack =~ m{([^/\s]+:line \d+)}g }' "$1"
+}
+
 # Runs the xUnit tests of a part. With level 1, it leaves out those that have [Trait("Level", "2")].
 run_suite() { # PART [LEVEL]
   timed "$1${2:+-$2}" execute_suite "$@"
@@ -72,6 +79,7 @@ count_suite() { # NAME
     total=$(counter "$file" total) passed=$(counter "$file" passed) failed=$(counter "$file" failed)
     note counts "$passed $failed $((total - passed - failed))"
     sed -n '/outcome="Failed"/s/.*<UnitTestResult .*testName="\([^"]*\)".*/Failed: \1/p' "$file" >>"$SCRATCH/problems"
+    failures_in "$file" >>"$SCRATCH/excerpts"
   fi
   if ((STATUS != 0 && ${failed:-0} == 0)); then
     note counts "0 1 0"

@@ -11,6 +11,9 @@ internal sealed class EndpointWatch(Func<CancellationToken, Task<bool>> isReacha
     /// <summary>How long an endpoint may take to connect by itself once the broker is back.</summary>
     internal static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(10);
 
+    /// <summary>The limit for a transport that is still declaring its queue. A restart would make a slow broker repeat that.</summary>
+    public static readonly TimeSpan StartTimeMax = TimeSpan.FromSeconds(40);
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();

@@ -10,8 +10,6 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     /// <summary>What stopping the old transport may take: it has no connection to close in good order.</summary>
     private static readonly TimeSpan StopWait = TimeSpan.FromSeconds(5);
 
-    private const int DoublingsMax = 2;
-
     private readonly Func<WatchedEndpoint, HostReceiveEndpointHandle?> _connect;
     private readonly Lock _lock = new();
     private readonly TimeProvider _time;
@@ -21,7 +19,6 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     private long _silentSince;
     private volatile bool _isReady;
     private volatile string? _fault;
-    private volatile int _doublings;
     private bool _isStopped;
 
     /// <param name="queue">Its name with prefix.</param>
@@ -43,8 +40,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     /// <summary>For how long it has not consumed; null while it does.</summary>
     public TimeSpan? Silence => _isReady ? null : _time.GetElapsedTime(Volatile.Read(ref _silentSince));
 
-    /// <summary>Each restart doubles the time for a start, because a slow broker could otherwise never finish the declarations.</summary>
-    public bool IsOverdue => Silence > EndpointWatch.SilenceMax * (_handle is { Ready.IsCompleted: false } ? 1 << _doublings : 1);
+    public bool IsOverdue => Silence > (_handle is { Ready.IsCompleted: false } ? EndpointWatch.StartTimeMax : EndpointWatch.SilenceMax);
 
     /// <summary>What the transport failed of last, in its own words; null while it consumes or has not failed yet.</summary>
     public string? Fault => _fault;
@@ -99,7 +95,6 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
                 // The connection may have been replaced meanwhile.
                 Interlocked.CompareExchange(ref _handle, null, old);
             }
-            _doublings = Math.Min(_doublings + 1, DoublingsMax);
             _ = Attach();
         }
         finally
@@ -139,7 +134,6 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     Task IReceiveEndpointObserver.Ready(ReceiveEndpointReady ready)
     {
         _fault = null;
-        _doublings = 0;
         _isReady = true;
         _ready.TrySetResult();
         return Task.CompletedTask;

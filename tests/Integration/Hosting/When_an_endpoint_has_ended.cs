@@ -82,19 +82,18 @@ public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixt
     }
 
     [Fact]
-    public async Task A_slow_broker_gets_more_time_with_each_restart_up_to_a_limit()
+    public async Task One_that_is_still_starting_gets_more_time()
     {
         (EndpointWatch watch, _) = Watched();
-        List<int> transports = [];
+        _transports[0].Ready = new TaskCompletionSource<ReceiveEndpointReady>().Task;
 
-        for (int look = 0; look < 11; look++)
-        {
-            _time.Advance(EndpointWatch.SilenceMax + TimeSpan.FromSeconds(1));
-            await watch.LookAsync(default);
-            transports.Add(_transports.Count);
-        }
+        _time.Advance(EndpointWatch.StartTimeMax);
+        await watch.LookAsync(default);
+        Assert.Single(_transports);
 
-        Assert.Equal([2, 2, 3, 3, 3, 3, 4, 4, 4, 4, 5], transports);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await watch.LookAsync(default);
+        Assert.Equal([true, false], _transports.Select(transport => transport.IsStopped));
     }
 
     /// <summary>A watch that ended over it would never start an endpoint anew.</summary>
@@ -224,7 +223,7 @@ public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixt
 
         public IReceiveEndpoint ReceiveEndpoint => throw new NotSupportedException();
 
-        public Task<ReceiveEndpointReady> Ready { get; } = new TaskCompletionSource<ReceiveEndpointReady>().Task;
+        public Task<ReceiveEndpointReady> Ready { get; set; } = Task.FromCanceled<ReceiveEndpointReady>(new(canceled: true));
 
         public Task StopAsync(CancellationToken cancellationToken = default) => StopAsync(true, cancellationToken);
 

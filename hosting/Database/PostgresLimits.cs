@@ -12,7 +12,8 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
     private const int IdleInTransactionSecondsMax = 8;
 
     /// <summary>Each session is a server process of several megabytes, so those that a burst opened are closed soon.</summary>
-    private const int SurplusIdleSeconds = 10;
+    /// <remarks>Npgsql counts the idle sessions every 10 s. With only one count, it would close sessions that are in regular use.</remarks>
+    private const int SurplusIdleSeconds = 30;
 
     /// <summary>Per session. Planning the periodic statements costs the server more than running them.</summary>
     private const int PreparedStatementsMax = 64;

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Quorate.Hosting.Files;
 
 /// <summary>
-/// Runs the writes to a state directory one at a time on a separate thread, so that callers can bound their wait for the disk.
+/// Runs the writes to a state directory in batches on a separate thread, so that callers can bound their wait for the disk.
 /// </summary>
 /// <remarks>
 /// The queue holds at most one write per key; a newer write replaces the queued one. A failed write is retried every second until it
@@ -16,6 +16,7 @@ internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
     public static readonly TimeSpan OptionalWait = TimeSpan.FromSeconds(2);
 
     private const int BatchMax = 64;
+    private const int ConcurrentFlushesMax = 16;
     private const int InputOutputError = 5;
     private const int NoSpace = 28;
     private const int ReadOnlyFileSystem = 30;
@@ -127,7 +128,11 @@ internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
             }
 
             List<Request> begun = [.. batch.Select(write => write.Value).Where(request => request.Complete is not null)];
-            begun.ForEach(request => request.Failure = TryStep(request.Complete));
+            foreach (Request[] requests in begun.Chunk(ConcurrentFlushesMax))
+            {
+                TryStep(() => CompleteTogether(requests));
+            }
+
             Exception? commitFailure = begun.Count > 0 ? TryStep(commit) : null;
             begun.ForEach(request => request.Failure ??= commitFailure);
             lock (_gate)
@@ -148,9 +153,20 @@ internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
         }
     }
 
-    private Exception? TryStep(Action? step)
+    /// <summary>Each <c>fsync</c> flushes the disk's cache, and the kernel merges only the flushes that wait at the same time.</summary>
+    private static void CompleteTogether(Request[] requests)
     {
-        Volatile.Write(ref _stepSince, Stopwatch.GetTimestamp());
+        // These are not pool threads, because a hung disk blocks them.
+        Thread[] others = [.. requests.Skip(1).Select(request => new Thread(() => Complete(request)) { IsBackground = true })];
+        Array.ForEach(others, thread => thread.Start());
+        Complete(requests[0]);
+        Array.ForEach(others, thread => thread.Join());
+
+        static void Complete(Request request) => request.Failure = Try(request.Complete);
+    }
+
+    private static Exception? Try(Action? step)
+    {
         try
         {
             step?.Invoke();
@@ -160,10 +176,14 @@ internal sealed class DiskWriter(Action? commit = null) : IDiskWriter
         {
             return failure;
         }
-        finally
-        {
-            Volatile.Write(ref _stepSince, 0);
-        }
+    }
+
+    private Exception? TryStep(Action? step)
+    {
+        Volatile.Write(ref _stepSince, Stopwatch.GetTimestamp());
+        Exception? failure = Try(step);
+        Volatile.Write(ref _stepSince, 0);
+        return failure;
     }
 
     /// <summary>Empty when the thread should end.</summary>

@@ -10,7 +10,7 @@ internal interface IDiskWriter
     Exception? Write(string key, Action write, TimeSpan timeout);
 
     /// <summary>
-    /// Group commit. All queued writes are begun, then all are completed by the action that <paramref name="begin"/> returned, and then
+    /// Group commit. All queued writes are begun, then the actions that <paramref name="begin"/> returned run concurrently, and then
     /// one commit covers them. A write that returns no action needs no commit. Otherwise as <see cref="Write"/>.
     /// </summary>
     Task<Exception?> WriteAsync(string key, Func<Action?> begin, TimeSpan timeout);

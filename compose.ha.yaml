@@ -50,7 +50,7 @@ services:
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq
       ERL_EPMD_ADDRESS: ""
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
       RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq-cluster.conf:/etc/rabbitmq/conf.d/40-cluster.conf:ro,z
@@ -62,7 +62,7 @@ services:
     hostname: rabbitmq2
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq2
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
       RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z
@@ -78,7 +78,7 @@ services:
     hostname: rabbitmq3
     environment:
       RABBITMQ_NODENAME: rabbit@rabbitmq3
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel net_setuptime 2
       RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     volumes:
       - ./deploy/containers/rabbitmq.conf:/etc/rabbitmq/conf.d/20-quorate.conf:ro,z

@@ -8,7 +8,7 @@ readonly RABBITMQ_START_SECONDS_MAX=90
 readonly POSTGRES_START_SECONDS_MAX=30
 readonly POSTGRES_MOUNT=/var/lib/postgresql
 # Sized for Quorate alone; see docs/requirements.md. compose.yaml has the same values.
-readonly ERLANG_TUNING='+S 1:1 +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0'
+readonly ERLANG_TUNING='+S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0'
 readonly POSTGRES_TUNING=(-c shared_buffers=32MB -c jit=off)
 ENGINE_SETTINGS=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../deploy/containers/engines # a lab has its own, for its lease
 readonly APT_LOCK_SECONDS_MAX=300

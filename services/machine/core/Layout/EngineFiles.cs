@@ -110,7 +110,8 @@ internal static class EngineFiles
     {
         string distribution = $"-proto_dist {(isIpv6 ? "inet6" : "inet")}_tls -ssl_dist_optfile {RabbitDirectory}/distribution.config";
         // By default, Erlang has a scheduler for each core and tables for a million processes.
-        const string SmallRuntime = "+S 1:1 +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
+        // Without +stbt u, RabbitMQ binds its only scheduler thread to the first core, however busy that is.
+        const string SmallRuntime = "+S 1:1 +stbt u +SDcpu 1:1 +P 65536 +Q 8192 +MMmcs 0";
         return $"""
             {MachineFiles.Notice}
             HOME={RabbitDirectory}

@@ -168,9 +168,12 @@ public sealed class BusConnection : IAsyncDisposable
     {
         BusSession session = RequireSession();
         long began = TimeProvider.System.GetTimestamp();
+        object key = isMandatory ? messageId : (message, exchange); // A message that may be lost has a new id in each attempt.
+        Task? sending = null;
         try
         {
-            await ConfirmedAsync(session, token => session.SendAsync(message, type, messageId, exchange, isMandatory, token), longest, ct);
+            bool hasOneActiveBroker = Options.BusNodesAreProxies || Options.BusNodesAreStandbys;
+            await ConfirmedAsync(session, hasOneActiveBroker ? SendOrResumeAsync : SendOnceAsync, longest, ct);
             session.Health.Responded();
         }
         catch (BusUnavailableException failure) when (failure.InnerException is PublishException)
@@ -187,6 +190,7 @@ public sealed class BusConnection : IAsyncDisposable
         catch (BusUnavailableException failure) when (IsRabbitMq)
         {
             string reason = $"cannot publish: {failure.Message}";
+            session.Late.Keep(key, sending);
             _supervisor.BackOff.Failed();
             if (!_supervisor.TryRenew(session, reason) && session.Health.Failed(began, FailureTimeOf(session)))
             {
@@ -194,6 +198,10 @@ public sealed class BusConnection : IAsyncDisposable
             }
             throw;
         }
+
+        Task SendOnceAsync(CancellationToken token) => session.SendAsync(message, type, messageId, exchange, isMandatory, token);
+
+        Task SendOrResumeAsync(CancellationToken _) => sending = session.Late.SendAsync(key, SendOnceAsync);
     }
 
     /// <summary>This machine's proxy ends the sessions to a lost broker. A new one would only reach the same slow broker.</summary>

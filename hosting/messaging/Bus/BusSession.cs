@@ -29,6 +29,7 @@ internal sealed class BusSession : IAsyncDisposable
     public BusSession(QuorateOptions options, AmqpTcpEndpoint? broker, ILoggerFactory loggers)
     {
         (_prefix, _areHintsTransient, Broker) = (options.BusPrefix, options.BusHintsAreTransient, broker);
+        Late = new LateSends(Health, TimeProvider.System);
         LogContext.ConfigureCurrentLogContext(new TransportLoggerFactory(loggers, Failure));
         Control = broker is null
             ? MassTransit.Bus.Factory.CreateUsingInMemory(NameExchanges)
@@ -47,6 +48,8 @@ internal sealed class BusSession : IAsyncDisposable
     public AmqpTcpEndpoint? Broker { get; }
 
     public PublishHealth Health { get; } = new(TimeProvider.System);
+
+    public LateSends Late { get; }
 
     /// <summary>Completes with the reason when the session must be replaced.</summary>
     public Task<string> Failure => _failure.Task;

@@ -82,6 +82,32 @@ public sealed class When_a_replica_cannot_publish(RealEngines servers) : IClassF
     }
 
     [Fact]
+    public async Task A_slow_active_broker_gets_a_retried_message_once()
+    {
+        Uri broker = new(await servers.RabbitMqAsync());
+        await using Wire wire = Wire.To(broker);
+        await using BusConnection bus =
+            BusConnection.Create(new QuorateOptions { Bus = wire.Through(broker), BusPrefix = _prefix, BusNodesAreProxies = true });
+        await using IConnection connection = await new ConnectionFactory { Uri = broker }.CreateConnectionAsync();
+        await using IChannel channel = await connection.CreateChannelAsync();
+        await bus.StartAsync();
+        string queue = await channel.QueueDeclareAsync();
+        await channel.QueueBindAsync(queue, _prefix + BusSupervisor.PublishProbe, "");
+        Guid id = Guid.NewGuid();
+
+        wire.Stall();
+        await Assert.ThrowsAsync<BusUnavailableException>(() => SendAsync(seconds: 0.3));
+        await Assert.ThrowsAsync<BusUnavailableException>(() => SendAsync(seconds: 0.3));
+        wire.Heal();
+
+        Assert.True(await SendAsync(seconds: 30));
+        Assert.Equal(1u, await channel.MessageCountAsync(queue));
+
+        Task<bool> SendAsync(double seconds) => bus.DeliverAsync(
+            new BusPing { Sequence = 1 }, typeof(BusPing), id, BusSupervisor.PublishProbe, TimeSpan.FromSeconds(seconds), default);
+    }
+
+    [Fact]
     public async Task Its_replay_of_a_parked_message_times_out_and_releases_the_lock()
     {
         Uri broker = new(await servers.RabbitMqAsync());

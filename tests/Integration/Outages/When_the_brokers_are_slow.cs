@@ -56,6 +56,25 @@ public sealed class When_the_brokers_are_slow
         Assert.True(backOff.TryRenew());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_session_is_kept_only_if_a_late_confirm_arrives(bool arrives)
+    {
+        PublishHealth health = new(_time);
+        TaskCompletionSource confirm = new();
+        LateSends sends = new(health, _time);
+        Task sending = sends.SendAsync("message", confirm.Task.WaitAsync);
+        health.Failed(_time.GetTimestamp(), SessionBackOff.FailureTimeMax);
+
+        _ = arrives && confirm.TrySetResult();
+        await (arrives ? sending : Task.CompletedTask);
+        _time.Advance(SessionBackOff.FailureTimeMax);
+        await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        Assert.Equal(!arrives, health.Failed(_time.GetTimestamp(), SessionBackOff.FailureTimeMax));
+    }
+
     [Fact]
     public void A_consumer_gets_the_full_time_to_start_on_a_new_session()
     {

@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Dapper;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Settings;
@@ -58,5 +59,34 @@ public sealed class When_a_session_awaits_verification(RealEngines servers) : IC
 
         Assert.True(await looks.PrepareAsync(1, default));
         Assert.False(await newer);
+    }
+
+    [Fact]
+    public async Task Decisions_that_wait_together_share_one_request()
+    {
+        RecordingSender bus = new();
+        ArbiterLooks looks = new(bus, new QuorateOptions(), new FakeTimeProvider());
+        Task<bool>[] decisions = [.. Enumerable.Range(0, 20).Select(_ => looks.PrepareAsync(1, default))];
+
+        looks.Hear(new QuorumDouble().Seen(Assert.IsType<RequestMembership>(Assert.Single(bus.Published)).Look));
+
+        Assert.All(await Task.WhenAll(decisions), Assert.True);
+    }
+
+    private sealed class RecordingSender : IBusSender
+    {
+        public List<object> Published { get; } = [];
+
+        public Task<bool> TryPublishAsync<T>(T message, CancellationToken cancellationToken) where T : class
+        {
+            Published.Add(message);
+            return Task.FromResult(true);
+        }
+
+        public Task<bool> TrySendAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) where T : class =>
+            throw new NotSupportedException();
+
+        public Task<SendOutcome> AskAsync<T>(T message, string exchangeName, CancellationToken cancellationToken) where T : class =>
+            throw new NotSupportedException();
     }
 }

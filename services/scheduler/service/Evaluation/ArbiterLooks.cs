@@ -29,6 +29,7 @@ internal sealed class ArbiterLooks(
     private readonly Lock _lock = new();
     private ArbiterLook? _look;
     private long _lookedSessions;
+    private (string Id, long At) _lastRequest = ("", 0);
     private readonly List<(string Id, long Sessions)> _asked = [];
     private readonly Wakeup _heard = new(time, continuations);
 
@@ -100,12 +101,26 @@ internal sealed class ArbiterLooks(
             {
                 return look;
             }
-            await bus.TryPublishAsync(new RequestMembership { RequestedBy = options.Replica, Look = asked }, cancellationToken);
+            if (TryBeginRequest(asked))
+            {
+                await bus.TryPublishAsync(new RequestMembership { RequestedBy = options.Replica, Look = asked }, cancellationToken);
+            }
             if (asks == AsksMax)
             {
                 return null;
             }
             await _heard.WaitAsync(heard, AskAgainAfter, cancellationToken);
+        }
+    }
+
+    /// <summary>The decisions that wait at the same time share a request. One for each of them would overload a slow broker.</summary>
+    private bool TryBeginRequest(string id)
+    {
+        lock (_lock)
+        {
+            bool isDue = id != _lastRequest.Id || time.GetElapsedTime(_lastRequest.At) >= AskAgainAfter / 2;
+            _lastRequest = isDue ? (id, time.GetTimestamp()) : _lastRequest;
+            return isDue;
         }
     }
 

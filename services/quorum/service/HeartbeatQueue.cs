@@ -7,6 +7,7 @@ namespace Quorate.Quorum.Service;
 /// <summary>Collects heartbeats into batches that share a commit.</summary>
 /// <remarks>
 /// A batch normally waits for the one before it. On a slow database they overlap, because that wait would use up the rest of the lease.
+/// They do so only while a node needs that, because the additional sessions can overload the database.
 /// </remarks>
 internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, TimeProvider time)
 {
@@ -62,7 +63,7 @@ internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, Time
 
     private async Task WaitForTurnAsync(CancellationToken cancellation)
     {
-        bool overlaps = view.CommitTime > timing.HeartbeatInterval;
+        bool overlaps = view.CommitTime > timing.HeartbeatInterval && view.NeedsTimelyGrants;
         if (overlaps)
         {
             await Task.Delay(timing.Ttl / OverlapMax, time, cancellation);

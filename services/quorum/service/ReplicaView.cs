@@ -136,11 +136,14 @@ internal sealed class ReplicaView
                 Look = look,
                 CommitMilliseconds = (long)CommitTime.TotalMilliseconds,
                 IsTooSlowForLeases = _commits.IsTooSlowForLeases,
-                AllNodesStartOnExtension = BeatFailure is null && Rows.Values.All(row =>
-                    row.State != LeaseState.Live || Heartbeats.GetValueOrDefault(row.Node) is { StartsOnExtension: true }),
+                AllNodesStartOnExtension = BeatFailure is null && !NeedsTimelyGrants,
             };
         }
     }
+
+    /// <summary>True unless every live node can start services on an extended lease (rule S15).</summary>
+    public bool NeedsTimelyGrants =>
+        Rows.Values.Any(row => row.State == LeaseState.Live && Heartbeats.GetValueOrDefault(row.Node) is not { StartsOnExtension: true });
 
     /// <inheritdoc cref="CommitTimes.Shortest"/>
     public TimeSpan CommitTime => _commits.Shortest;

@@ -7,6 +7,7 @@ readonly SETTLED_SECONDS=2 SETTLE_SECONDS_MAX=40
 readonly SERVICE_START_SECONDS_MAX=60
 readonly CLUSTER_START_SECONDS_MAX=120
 readonly INIT_START_SECONDS_MAX=10
+readonly EXECUTOR_RESTART_SECONDS_MAX=6
 readonly NODE_NICE=-15
 readonly TTL_DEFAULT=10000     # milliseconds, of the lease; the stop deadline is half of it
 readonly TOKEN_GENERATED=3000  # without --ttl the stop deadline remains that of the default, as in an installation
@@ -213,15 +214,20 @@ start_node() { # NODE
     "$(pid_of "init-$node")" "$(namespace_of "$node")"
 }
 
-# Gives a guard and its next executor the priority of quorate-node.service, so that the restart fits into the lease on a busy machine.
-# Nodes do not start with it, because several that start together would starve the engines.
-raise_guard_priority() { # EXECUTOR_PID
-  local guard threads
+# Kills an executor. The next one gets the priority of quorate-node.service, so that it starts within the lease on a busy machine.
+# Nodes do not start with that priority, because several that start together would starve the engines.
+crash_executor() { # PID
+  local guard threads next until=$((SECONDS + EXECUTOR_RESTART_SECONDS_MAX))
   read -r guard < <(ps -o ppid= --pid "$1")
   threads=("/proc/$guard/task"/*)
   renice --priority "$NODE_NICE" --pid "${threads[@]##*/}" >/dev/null 2>&1 || true # a thread may have ended
-  # With autogroups, a nice value counts only within its session.
-  echo "$NODE_NICE" 2>/dev/null >"/proc/$guard/autogroup" || true
+  kill -KILL "$1"
+  until next=$(pgrep --parent "$guard" --newest --exact quorate-executo) && [[ $next != "$1" ]]; do
+    ((SECONDS < until)) || return 0
+    sleep 0.05
+  done
+  # With autogroups, a nice value counts only within a session, and each executor has its own.
+  echo "$NODE_NICE" 2>/dev/null >"/proc/$next/autogroup" || true
 }
 
 # The executor of a node. The kernel keeps 15 characters of a program's name.

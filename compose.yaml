@@ -130,7 +130,8 @@ services:
       ERL_EPMD_ADDRESS: 127.0.0.1
       # Sized for Quorate alone; see docs/requirements.md.
       # +Q: Erlang makes a table for as many files as it may open. Where a host allows a billion, that is more than all memory.
-      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel inet_dist_use_interface {127,0,0,1}
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: >-
+        +S 1:1 +stbt u +SDcpu 1:1 +SDio 4 +P 65536 +Q 8192 +MMmcs 0 -kernel inet_dist_use_interface {127,0,0,1}
       # RabbitMQ 4.3 ignores the limit in 21-limits.conf.
       RABBITMQ_SERVER_START_ARGS: -rabbit quorum_wal_max_size_bytes 33554432
     cap_add: &engine-capabilities [CHOWN, DAC_OVERRIDE, FOWNER, SETGID, SETUID]

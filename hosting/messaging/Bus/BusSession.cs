@@ -62,11 +62,11 @@ internal sealed class BusSession : IAsyncDisposable
 
     /// <summary>Starts consuming a queue. The observer is notified only until this session fails.</summary>
     public HostReceiveEndpointHandle Consume(
-        string queue, IReceiveEndpointObserver observer, Action<IReceiveEndpointConfigurator> configure) =>
+        string queue, WatchedEndpoint observer, Action<IReceiveEndpointConfigurator> configure) =>
         _consuming[queue] = Control.ConnectReceiveEndpoint(queue, configurator =>
         {
             configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer, () => _consuming.TryRemove(queue, out _)));
-            (configurator as IRabbitMqReceiveEndpointConfigurator)?.ConfigureChannel(pipe => pipe.UseExecute(WatchConnection));
+            (configurator as IRabbitMqReceiveEndpointConfigurator)?.ConfigureChannel(pipe => pipe.UseExecute(made => Watch(made, observer)));
             configure(configurator);
         });
 
@@ -151,8 +151,16 @@ internal sealed class BusSession : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    private void WatchConnection(ChannelContext channel)
+    private void Watch(ChannelContext channel, WatchedEndpoint endpoint)
     {
+        channel.Channel.ChannelShutdownAsync += (_, shutdown) =>
+        {
+            if (shutdown.Initiator == ShutdownInitiator.Peer && !Failure.IsCompleted)
+            {
+                endpoint.Refused(shutdown.ReplyText);
+            }
+            return Task.CompletedTask;
+        };
         IConnection connection = channel.ConnectionContext.Connection;
         if (Interlocked.Exchange(ref _connection, connection) is null)
         {

@@ -19,6 +19,8 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     private long _silentSince;
     private volatile bool _isReady;
     private volatile string? _fault;
+    private volatile string? _refusal;
+    private volatile bool _hasFailed;
     private bool _isStopped;
 
     /// <param name="queue">Its name with prefix.</param>
@@ -40,10 +42,15 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
     /// <summary>For how long it has not consumed; null while it does.</summary>
     public TimeSpan? Silence => _isReady ? null : _time.GetElapsedTime(Volatile.Read(ref _silentSince));
 
-    public bool IsOverdue => Silence > (_handle is { Ready.IsCompleted: false } ? EndpointWatch.StartTimeMax : EndpointWatch.SilenceMax);
+    public bool IsOverdue =>
+        Silence > (!_hasFailed && _handle is { Ready.IsCompleted: false } ? EndpointWatch.StartTimeMax : EndpointWatch.SilenceMax);
 
     /// <summary>What the transport failed of last, in its own words; null while it consumes or has not failed yet.</summary>
-    public string? Fault => _fault;
+    public string? Fault => _isReady ? null : _refusal ?? _fault;
+
+    /// <summary>Records that the broker closed the transport's channel.</summary>
+    /// <remarks>The transport may never report this: a second declaration that waits for the same channel can hang.</remarks>
+    public void Refused(string reason) => (_refusal, _hasFailed) = (reason, true);
 
     /// <summary>Starts a transport unless there is one. The task completes when it consumes or fails.</summary>
     public Task Attach()
@@ -53,6 +60,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
             if (!_isStopped && _handle is null)
             {
                 Volatile.Write(ref _silentSince, _time.GetTimestamp());
+                _hasFailed = false;
                 _handle = _connect(this);
             }
             return _handle?.Ready ?? Task.CompletedTask;
@@ -65,7 +73,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
         lock (_lock)
         {
             Volatile.Write(ref _silentSince, _time.GetTimestamp());
-            (_handle, _fault, _isReady) = (null, reason, false);
+            (_handle, _fault, _refusal, _isReady) = (null, reason, null, false);
         }
     }
 
@@ -81,6 +89,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
             }
             // Whether this works or not, the next attempt is a while away.
             Volatile.Write(ref _silentSince, _time.GetTimestamp());
+            _hasFailed = true;
             if (_handle is { } old)
             {
                 try
@@ -133,7 +142,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
 
     Task IReceiveEndpointObserver.Ready(ReceiveEndpointReady ready)
     {
-        _fault = null;
+        (_fault, _refusal) = (null, null);
         _isReady = true;
         _ready.TrySetResult();
         return Task.CompletedTask;
@@ -145,7 +154,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
 
     Task IReceiveEndpointObserver.Faulted(ReceiveEndpointFaulted faulted)
     {
-        _fault = faulted.Exception?.Message;
+        (_fault, _hasFailed) = (faulted.Exception?.Message, true);
         return FallSilentAsync();
     }
 

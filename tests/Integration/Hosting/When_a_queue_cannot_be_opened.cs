@@ -24,6 +24,7 @@ public sealed class When_a_queue_cannot_be_opened(RealEngines engines) : IClassF
 
         Assert.Equal(["#11: Couldn't set up VF listen socket"], logs.Logged(11));
         Assert.Contains(prefix + LampHost.Queue, Assert.Single(logs.Logged(1542)), StringComparison.Ordinal);
+        Assert.Contains("PRECONDITION_FAILED", logs.Logged(1542)[0], StringComparison.Ordinal);
         await Eventually.HoldsAsync("it is raised", () => lamps.Raised.Any(raised => raised.Number == 11 && raised.Text.Contains(LampHost.Queue, StringComparison.Ordinal)));
 
         await channel.QueueDeleteAsync(prefix + LampHost.Queue);

@@ -96,6 +96,20 @@ public sealed class When_an_endpoint_has_ended(RealEngines engines) : IClassFixt
         Assert.Equal([true, false], _transports.Select(transport => transport.IsStopped));
     }
 
+    [Fact]
+    public async Task One_that_the_broker_refused_gets_no_more_time_although_its_transport_reports_nothing()
+    {
+        (EndpointWatch watch, WatchedEndpoint endpoint) = Watched();
+        _transports[0].Ready = new TaskCompletionSource<ReceiveEndpointReady>().Task;
+
+        endpoint.Refused("PRECONDITION_FAILED");
+        _time.Advance(EndpointWatch.SilenceMax + TimeSpan.FromSeconds(1));
+        await watch.LookAsync(default);
+
+        Assert.Equal([true, false], _transports.Select(transport => transport.IsStopped));
+        Assert.Equal("PRECONDITION_FAILED", endpoint.Fault);
+    }
+
     /// <summary>A watch that ended over it would never start an endpoint anew.</summary>
     [Fact]
     public async Task Where_the_broker_cannot_even_be_asked_it_is_asked_again()

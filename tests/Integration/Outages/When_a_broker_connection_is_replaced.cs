@@ -20,7 +20,8 @@ public sealed class When_a_broker_connection_is_replaced(RealEngines servers) : 
             new QuorateOptions { Bus = wire.Through(broker) }, new AmqpTcpEndpoint("127.0.0.1", wire.Port), NullLoggerFactory.Instance);
         Recorder endpoint = new();
         await session.StartAsync().WaitAsync(Timeout);
-        await session.Consume($"t{Guid.NewGuid():N}", new Recorder(), queue => queue.ConnectReceiveEndpointObserver(endpoint))
+        using WatchedEndpoint watched = new($"t{Guid.NewGuid():N}", _ => null, TimeProvider.System);
+        await session.Consume(watched.Queue, watched, queue => queue.ConnectReceiveEndpointObserver(endpoint))
             .Ready.WaitAsync(Timeout);
 
         wire.Cut();

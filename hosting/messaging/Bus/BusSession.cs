@@ -66,7 +66,8 @@ internal sealed class BusSession : IAsyncDisposable
         _consuming[queue] = Control.ConnectReceiveEndpoint(queue, configurator =>
         {
             configurator.ConnectReceiveEndpointObserver(new ObserverUntil(Failure, observer, () => _consuming.TryRemove(queue, out _)));
-            (configurator as IRabbitMqReceiveEndpointConfigurator)?.ConfigureChannel(pipe => pipe.UseExecute(made => Watch(made, observer)));
+            (configurator as IRabbitMqReceiveEndpointConfigurator)
+                ?.ConfigureChannel(pipe => pipe.UseExecute(made => Watch(made, observer)));
             configure(configurator);
         });
 

@@ -89,7 +89,7 @@ internal sealed class WatchedEndpoint : IReceiveEndpointObserver, IDisposable
             }
             // Whether this works or not, the next attempt is a while away.
             Volatile.Write(ref _silentSince, _time.GetTimestamp());
-            _hasFailed = true;
+            _hasFailed = true; // If the stop hangs, the next attempt must not wait as for a start.
             if (_handle is { } old)
             {
                 try

@@ -134,6 +134,7 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
             new(guard, new ExecutorLauncher(options, containment, children).Start, containment, system.Clock, log);
         guard.KillExecutor = executor.Kill;
         GuardPriority.LockMemory(log);
+        using IDisposable trimming = HeapTrimming.Start(TimeSpan.FromMinutes(1));
         Systemd.NotifyReady(log.NotNotified);
         LoopWatchdog.Start(log.NotNotified, guard.AwaitTurn);
         await executor.KeepAsync();

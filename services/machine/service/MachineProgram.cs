@@ -12,7 +12,6 @@ namespace Quorate.Machine.Service;
 /// <summary>quorate-machine. The units run each job as a process of its own, so that a stuck repair cannot delay the pair.</summary>
 internal static class MachineProgram
 {
-    /// <summary>By itself, the collector keeps several times the memory that is in use.</summary>
     private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
 
     private static async Task<int> Main(string[] args)
@@ -23,9 +22,7 @@ internal static class MachineProgram
             signal.Cancel = true;
             stop.Cancel();
         });
-        using Timer trimming = new(
-            static _ => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true),
-            null, TrimInterval, TrimInterval);
+        using IDisposable trimming = HeapTrimming.Start(TrimInterval);
         LocalMachine machine = new(new LinuxHost(Log), stop.Token);
         try
         {

@@ -106,6 +106,18 @@ internal static class SearchBeforeStart
         return true;
     }
 
+    /// <summary>Withdraws a start that was not sent. A stop in its place could fail, and so fence a node that has run nothing.</summary>
+    /// <remarks>The stop is still needed after an unverified one, and for a service that may have migrated to that node.</remarks>
+    public static void Cancel(Draft draft)
+    {
+        if (draft.Next.Pending is { Search: { Hold: null } search }
+            && (draft.Situation.Definition?.InClone is not null || (search.RanBy is null && draft.Next.LastOwner is null)))
+        {
+            Withdraw(draft, search);
+            draft.Become(ServiceState.Stopped, "the start was withdrawn");
+        }
+    }
+
     /// <summary>Ends the attempt of a service without an owner. The sweep repeats it, later each time (rule S13).</summary>
     public static void Block(Draft draft, string obstacle)
     {

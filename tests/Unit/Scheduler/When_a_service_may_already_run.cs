@@ -32,6 +32,26 @@ public sealed class When_a_service_may_already_run
     }
 
     [Theory]
+    [InlineData(CommandKind.Disable, ServiceState.Disabled)]
+    [InlineData(CommandKind.Stop, ServiceState.Stopped)]
+    [InlineData(CommandKind.StopHold, ServiceState.Stopped)]
+    public void A_command_during_the_search_withdraws_the_start_and_orders_no_stop(CommandKind kind, ServiceState state)
+    {
+        Cluster cluster = Of(Web);
+        cluster.Place("web");
+
+        Decision stopped = cluster.Command("web", kind);
+        Decision late = cluster.Find("web", Nothing, Nothing, Nothing);
+
+        Assert.Null(stopped.Order() ?? late.Order());
+        Assert.Single(stopped.Effects.OfType<Effect.Answer>());
+        Assert.Equal(state, cluster["web"].State);
+        Assert.True(cluster["web"] is { Owner: null, Pending: null, Journey: null });
+        cluster.Command("web", CommandKind.Enable, request: "r2");
+        Assert.Equal(["a", "b", "c"], cluster.Place("web").Searched());
+    }
+
+    [Theory]
     [InlineData(Web, "web", false)]
     [InlineData(Guest, "vm:g", true)]
     [InlineData("""<service name="web"><ocf name="g" agent="heartbeat:VirtualDomain" config="/g.xml"/></service>""", "web", true)]
@@ -58,6 +78,22 @@ public sealed class When_a_service_may_already_run
         cluster.Command("web", CommandKind.Enable, request: "r2");
 
         Assert.Equal(searches, cluster.Place("web").Searched().Length > 0);
+    }
+
+    [Theory]
+    [InlineData("""<clone name="db"><ocf name="db" agent="heartbeat:Dummy"/></clone>""", "clone:db@a", ServiceState.Disabled)]
+    [InlineData(Guest, "vm:g", ServiceState.Stopping)]
+    public void Disabling_during_a_later_search_stops_a_guest_but_no_instance(string rm, string name, ServiceState state)
+    {
+        Cluster cluster = Of(rm).Running(name, "a");
+        cluster.Command(name, CommandKind.Disable);
+        cluster.Ends(name, OperationOutcome.Succeeded, isRunning: false);
+        cluster.Command(name, CommandKind.Enable, request: "r2");
+        Assert.NotEmpty(cluster.Place(name).Searched());
+
+        cluster.Command(name, CommandKind.Disable, request: "r3");
+
+        Assert.Equal(state, cluster[name].State);
     }
 
     [Fact]

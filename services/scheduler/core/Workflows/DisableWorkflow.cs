@@ -9,6 +9,7 @@ internal static class DisableWorkflow
 {
     public static Decision OnDisable(Draft draft, ServiceEvent.CommandReceived command)
     {
+        SearchBeforeStart.Cancel(draft);
         ServiceRecord service = draft.Next;
         switch (service.State)
         {

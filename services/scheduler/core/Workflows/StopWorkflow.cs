@@ -15,6 +15,7 @@ internal static class StopWorkflow
 {
     public static Decision OnStop(Draft draft, ServiceEvent.CommandReceived command)
     {
+        SearchBeforeStart.Cancel(draft);
         ServiceRecord service = draft.Next;
         bool keeps = command.Kind == CommandKind.StopHold;
         switch (service.State)

@@ -31,7 +31,10 @@ internal sealed class OutboxDispatcher(
 
     private static readonly TimeSpan SendWait = TimeSpan.FromSeconds(3);
 
-    /// <summary>No send begins after this; with <see cref="SendWait"/> it stays below the server's limit for idle transactions.</summary>
+    /// <summary>
+    /// No send begins after this; with <see cref="SendWait"/> it stays below the server's limit for idle transactions. Like that limit, it
+    /// is measured in real time.
+    /// </summary>
     private static readonly TimeSpan BatchTime = TimeSpan.FromSeconds(4);
 
     private readonly DispatchTurn _turn = new(database, bus, tables.Outbox, "is_parked = 0");
@@ -74,7 +77,7 @@ internal sealed class OutboxDispatcher(
     /// <returns>What was tried.</returns>
     private async Task<List<OutboxRow>> SendFirstAsync(DatabaseTransaction work, CancellationToken cancellationToken)
     {
-        long begun = time.GetTimestamp();
+        long begun = Stopwatch.GetTimestamp();
         List<OutboxRow> tried = [];
         List<OutboxRow> batch = [];
         do
@@ -94,7 +97,8 @@ internal sealed class OutboxDispatcher(
             await Task.WhenAll(next.GroupBy(static row => row.OrderingKey).Select(group => SendInOrderAsync(group, begun, cancellationToken)));
             tried.AddRange(next);
         }
-        while (batch.Count == BatchMax && !tried.Exists(static row => row.IsSent) && bus.IsReady && time.GetElapsedTime(begun) <= BatchTime);
+        while (batch.Count == BatchMax && !tried.Exists(static row => row.IsSent) && bus.IsReady
+            && Stopwatch.GetElapsedTime(begun) <= BatchTime);
         return tried;
     }
 
@@ -113,7 +117,7 @@ internal sealed class OutboxDispatcher(
             {
                 continue;
             }
-            if (time.GetElapsedTime(begun) > BatchTime)
+            if (Stopwatch.GetElapsedTime(begun) > BatchTime)
             {
                 return;
             }

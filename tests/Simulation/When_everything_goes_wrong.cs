@@ -60,6 +60,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(5_005_587UL)] // a forced survivor boots while its outdated peer runs
     [InlineData(5_007_948UL)] // the fencing server shuts down with both others off
     [InlineData(5_008_254UL)] // the target rejoins before its device acts
+    [InlineData(7_000_314UL)] // the database forgets the maintenance that a node still observes
     [InlineData(8_000_123UL)] // a counter-fence loses commits that the fenced node had seen
     [InlineData(9_000_689UL)] // a replica's fence waits for the database while the peer begins its own
     public void Nor_are_these_rare_ones(ulong seed) => Play(seed, 1);

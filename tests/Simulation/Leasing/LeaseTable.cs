@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service;
+using Quorate.Quorum.Service.Maintenance;
 using Quorate.Tests.Simulation.Engine;
 
 namespace Quorate.Tests.Simulation.Leasing;
@@ -124,9 +125,13 @@ internal sealed class LeaseTable(World world, Session session, ImmutableArray<No
     public Task RestrainAsync(ArbiterState state) =>
         UpdateStateAsync(stored => stored with { IsLocked = state.IsLocked, Drained = state.Drained, DrainRequests = state.DrainRequests });
 
-    /// <summary>The statement of <c>MaintenanceStore</c>, for a trusted database.</summary>
-    public Task SwitchMaintenanceAsync(bool isOn) => UpdateStateAsync(state =>
-        state.IsMaintenance == isOn ? null : state with { IsMaintenance = isOn, MaintenanceChange = state.MaintenanceChange + 1 });
+    /// <summary>The statement of <see cref="MaintenanceStore"/>.</summary>
+    public Task SwitchMaintenanceAsync(bool isOn) => UpdateStateAsync(state => state.IsTrusted && state.IsMaintenance == isOn
+        ? null
+        : state with
+        {
+            IsMaintenance = isOn, MaintenanceChange = state.MaintenanceChange + (state.IsTrusted ? 1 : MaintenanceStore.ForgottenMax),
+        });
 
     /// <summary>The statement with which a server that was started alone begins its era.</summary>
     public Task<bool> TryBeginEraAsync(int era) =>

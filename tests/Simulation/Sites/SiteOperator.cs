@@ -31,7 +31,10 @@ internal sealed class SiteOperator(Site site)
 
     public void EndMaintenance()
     {
-        if (_cluster.Arbiter.IsMaintenance && SwitchMaintenance(isOn: false))
+        // A database that lost commits may not know of the maintenance. The refusal of arbiter accept then names this command.
+        bool isForgotten = !_cluster.Arbiter.IsTrusted
+            && site.Servers.Any(server => server.Lease is { State: LeaseState.Live, OnLeaseLoss: OnLeaseLoss.Maintenance });
+        if ((_cluster.Arbiter.IsMaintenance || isForgotten) && SwitchMaintenance(isOn: false))
         {
             _world.Tell($"operator: maintenance is off");
             site.Judge.InMaintenance.Clear();

@@ -14,7 +14,7 @@ namespace Quorate.Quorum.Service.Maintenance;
 internal sealed class MaintenanceStore(DbConnection connection, DbTransaction? transaction)
 {
     /// <summary>More changes than a database forgets: nodes ignore an order that is older than one they know.</summary>
-    private const int ForgottenMax = 1_000;
+    internal const int ForgottenMax = 1_000;
 
     /// <summary>Switches, if it is not so already. While the database is not trusted nobody knows how it is, and every order counts as new.</summary>
     public Task SwitchAsync(bool isOn) => connection.ExecuteAsync(

@@ -19,8 +19,14 @@ def _change(scene: Scene, machine: Machine) -> str:
     scene.judge.hold(2)
     search = f"""{LOCAL_PSQL} quorate -c "SELECT count(*) > 0 FROM scheduler_configuration WHERE text LIKE '%{mark}%'" | grep -x t"""
     machine.run(search)
-    scene.final_checks.append(
-        lambda: next((f"{each.name} lacks an acknowledged change" for each in scene.testbed.servers if not each.succeeds(search)), None))
+
+    def check() -> str | None:
+        if lacking := [each.name for each in scene.testbed.servers if not each.succeeds(search)]:
+            return f"{lacking[0]} lacks an acknowledged change"
+        machine.run(f"quorate domain remove {mark}")  # it would keep a later story from removing the node
+        return None
+
+    scene.final_checks.append(check)
     return search
 
 

@@ -17,7 +17,24 @@ import network
 from endpoints import Webhook
 from fence_device import FenceDevice
 from guest import Guest
-from layout import CLIENT, GATEWAY, HOSTED, IS_IPV6, LAYOUTS, NAMES, NETWORK, PROJECT, SHARED, STATE, SUBNET, THREE, Kind, Layout
+from layout import (
+    ADDRESSES,
+    CLIENT,
+    GATEWAY,
+    GUEST_ADDRESSES,
+    HOSTED,
+    IS_IPV6,
+    LAYOUTS,
+    NAMES,
+    NETWORK,
+    PROJECT,
+    SHARED,
+    STATE,
+    SUBNET,
+    THREE,
+    Kind,
+    Layout,
+)
 from machine import Host, Machine
 from name_server import NameServer
 from shell import OUTPUT, ROOT, Failure, attempt, parallel, run, say
@@ -143,6 +160,7 @@ def kept_layout() -> Layout:
 
 
 def _create(image: str, layout: Layout, kind: Kind, spares: Sequence[str], volumes: Sequence[str]) -> None:
+    ADDRESSES.update({name: GUEST_ADDRESSES[name] for name in NAMES})  # a story may have changed one in the previous cluster
     remove()
     (SHARED / "witness").mkdir(parents=True)
     LAYOUT_FILE.write_text(layout.name)

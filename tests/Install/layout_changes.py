@@ -8,7 +8,8 @@ import journal
 from fencing import set_fence_devices
 from installation import WITNESS_ADVICE, operate
 from judge import Judge
-from layout import ONE_SERVER, PAIR, THREE, WITNESS, Layout
+from layout import ADDRESSES, ONE_SERVER, PAIR, THREE, WITNESS, Layout
+from replacements import expect_refusal
 from shell import Failure, say
 from testbed import Testbed
 
@@ -28,6 +29,18 @@ def _join(bed: Testbed, name: str, command: str) -> None:
     operate(bed.machines[name], f"{command} {token}")
 
 
+def _join_witness(bed: Testbed) -> None:
+    """The join fails while the servers have a wrong address for the witness, and is then resumed."""
+    gamma = bed.machines["gamma"]
+    if not gamma.succeeds(f"test -e {CLUSTER_RECORD}"):
+        ADDRESSES["gamma"] = f"{gamma.address}1"
+        try:
+            expect_refusal(gamma, f"quorate join --witness {bed.servers[0].run('quorate node token').strip()}", "does not reach this")
+        finally:
+            ADDRESSES["gamma"] = gamma.address
+    _join(bed, "gamma", "quorate join --witness")
+
+
 def _remove_gamma(bed: Testbed) -> None:
     gamma = bed.machines["gamma"]
     if gamma.attempt(f"test -e {CLUSTER_RECORD}").returncode == 0:  # a repeated step may find it removed
@@ -45,7 +58,7 @@ def _shrink(bed: Testbed) -> None:
 
 STEPS = {
     "pair": Step(ONE_SERVER, PAIR, lambda bed: _join(bed, "beta", "quorate join --server")),
-    "witness": Step(PAIR, WITNESS, lambda bed: _join(bed, "gamma", "quorate join --witness")),
+    "witness": Step(PAIR, WITNESS, _join_witness),
     "pair-from-witness": Step(WITNESS, PAIR, _remove_gamma),
     "three": Step(PAIR, THREE, lambda bed: _join(bed, "gamma", "quorate join")),
     "separate": Step(THREE, THREE, _separate_brokers),

@@ -31,9 +31,9 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
             return;
         }
 
-        if (!steps.IsDryRun && Member.IsReplacement && (role.IsServer || role.IsWitness))
+        if (!steps.IsDryRun && isJoining && (role.IsServer || role.IsWitness))
         {
-            await steps.RunAsync("check that the servers reach this machine", new Replacement(role.Node, machine).AnnounceAsync);
+            await steps.RunAsync("check that the servers reach this machine", new ReachabilityCheck(role.Node, machine).RunAsync);
         }
 
         if (!steps.IsDryRun && Member.ChangedLayout)

@@ -1,7 +1,5 @@
 using Quorate.Contracts.Views;
 using Quorate.Contracts;
-using Quorate.Machine.Core.Returning;
-using Quorate.Machine.Service.Returning;
 
 namespace Quorate.Machine.Service.Joining;
 
@@ -44,28 +42,5 @@ internal sealed class Replacement(string node, LocalMachine machine)
         await new NodeRemoval(machine.State.Node, machine).ForceAsync(steps, keepsServices: false);
         await machine.Store.WriteAsync(
             MachineLayout.When(settings.Length > 0 && !steps.IsDryRun, new GeneratedFile(SettingsFile, settings, "root")));
-    }
-
-    /// <summary>On the new machine: has the servers look its name up again, and verifies that they then reach this machine.</summary>
-    public async Task AnnounceAsync()
-    {
-        await machine.Units.StartAsync(BootCheck.Unit);
-        await Task.WhenAll(
-            machine.Peers.Others(machine.Cluster).Select(other => machine.Peers.TrySendAsync(other, SetupRequest.CheckAddress)));
-        Belonging found = (await Survey.TakeAsync(machine, seeksNamesake: true)).Belonging;
-        if (found.Fellows.FirstOrDefault(other => other is { Boot: not null, KnowsSender: true } && other.NamesakeBoot != found.Own.Boot)
-            is { } misled)
-        {
-            throw new SetupException($"{misled.Node} does not reach this machine as {node}:{Ports.Setup}. "
-                + $"Correct the address of {node} in DNS or in /etc/hosts of every machine, and check the firewall");
-        }
-
-        if (machine.Cluster.Members.Select(member => member.Name).Where(name => !machine.Cluster.RunsReplica(name)).ToArray()
-            is [_, ..] nodes)
-        {
-            machine.Host.Log(
-                LogEvent.Progress,
-                $"Action required: if the address of {node} has changed, run on {string.Join(", ", nodes)}: quorate node refresh");
-        }
     }
 }

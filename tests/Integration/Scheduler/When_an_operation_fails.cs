@@ -249,8 +249,8 @@ public abstract class When_an_operation_fails(RealEngines? servers) : A_schedule
         Assert.Equal($"stop failure {before.Epoch + 1} of service:web", Assert.Single(Cluster.Fenced.Select(fence => fence.RequestId).Distinct()));
         Assert.DoesNotContain('\0', Cluster.Fenced[0].Reason);
         Assert.Equal(("n1", false), (waits.Owner?.Value, waits.Flags.Contains("held")));
-        Assert.Contains("n1 is being fenced", waits.Reason, StringComparison.Ordinal);
-        Assert.Contains(await Cluster.HistoryAsync("web"), transition => transition.Reason.EndsWith("n1 is being fenced", StringComparison.Ordinal));
+        Assert.Contains("fencing was requested (see quorate fence log n1)", waits.Reason, StringComparison.Ordinal);
+        Assert.Contains(await Cluster.HistoryAsync("web"), transition => transition.Reason == waits.Reason);
         await Eventually.HoldsAsync("the move is answered", () =>
             Cluster.Answers.Any(answer => answer is { RequestId: "move", Result: ResultCode.Success, Owner.Value: "n2" }));
     }

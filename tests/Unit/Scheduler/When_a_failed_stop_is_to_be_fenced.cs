@@ -22,7 +22,7 @@ public sealed class When_a_failed_stop_is_to_be_fenced
         Assert.Equal(("a", Cluster.Life("a")), (fence.Node.Value, fence.Incarnation));
         Assert.Equal("service:s: could not verify the stop on a", fence.Reason);
         Assert.Equal(("a", Cluster.Life("a"), null), (decision.Next.Owner?.Value, decision.Next.OwnerIncarnation, decision.Next.Hold));
-        Assert.Equal("could not verify the stop on a; a is being fenced", decision.Next.Reason);
+        Assert.Equal("could not verify the stop on a; fencing was requested (see quorate fence log a)", decision.Next.Reason);
         Assert.Empty(decision.Raised());
         Assert.Null(decision.Answered());
         Assert.Null(cluster.Place("s").Order());

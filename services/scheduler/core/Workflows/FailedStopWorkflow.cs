@@ -21,7 +21,8 @@ internal static class FailedStopWorkflow
     /// </summary>
     public static void FenceForStop(Draft draft, OperationEnded report)
     {
-        string reason = $"could not verify the stop on {report.Node}{Culprit(report)}; {report.Node} is being fenced";
+        string reason = $"could not verify the stop on {report.Node}{Culprit(report)}; "
+            + $"fencing was requested (see quorate fence log {report.Node})";
         draft.Become(draft.Next.State, reason);
         // The attempts begin again, so that fencing has a minute before the stop is repeated.
         draft.Next = draft.Next with { Pending = draft.Next.Pending! with { Attempt = 1, IsFencingRequested = report.RequestsFencing } };

@@ -7,6 +7,8 @@ namespace Quorate.Hosting.Bus;
 /// <summary>Checks the configured brokers on demand. Callers share a check that is running or recent.</summary>
 public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider time)
 {
+    private const string TimedOut = "the connection timed out";
+
     private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
@@ -17,16 +19,42 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
     /// <summary>The state of each broker, in configured order. Takes at most 3 s.</summary>
     public async Task<IReadOnlyList<ComponentView>> ReadAsync()
     {
-        ComponentView[] brokers = bus.IsRabbitMq ? await CheckAllAsync() : [new() { Name = "memory", State = ComponentState.Up }];
+        ComponentView[] brokers = bus.IsRabbitMq
+            ? MarkSlowLogins(await CheckAllAsync())
+            : [new() { Name = "memory", State = ComponentState.Up }];
 
         // A standby refuses connections.
-        brokers = bus.Options.BusNodesAreStandbys && brokers.Any(IsUp) ? [.. brokers.Where(IsUp)] : brokers;
+        brokers = bus.Options.BusNodesAreStandbys && brokers.Any(IsReachable) ? [.. brokers.Where(IsReachable)] : brokers;
         return [.. brokers.Select(broker => broker.State == ComponentState.Up && !probe.IsAlive
             ? broker with { State = ComponentState.Degraded, Detail = "accepts connections, but test messages do not arrive" }
             : broker)];
     }
 
-    private static bool IsUp(ComponentView broker) => broker.State == ComponentState.Up;
+    private static bool IsReachable(ComponentView broker) => broker.State != ComponentState.Unreachable;
+
+    private static string NameOf(AmqpTcpEndpoint node) => $"{node.HostName}:{node.Port}";
+
+    /// <summary>
+    /// A broker that delivers this process's messages is slow if a login times out. All proxies lead to that broker, so their timeouts
+    /// then say nothing about them.
+    /// </summary>
+    private ComponentView[] MarkSlowLogins(ComponentView[] brokers)
+    {
+        string? connected = probe.IsAlive && bus.Broker is { } node ? NameOf(node) : null;
+        if (!brokers.Any(broker => broker.Name == connected && broker.Detail == TimedOut))
+        {
+            return brokers;
+        }
+
+        return [.. brokers.Select(broker => broker switch
+        {
+            _ when broker.Name == connected =>
+                broker with { State = ComponentState.Degraded, Detail = "delivers messages, but a new login timed out" },
+            { Detail: TimedOut } when bus.Options.BusNodesAreProxies =>
+                broker with { State = ComponentState.Unknown, Detail = "cannot be checked while the active broker is slow" },
+            _ => broker,
+        })];
+    }
 
     private Task<ComponentView[]> CheckAllAsync()
     {
@@ -44,7 +72,7 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
 
     private static async Task<ComponentView> CheckAsync(ConnectionFactory factory, AmqpTcpEndpoint node)
     {
-        ComponentView broker = new() { Name = $"{node.HostName}:{node.Port}", State = ComponentState.Up };
+        ComponentView broker = new() { Name = NameOf(node), State = ComponentState.Up };
         try
         {
             await ConnectAsync(factory, node).WaitAsync(ConnectTimeout);
@@ -53,7 +81,7 @@ public sealed class BrokerCheck(BusConnection bus, BusProbe probe, TimeProvider 
         catch (Exception failure) when (failure is TimeoutException or OperationCanceledException || RabbitMqHost.IsOutage(failure))
         {
             Exception cause = failure.GetBaseException();
-            string detail = cause is TimeoutException or OperationCanceledException ? "the connection timed out" : cause.Message;
+            string detail = cause is TimeoutException or OperationCanceledException ? TimedOut : cause.Message;
             return broker with { State = ComponentState.Unreachable, Detail = detail };
         }
     }

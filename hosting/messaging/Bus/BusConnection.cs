@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Settings;
+using AmqpTcpEndpoint = RabbitMQ.Client.AmqpTcpEndpoint;
 using PublishException = RabbitMQ.Client.Exceptions.PublishException;
 
 namespace Quorate.Hosting.Bus;
@@ -31,6 +32,9 @@ public sealed class BusConnection : IAsyncDisposable
     internal QuorateOptions Options { get; }
 
     internal bool IsRabbitMq => Options.Bus != "memory";
+
+    /// <summary>The broker or proxy of the current connection; null without one.</summary>
+    internal AmqpTcpEndpoint? Broker => _supervisor.Session?.Broker;
 
     /// <summary>Makes the bus that <c>Quorate:Bus</c> names. Connects when the first host starts.</summary>
     public static BusConnection Create(QuorateOptions options, ILoggerFactory? loggers = null)

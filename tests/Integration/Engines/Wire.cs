@@ -30,6 +30,9 @@ internal sealed class Wire : IAsyncDisposable
     /// <summary>While set, publisher confirms are lost; deliveries and AMQP heartbeats still pass.</summary>
     public bool DropsConfirms { get; set; }
 
+    /// <summary>While set, new connections are accepted and get no response. The open ones keep working.</summary>
+    public bool IgnoresNewConnections { get; set; }
+
     /// <summary>True once <see cref="StallChannels"/> or <see cref="Stall"/> has held something back.</summary>
     public bool HasStalled { get; private set; }
 
@@ -87,6 +90,11 @@ internal sealed class Wire : IAsyncDisposable
             if (_isCut)
             {
                 near.Close();
+                continue;
+            }
+            if (IgnoresNewConnections)
+            {
+                _ends[near] = 0;
                 continue;
             }
             carrying.RemoveAll(static task => task.IsCompleted);

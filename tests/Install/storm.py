@@ -50,6 +50,8 @@ class Storm:
         if name in NEED_FENCE_DEVICES and not has_fence_devices:
             raise Skipped("there are no fence devices")
         set_fence_devices(self._machine, has_fence_devices)
+        if not has_fence_devices:
+            judge.expect("the end of ride-through", self._riding_node, judge.bounds.takeover_seconds)
         judge.spread_services()
         roles = self._await_roles()
         self._counts[name] += 1
@@ -81,6 +83,11 @@ class Storm:
         fences = len(judge.testbed.fence_device.switched_off)
         say(f"{len(judge.client.acknowledged)} commands acknowledged, {judge.client.bus.answered} of them on the bus; {fences} "
             f"machines switched off by the fence device; doctor ran {judge.doctor.checks} times while redundancy was lost")
+
+    def _riding_node(self) -> str | None:
+        """A node that is lost before it confirms the removal of its device is taken over only after the ride-through time."""
+        nodes = self._judge.api.get("/api/cluster")["nodes"]
+        return next((f"{node['name']} would keep its services" for node in nodes if node.get("onLeaseLoss") == "keep"), None)
 
     def _await_roles(self) -> dict[str, Machine]:
         roles: dict[str, Machine] = {}

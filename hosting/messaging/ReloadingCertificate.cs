@@ -11,7 +11,7 @@ internal sealed class ReloadingCertificate(string path)
 
     private readonly Lock _gate = new();
     private DateTime _writtenAt = File.GetLastWriteTimeUtc(path);
-    private X509Certificate2 _current = X509Certificate2.CreateFromPemFile(path);
+    private X509Certificate2 _current = Load(path);
 
     public X509Certificate2 Current()
     {
@@ -22,7 +22,7 @@ internal sealed class ReloadingCertificate(string path)
                 if (File.GetLastWriteTimeUtc(path) is var writtenAt && writtenAt != _writtenAt)
                 {
                     _writtenAt = writtenAt;
-                    _current = X509Certificate2.CreateFromPemFile(path);
+                    _current = Load(path);
                 }
             }
             catch (Exception failure)
@@ -34,5 +34,20 @@ internal sealed class ReloadingCertificate(string path)
 
             return _current;
         }
+    }
+
+    /// <summary>
+    /// Kestrel reads the key usages in every handshake, and .NET 10 decodes them on first use without a lock. Two simultaneous first
+    /// handshakes could lose the usage as a server, and all later ones would then fail.
+    /// </summary>
+    private static X509Certificate2 Load(string path)
+    {
+        X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(path);
+        foreach (X509EnhancedKeyUsageExtension extension in certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>())
+        {
+            _ = extension.EnhancedKeyUsages;
+        }
+
+        return certificate;
     }
 }

@@ -16,6 +16,10 @@ internal static class Daemons
             await machine.Units.EnableAsync(unit);
             await AwaitReadyAsync(unit, port, machine);
         }
+
+        // The health checks above use a local port without TLS. Nodes renew their leases on this one.
+        string url = $"https://{machine.Node}:{Ports.Quorum}/health/live";
+        await Retry.DoAsync("HTTPS of quorate-quorum", () => EngineApi.RequestAsync(HttpMethod.Get, url, null, machine), machine);
     }
 
     /// <summary>Does not wait until they are ready, which needs the database and a broker.</summary>

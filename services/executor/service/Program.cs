@@ -4,6 +4,8 @@ using Quorate.Executor.Service.Guard;
 using Quorate.Hosting;
 using Quorate.Hosting.Settings;
 
+WarmUp.Begin();
+
 // Standard input and output belong to the guard, which is this program's parent. Whatever else writes goes to standard error.
 GuardClient guard = new(Console.OpenStandardInput(), Console.OpenStandardOutput());
 Console.SetOut(Console.Error);

@@ -1757,6 +1757,7 @@ components:
           - urn:message:Quorate.Contracts.V1:QuorumDissolved
           message:
             generation: 7
+            era: 3
     QuorumFormedEvent:
       name: QuorumFormed
       summary: The cluster gained quorum. Published once, for the generation in which quorum formed.
@@ -4562,6 +4563,11 @@ components:
       properties:
         generation:
           type: integer
+        era:
+          type:
+          - integer
+          - "null"
+          description: The era of the database that recorded it; null from an older version.
       required:
       - generation
       description: The cluster lost quorum (#1). Nodes stop their services (#69), and the stored service states do not change. Leases are no longer renewed, so safety does not depend on the delivery of this message.

@@ -7,4 +7,7 @@ namespace Quorate.Contracts.V1;
 public sealed record QuorumDissolved : IEvent
 {
     public required long Generation { get; init; }
+
+    /// <summary>The era of the database that recorded it; null from an older version.</summary>
+    public int? Era { get; init; }
 }

@@ -90,7 +90,7 @@ internal sealed class Generations(
 
         if (next.HasDissolved)
         {
-            await work.PublishAsync(new QuorumDissolved { Generation = next.Arbiter.Generation }, OrderingKey);
+            await work.PublishAsync(new QuorumDissolved { Generation = next.Arbiter.Generation, Era = next.Arbiter.Era }, OrderingKey);
             await work.RaiseAsync(CatalogueMessage.QuorumDissolved, node: null);
         }
     }

@@ -112,6 +112,25 @@ public sealed class When_heartbeats_are_answered
         Assert.False(An.Lease.IsWithdrawnBy(new QuorumDissolved { Generation = 1 }));
     }
 
+    [Theory]
+    [Trait("Rule", "S14")]
+    [InlineData(4, 1999, true)]
+    [InlineData(4, 2000, false)]
+    [InlineData(5, 1500, false)]
+    [InlineData(6, 1500, false)]
+    [InlineData(null, 1500, false)]
+    public void Denials_of_an_earlier_era_are_ignored_while_the_lease_is_valid(int? era, long now, bool isIgnored)
+    {
+        static HeartbeatAnswer In(int? era, HeartbeatAnswer answer) =>
+            answer with { Arbiter = era is { } known ? new() { Era = known, Sequence = 1, Generation = 9 } : null };
+        LeaseState lease = LeaseState.None.WithSent(1000, 1000).WithAnswer(In(5, An.Heard(1000)), overBus: false, 1010);
+
+        Assert.Equal(isIgnored, lease.Ignores(In(era, An.Heard(1200, HeartbeatVerdict.Present, generation: 9)), now));
+        Assert.Equal(isIgnored, lease.Ignores(In(era, An.Heard(1200, HeartbeatVerdict.Refused)), now));
+        Assert.Equal(isIgnored, lease.Ignores(new QuorumDissolved { Generation = 9, Era = era }, now));
+        Assert.False(lease.Ignores(In(era, An.Heard(1200, HeartbeatVerdict.Extended)), now));
+    }
+
     [Fact]
     [Trait("Rule", "S5")]
     public void An_incarnation_that_was_counted_gives_way_to_a_new_one_when_its_next_heartbeat_is_refused_too()

@@ -87,6 +87,9 @@ public sealed record LeaseState
     /// <summary>The deadline by grants alone; 0 before the first.</summary>
     private long GrantedUntil { get; init; }
 
+    /// <summary>The latest era of the database that a grant has named; 0 before the first.</summary>
+    private int GrantedEra { get; init; }
+
     /// <summary>The newest sequence that a replica with a working database did not grant.</summary>
     private long NewestDenial { get; init; }
 
@@ -187,6 +190,14 @@ public sealed record LeaseState
     /// <summary>True when quorum was lost in a later generation than that of the newest grant (rule S1).</summary>
     public bool IsWithdrawnBy(QuorumDissolved dissolved) => IsAdmitted && dissolved.Generation > GrantedGeneration;
 
+    /// <summary>True for a denial by a database whose history was given up, while a lease of a later era is valid (rule S14).</summary>
+    /// <remarks>If it is the only database, as after a restore, nothing renews that lease, and the following denials count.</remarks>
+    internal bool Ignores(HeartbeatAnswer answer, long now) =>
+        answer.Verdict is HeartbeatVerdict.Present or HeartbeatVerdict.Refused && answer.Arbiter?.Era < GrantedEra && IsValidAt(now);
+
+    /// <inheritdoc cref="Ignores(HeartbeatAnswer, long)"/>
+    internal bool Ignores(QuorumDissolved dissolved, long now) => dissolved.Era < GrantedEra && IsValidAt(now);
+
     /// <summary>
     /// True when this incarnation has no future: the arbiter refuses it without another one standing in the way, and it holds no
     /// lease. One that was counted before was lost or fenced, and comes back only as a new incarnation (rule S5): it gives way when its
@@ -235,6 +246,7 @@ public sealed record LeaseState
         Ttl = answer.Sequence >= NewestGrant ? TimeSpan.FromMilliseconds(answer.TtlMilliseconds) : Ttl,
         NewestGrant = Math.Max(NewestGrant, answer.Sequence),
         GrantedUntil = Math.Max(GrantedUntil, sentAt + answer.TtlMilliseconds),
+        GrantedEra = Math.Max(GrantedEra, answer.Arbiter?.Era ?? 0),
         GrantedGeneration = Math.Max(GrantedGeneration, answer.Generation),
     };
 }

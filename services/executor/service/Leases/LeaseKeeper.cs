@@ -91,6 +91,11 @@ internal sealed class LeaseKeeper(
         OnLeaseLoss? toAsk;
         lock (_gate)
         {
+            if (_state.Ignores(answer, clock.Now))
+            {
+                return false;
+            }
+
             LeaseState before = _state with { IsKeptUntilFenced = _loss.IsKeptUntilFenced };
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
             _state = before.WithAnswer(answer, overBus, clock.Now);
@@ -149,7 +154,7 @@ internal sealed class LeaseKeeper(
     /// <summary>Takes the news that quorum was lost.</summary>
     public void Take(QuorumDissolved dissolved)
     {
-        if (Current.IsWithdrawnBy(dissolved) && !OnLoss.IsSuspended)
+        if (Current.IsWithdrawnBy(dissolved) && !Current.Ignores(dissolved, clock.Now) && !OnLoss.IsSuspended)
         {
             Withdraw("quorum dissolved");
         }

@@ -118,7 +118,7 @@ internal sealed class HeartbeatLoop(
     /// <summary>Takes an answer from either path.</summary>
     public void Take(HeartbeatAnswer answer, bool overBus)
     {
-        if (answer.Node != greeting.Node || answer.Incarnation != greeting.Incarnation)
+        if (answer.Node != greeting.Node || answer.Incarnation != greeting.Incarnation || lease.Current.Ignores(answer, parts.Clock.Now))
         {
             return;
         }

@@ -91,11 +91,6 @@ internal sealed class LeaseKeeper(
         OnLeaseLoss? toAsk;
         lock (_gate)
         {
-            if (_state.Ignores(answer, clock.Now))
-            {
-                return false;
-            }
-
             LeaseState before = _state with { IsKeptUntilFenced = _loss.IsKeptUntilFenced };
             isWithdrawal = before.IsWithdrawnBy(answer) && !_loss.IsSuspended;
             _state = before.WithAnswer(answer, overBus, clock.Now);

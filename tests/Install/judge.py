@@ -37,6 +37,7 @@ class Judge:
         self.violations: list[str] = []
         self._accepted_at = 0.0
         self._accepted_losses: list[str] = []
+        self._abandoned_until: dict[str, float] = {}
         self.times: list[str] = []
         self.witness = Witness()
         self.witness.read(NAMES, ())  # what kept machines did earlier
@@ -173,6 +174,11 @@ class Judge:
         self._accepted_at, self._accepted_losses = time.time(), losses
         self.client.acknowledged.clear()
 
+    def accept_abandoned_database(self, machines: Collection[Machine]) -> None:
+        """Until now, these used a database that an operator gave up. Their logs may say that it is behind; the cluster may not."""
+        self._abandoned_until.update({machine.name: time.time() for machine in machines})
+        self.client.acknowledged.clear()
+
     def expect_commands_kept(self) -> None:
         """The cluster has reported lost commits, but none of them was a command."""
         if lost := self.client.audit()[0]:
@@ -181,9 +187,9 @@ class Judge:
 
     def _search_journals(self, since: float) -> None:
         """A database that lost data may also have lost the message about it."""
-        since = max(since, self._accepted_at)
         for machine in self.testbed.machines.values():
-            search = f"{machine.journalctl} --since=@{since:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
+            start = max(since, self._accepted_at, self._abandoned_until.get(machine.name, 0))
+            search = f"{machine.journalctl} --since=@{start:.0f} --unit=quorate-quorum --output=cat | grep -F '#{LOST_DATA_MESSAGE}'"
             if machine.is_running and (found := machine.attempt(search).stdout):
                 self.report(f"lost commits: {machine.name} logged {found.splitlines()[0]}")
 

@@ -71,7 +71,7 @@ def two_histories(scene: Scene) -> None:
                       seconds=judge.bounds.repair_seconds)  # as in any start without one server
     network.heal()
     judge.expect_redundancy()
-    judge.client.acknowledged.clear()  # the operator gave up the other history
+    judge.accept_abandoned_database(absent)
 
 
 def stale_survivors(scene: Scene) -> None:

@@ -40,6 +40,29 @@ public sealed class When_the_cluster_is_lost
         Assert.Contains("stop w", node.Witnessed[^1], StringComparison.Ordinal);
     }
 
+    [Fact]
+    [Trait("Rule", "S14")]
+    public async Task A_database_of_an_earlier_era_neither_dissolves_nor_fences_a_node_with_a_valid_lease()
+    {
+        static HeartbeatAnswer InEra(int era, HeartbeatAnswer answer) =>
+            answer with { Arbiter = new() { Era = era, Sequence = 1, Generation = answer.Generation } };
+        await using ExecutingNode node = new() { Amend = answer => InEra(5, answer) };
+        await node.StartAsync();
+        string digest = node.Configure($"<ocf agent='quorate:Witness' name='w' directory='{node.Root}'/>");
+        await node.OrderAsync(NodeAction.Start, 1, digest);
+        NodeHeartbeat heartbeat = Assert.IsType<NodeHeartbeat>(node.Heartbeat);
+
+        await node.SendAsync(new QuorumDissolved { Generation = 9, Era = 4 });
+        await node.SendAsync(InEra(4, node.AnswerTo(heartbeat) with
+        {
+            Verdict = HeartbeatVerdict.Refused, TtlMilliseconds = 0, Generation = 9, IsFenced = true,
+        }));
+        OperationEnded stopped = await node.OrderAsync(NodeAction.Stop, 2, digest);
+
+        Assert.Equal((heartbeat.Incarnation, OperationOutcome.Succeeded), (node.View.Incarnation, stopped.Outcome));
+        Assert.True(node.View.HasLease);
+    }
+
     /// <summary>Source: message #67, "the node has left the cluster, but rgmanager was still running".</summary>
     [Fact]
     [Trait("Message", "67")]

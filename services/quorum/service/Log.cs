@@ -150,6 +150,11 @@ internal static partial class Log
         Message = "Ignoring corrupt or invalid configuration version {Version} ({Digest}); the previous version remains active")]
     public static partial void ConfigurationUnusable(this ILogger logger, int version, string digest);
 
+    [LoggerMessage(EventId = 1139, Level = LogLevel.Warning,
+        Message = "Ignoring configuration version {Version} ({Digest}), which this database has not stored. It comes from before a restore "
+            + "or a forced start; apply it again if you need it")]
+    public static partial void ConfigurationOfAnotherHistory(this ILogger logger, int version, string digest);
+
     [LoggerMessage(EventId = 1138, Level = LogLevel.Warning,
         Message = "Using the stored configuration (version {Stored}), not {File} (version {Offered}). "
             + "Run `quorate config apply` to change it")]

@@ -47,6 +47,11 @@ internal static partial class Log
     [LoggerMessage(EventId = 1208, Level = LogLevel.Information, Message = "membership generation {Generation}: {Quorate}, {Nodes}")]
     public static partial void MembershipStored(this ILogger logger, long generation, string quorate, string nodes);
 
+    [LoggerMessage(EventId = 1293, Level = LogLevel.Warning,
+        Message = "Ignoring membership generation {Generation}, which this database has not recorded. It comes from before a restore or "
+            + "a forced start. If this continues, restart quorate-quorum on the machines that have returned")]
+    public static partial void MembershipOfAnotherHistory(this ILogger logger, long generation);
+
     [LoggerMessage(EventId = 1209, Level = LogLevel.Warning,
         Message = "the stored configuration (version {Stored}) is used, not {File} (version {Offered}): raise config_version above {Stored} to change it")]
     public static partial void StoredConfigurationIsNewer(this ILogger logger, int stored, string file, int offered);

@@ -249,9 +249,11 @@ internal sealed class QuorumReplica : IAsyncDisposable
         await HeardAsync<QuorumFormed>(_ => true);
     }
 
+    public IDatabase Database => _app.Services.GetRequiredService<IDatabase>();
+
     public async Task ExecuteAsync(string statement)
     {
-        await using DbConnection connection = await _app.Services.GetRequiredService<IDatabase>().OpenAsync();
+        await using DbConnection connection = await Database.OpenAsync();
         await connection.ExecuteAsync(statement);
     }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Tests.Integration.Quorum;
 
@@ -9,6 +10,7 @@ namespace Quorate.Tests.Integration.Quorum;
 public sealed class When_the_configuration_changes
 {
     private const int Unusable = 1137;
+    private const int OfAnotherHistory = 1139;
     private const int OfAnotherDatabase = 1543;
 
     [Fact]
@@ -79,6 +81,28 @@ public sealed class When_the_configuration_changes
         await replica.PassUntilAsync(() => replica.Logged.Contains(OfAnotherDatabase), ("n1", "a"), ("n2", "b"), ("n3", "c"));
 
         Assert.Equal(HeartbeatVerdict.Refused, (await replica.BeatAsync("n4", "d")).Verdict);
+    }
+
+    [Fact]
+    [Trait("Rule", "S14")]
+    public async Task One_of_an_abandoned_history_does_not_hide_a_lower_version_that_a_scheduler_has_stored()
+    {
+        await using QuorumReplica replica = await StartAsync(1, nodes: 3);
+        await replica.FormAsync();
+        ConfigurationPublished own = Published(2, Text(2, nodes: 4)) with { DatabaseCreatedAt = 5 };
+        await replica.Database.MigrateAsync(SchedulerSchema.Owner, SchedulerSchema.Migrations);
+        await replica.ExecuteAsync($"""
+            UPDATE quorate_migrations SET applied_at = 5;
+            INSERT INTO scheduler_configuration (digest, version, text, stored_at) VALUES ('{own.Digest}', 2, '', 0)
+            """);
+
+        await replica.Bus.TryPublishAsync(Published(7, Text(7, nodes: 5)) with { DatabaseCreatedAt = 5 });
+        await replica.PassUntilAsync(() => replica.Logged.Contains(OfAnotherHistory), ("n1", "a"), ("n2", "b"), ("n3", "c"));
+        await replica.Bus.TryPublishAsync(own);
+
+        MembershipChanged next = await replica.PassUntilHeardAsync<MembershipChanged>(
+            membership => membership.ConfigurationVersion > 1, ("n1", "a"), ("n2", "b"), ("n3", "c"));
+        Assert.Equal((2, 4), (next.ConfigurationVersion, next.Nodes.Count));
     }
 
     private static Task<QuorumReplica> StartAsync(int version, int nodes) => QuorumReplica.StartAsync(text: Text(version, nodes));

@@ -27,9 +27,17 @@ internal sealed class ConfigurationConsumer(
             return;
         }
 
+        // A scheduler publishes only what it has stored, so any other is from before a restore or a forced start (rule S14).
+        ConfigurationStore store = new(work.Connection, work.Transaction);
+        if (message.DatabaseCreatedAt != 0 && !await store.IsStoredBySchedulerAsync(message.Digest))
+        {
+            logger.ConfigurationOfAnotherHistory(message.Version, message.Digest);
+            return;
+        }
+
         // Behind the state's row: no membership is written meanwhile by the older one.
         await new LeaseStore(work.Connection, work.Transaction, work.Dialect).ReadStateAsync(forUpdate: true);
-        if (await new ConfigurationStore(work.Connection, work.Transaction).OfferAsync(message.Digest, read.Version, message.Text, time.GetUtcNow()))
+        if (await store.OfferAsync(message.Digest, read.Version, message.Text, time.GetUtcNow()))
         {
             work.OnCommitted(view.Kick);
         }

@@ -43,6 +43,10 @@ internal sealed class ConfigurationStore(DbConnection connection, DbTransaction?
             """,
             new { digest, version, text, now = now.ToUnixTimeMilliseconds() }, transaction) == 1;
 
+    /// <summary>Reads the schedulers' own table, which exists once a scheduler has published a configuration.</summary>
+    public Task<bool> IsStoredBySchedulerAsync(string digest) => connection.ExecuteScalarAsync<bool>(
+        "SELECT EXISTS (SELECT 1 FROM scheduler_configuration WHERE digest = @digest)", new { digest }, transaction);
+
     private Task<string?> NewestDigestAsync() =>
         connection.QueryFirstOrDefaultAsync<string>($"SELECT digest FROM quorum_configuration {NewestFirst}", transaction: transaction);
 }

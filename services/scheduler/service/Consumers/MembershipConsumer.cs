@@ -37,8 +37,13 @@ internal sealed class MembershipConsumer(
         }
         // Read before it is stored: one that no decision can be made from would stop every evaluation, after each restart again.
         _ = MembershipView.From(message);
-        long? behind = await CompareConfigurationAsync(message, work, cancellationToken);
         MembershipChanged? before = await MembershipStore.NewestAsync(work, cancellationToken);
+        if (await IsOfAnotherHistoryAsync(message, before, work, cancellationToken))
+        {
+            logger.MembershipOfAnotherHistory(message.Generation);
+            return false;
+        }
+        long? behind = await CompareConfigurationAsync(message, work, cancellationToken);
         // Also for a copy that loses a race, which has locked the row.
         work.Wait = before?.Generation >= message.Generation ? work.Wait : CommitWait.AfterRelease;
         if (before?.Generation >= message.Generation || !await MembershipStore.OfferAsync(work, message, cancellationToken))
@@ -62,6 +67,25 @@ internal sealed class MembershipConsumer(
         logger.MembershipStored(message.Generation, message.IsQuorate ? "quorate" : "not quorate", nodes);
         work.OnVisible(signals.MembershipChanged);
         return true;
+    }
+
+    /// <summary>
+    /// A forced start or a restore abandons a history of this database, and a replica can still repeat its last membership (rule S14).
+    /// Replicas commit a generation before they publish it, so this history has none that is later than the recorded one.
+    /// </summary>
+    private static async Task<bool> IsOfAnotherHistoryAsync(
+        MembershipChanged message, MembershipChanged? stored, UnitOfWork work, CancellationToken cancellationToken)
+    {
+        if (message.DatabaseCreatedAt == 0 || message.Generation < stored?.Generation)
+        {
+            return false;
+        }
+
+        return message.Generation == stored?.Generation
+            ? !message.Nodes.Select(StateOf).SequenceEqual(stored.Nodes.Select(StateOf))
+            : message.Generation > await MembershipStore.RecordedGenerationAsync(work, cancellationToken);
+
+        static (NodeName, Incarnation?, NodeState) StateOf(MemberNode node) => (node.Name, node.Incarnation, node.State);
     }
 
     /// <summary>

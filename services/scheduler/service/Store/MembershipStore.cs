@@ -40,6 +40,11 @@ internal static class MembershipStore
     public static Task<MembershipChanged?> NewestAsync(DbConnection connection, CancellationToken ct) =>
         ReadAsync(connection, null, Newest, ct);
 
+    /// <summary>The generation in the quorum replicas' own table, which exists once a replica has published a membership.</summary>
+    public static Task<long> RecordedGenerationAsync(UnitOfWork uow, CancellationToken ct) =>
+        uow.Connection.ExecuteScalarAsync<long>(
+            new CommandDefinition("SELECT generation FROM quorum_state", transaction: uow.Transaction, cancellationToken: ct));
+
     /// <summary>The membership whose evaluation was applied last; null before the first.</summary>
     public static Task<MembershipChanged?> EvaluatedAsync(UnitOfWork uow, CancellationToken ct) =>
         ReadAsync(uow.Connection, uow.Transaction, Evaluated, ct);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Quorate.Hosting.Access;
 using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Pair;
 using Quorate.Machine.Core.Returning;
 using Quorate.Quorum.Core.Peers;
 
@@ -81,6 +82,24 @@ public sealed class When_a_machine_returns
         KindOf(
             new("b") { Acknowledged = new(era, sequence), AcknowledgedAt = Noon.AddMinutes(minutes) },
             new MachineFacts("a") { KnowsSender = true, Resumptions = [new("b", new(1, 100), Noon)] }));
+
+    [Theory]
+    [InlineData(true, true, null)]
+    [InlineData(false, true, null)]
+    [InlineData(true, false, Exclusion.Diverged)]
+    [InlineData(false, false, Exclusion.Diverged)]
+    public void A_forced_start_after_the_divergence_is_not_undone_when_the_other_server_returns(bool isPair, bool isLater, string? kind)
+    {
+        long term = PairTerm.Forced(1, isFirst: true, Noon);
+        int forcedEra = PairTerm.EraOf(term), era = isLater ? 1 : forcedEra;
+        MachineFacts atBoot = new("b") { Acknowledged = new(era, 101), AcknowledgedAt = Noon.AddMinutes(-1) };
+        MachineFacts other = new("a") { KnowsSender = true, Resumptions = [new("b", new(era, 100), Noon)] };
+        ClusterRecord cluster = isPair ? Three : Three with { ForcedStart = new(forcedEra, "b", ["a", "c"]) };
+
+        Belonging found = new(cluster, atBoot with { HasServed = true }, [other]) { AtBoot = atBoot, TermInPair = isPair ? term : 0 };
+
+        Assert.Equal(kind, found.Decide()?.Kind);
+    }
 
     [Theory]
     [InlineData(10, null, null, "", "a")]

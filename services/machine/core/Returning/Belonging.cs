@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Layout;
+using Quorate.Machine.Core.Pair;
 
 namespace Quorate.Machine.Core.Returning;
 
@@ -13,6 +14,9 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
 
     /// <summary>Its facts from before its quorum replica started, and could see positions of another history; null if unknown.</summary>
     public MachineFacts? AtBoot { get; init; }
+
+    /// <summary>Its term in a pair without a witness. The other layouts have theirs in the record.</summary>
+    public long TermInPair { get; init; }
 
     /// <summary>The responding machines of this founding that take part.</summary>
     public IEnumerable<MachineFacts> Fellows => Active.Where(other => other.Founding == Own.Founding);
@@ -37,13 +41,17 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
             Exclusion.Copy, $"it is a copy: {other.Node} reaches another machine under that name",
             $"To reset the copy, run on it: quorate node remove {Own.Node} --force. To use it instead, switch the original off, "
             + "give the name to the copy, and run there: quorate node resume"),
-        _ when AtBoot is { HasServed: false } && other.Resumptions.Any(resumption => resumption.Omits(AtBoot)) => Because(
+        _ when other.Resumptions.Any(IsUndecided) => Because(
             Exclusion.Diverged, $"{other.Node} has continued from an older copy of the database, so each has changes that the other lacks",
             $"Both copies are kept. To continue with that of {other.Node}, {Rejoin}. To continue with that of {Own.Node}, switch the "
             + $"other servers off, and run on {Own.Node}: quorate node resume; quorate fence ack "
             + $"{string.Join(' ', Cluster.JoinedServers().Except([Own.Node]))} --start-alone"),
         _ => null,
     };
+
+    /// <summary>A later forced start has chosen one of the two copies, and the machines follow its term.</summary>
+    private bool IsUndecided(Resumption resumption) => AtBoot is { HasServed: false } && resumption.Omits(AtBoot)
+        && Math.Max(Cluster.Term, PairTerm.EraOf(TermInPair)) <= resumption.From.Era;
 
     /// <summary>A founding that works on most servers keeps working. Each name leads to one machine, so only one founding can.</summary>
     private Exclusion? OfRival(MachineFacts other) => HasMajority(Own.Founding) ? null

@@ -1,4 +1,6 @@
+using Quorate.Machine.Core.Pair;
 using Quorate.Machine.Core.Returning;
+using Quorate.Machine.Service.Pair;
 
 namespace Quorate.Machine.Service.Returning;
 
@@ -25,6 +27,10 @@ internal sealed record Survey(Belonging Belonging, ClusterRecord Newest)
         Belonging belonging = new(cluster, OwnFacts.Read(machine), [.. responses.Select(each => each.Facts).OfType<MachineFacts>()])
         {
             Foreign = [.. names.Where((_, index) => requests[index].Exception?.InnerException is SetupException { IsForeign: true })],
+
+            // Read only if it can matter, so that a damaged file does not prevent the other checks.
+            TermInPair = responses.Any(each => each.Facts?.Resumptions is [_, ..])
+                ? machine.Store.Read<PairState>(PairMachine.StateFile)?.Term ?? 0 : 0,
         };
         return new(belonging, responses.Where(each => belonging.Fellows.Contains(each.Facts))
             .Aggregate(cluster, (newest, response) => response.Cluster?.Revision > newest.Revision ? response.Cluster : newest))

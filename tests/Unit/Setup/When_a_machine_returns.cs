@@ -134,6 +134,22 @@ public sealed class When_a_machine_returns
             Credentials(Three).Intersect(Credentials(Restored)), strict: true);
     }
 
+    [Theory]
+    [InlineData("w", true)]
+    [InlineData("other", false)]
+    public void The_nodes_of_a_restored_pair_need_no_restart_for_its_own_witness(string witness, bool isKnown)
+    {
+        static string NodeSettings(ClusterRecord cluster) =>
+            MachineFiles.Of(cluster, new("a", "random"), _ => "").Single(file => file.Path == MachineFiles.DropInOf("node")).Text;
+        ClusterRecord saved = Three.Without("c").AsPair().Admit("w", "w", "a", isWitness: true);
+        ClusterRecord restored = RestoredRecord.Of(saved, "a", "random", Noon).Admit("b", "b", "a");
+
+        ClusterRecord after = restored.Admit(witness, "new", "a", isWitness: true);
+
+        Assert.Equal((isKnown, isKnown), (after.PlannedWitness == witness, NodeSettings(restored) == NodeSettings(after)));
+        Assert.DoesNotContain("//w:", NodeSettings(after.Without(witness)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_replacement_changes_no_layout_and_can_be_repeated()
     {

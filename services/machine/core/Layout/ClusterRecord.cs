@@ -45,6 +45,9 @@ internal sealed partial record ClusterRecord
     /// <summary>The member that gives a pair a third etcd voter and quorum replica. It is neither a server nor a node.</summary>
     public string? Witness { get; init; }
 
+    /// <summary>The witness of the backup that was restored. The nodes know it from their start, so its join moves no service.</summary>
+    public string? PlannedWitness { get; init; }
+
     /// <summary>The machines reach each other over IPv6, and each server has a <see cref="MachineState.Address"/>.</summary>
     public bool IsIpv6 { get; init; }
 
@@ -172,7 +175,7 @@ internal sealed partial record ClusterRecord
             return IsPairWithoutWitness && JoinedServers().Length == 2 && !IsServer(node)
                 ? this with
                 {
-                    Revision = Revision + 1, Witness = node,
+                    Revision = Revision + 1, Witness = node, PlannedWitness = PlannedWitness == node ? node : null,
                     Members = [.. Members, new Member(node, secret, sponsor, ChangedServers: true) { ChangedLayout = true, Term = Term }],
                 }
                 : throw new SetupException(Witness is null
@@ -208,6 +211,7 @@ internal sealed partial record ClusterRecord
             Revision = Revision + 1,
             Servers = servers,
             IsPair = isPair,
+            PlannedWitness = isPair ? PlannedWitness : null,
             Vacancies = [.. Vacancies.Where(name => name != node && servers.Contains(name))],
             Members =
             [
@@ -261,6 +265,7 @@ internal sealed partial record ClusterRecord
         Revision = Revision + 1,
         Members = [.. Members.Where(member => member.Name != node)],
         Witness = Witness == node ? null : Witness,
+        PlannedWitness = PlannedWitness == node ? null : PlannedWitness,
         Vacancies = IsServer(node) ? [.. Vacancies.Union([node])] : Vacancies,
     };
 

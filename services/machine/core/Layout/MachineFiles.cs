@@ -81,7 +81,7 @@ internal static class MachineFiles
     {
         GeneratedFile file = DropIn(cluster, node, "node",
         [
-            $"Quorate__QuorumUrls={QuorumUrls(cluster, node)}",
+            $"Quorate__QuorumUrls={QuorumUrls(cluster with { Witness = cluster.Witness ?? cluster.PlannedWitness }, node)}",
             .. MachineLayout.When(cluster.StartsRmtabOnDemand, $"Quorate__RmtabUnit={MachineLayout.RmtabUnit}"),
         ]);
         return cluster.IsPair ? file : file with { Text = $"{file.Text}[Unit]\nWants=quorate-control.target\n" };

@@ -17,6 +17,7 @@ internal static class RestoredRecord
             RmtabPassword = Secrets.Derive(random, "rmtab"),
             Secrets = saved.RequireSecrets() with { FirstSeed = Secrets.Derive(random, "engines") },
             Witness = null,
+            PlannedWitness = saved.Witness,
             ForcedStart = null,
             LeaseMilliseconds = null,
             Rotation = RotationStep.None,

@@ -29,6 +29,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     public const string Store = "store";
     public const string Renew = "renew";
     public const string Restart = "restart";
+    public const string RestartReplicas = "restart-replicas";
     public const string CheckDatabase = "check-database";
     public const string CheckAddress = "check-address";
     public const string UpgradeDatabase = "upgrade-database";

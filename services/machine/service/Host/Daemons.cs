@@ -47,22 +47,28 @@ internal static class Daemons
     public static async Task RestartAsync(LocalMachine machine)
     {
         await machine.Units.StopAsync("quorate-node");
-        foreach ((string unit, int port) in machine.Layout.Replicas)
-        {
-            await machine.Units.RestartAsync(unit);
-            await AwaitReadyAsync(unit, port, machine);
-        }
-
+        await RestartReplicasAsync(machine);
         if (machine.Cluster.Witness == machine.Node)
         {
             return;
         }
 
         await machine.Units.RestartIfRunningAsync("quorate-rmtab");
-        machine.Host.Delete(OutdatedFile);
         await machine.Units.StartAsync("quorate-node");
         using RunningCluster running = new(machine);
         await running.AwaitOnlineAsync(machine.Node);
+    }
+
+    /// <summary>Completes a change of the layout if the node is stopped, or already has the new settings.</summary>
+    public static async Task RestartReplicasAsync(LocalMachine machine)
+    {
+        foreach ((string unit, int port) in machine.Layout.Replicas)
+        {
+            await machine.Units.RestartAsync(unit);
+            await AwaitReadyAsync(unit, port, machine);
+        }
+
+        machine.Host.Delete(OutdatedFile);
     }
 
     private static Task AwaitReadyAsync(string unit, int port, LocalMachine machine) =>

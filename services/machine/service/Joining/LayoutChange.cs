@@ -40,6 +40,17 @@ internal sealed class LayoutChange(SetupSteps steps, LocalMachine machine)
         }
     }
 
+    /// <summary>For a witness that the nodes already know. They renew their leases on the other replicas meanwhile.</summary>
+    public async Task RestartReplicasAsync(IEnumerable<string> servers)
+    {
+        foreach (string server in servers)
+        {
+            await steps.RunAsync(
+                $"restart the quorum replica and the scheduler on {server}",
+                () => machine.Peers.SendAsync(server, SetupRequest.RestartReplicas));
+        }
+    }
+
     /// <summary>Waits until this server could take over from its peer.</summary>
     public Task AwaitArmedAsync() => steps.RunAsync("wait until both servers have all data", () => Retry.UntilAsync(
         "quorate-pair", () => Task.FromResult(machine.Store.FindPair() is { IsArmed: true, IsPeerInSync: true }), machine));

@@ -119,7 +119,11 @@ internal sealed class MachineSetup(MachineRole role, SetupSteps steps, LocalMach
         ClusterRecord cluster = machine.Cluster;
         bool hasJoinedPair = role.IsPair && Member.Sponsor is not null && cluster.Witness is null;
         await (hasJoinedPair && !Member.ChangedLayout ? Layout.AwaitArmedAsync() : Task.CompletedTask);
-        if (Member.ChangedLayout)
+        if (Member.ChangedLayout && cluster.PlannedWitness == role.Node)
+        {
+            await Layout.RestartReplicasAsync(OtherServers);
+        }
+        else if (Member.ChangedLayout)
         {
             // This node is first, because it would lose its lease while the only replica that it knows restarts.
             await Layout.RestartAsync(machine.State.WasNode ? OtherServers.Prepend(role.Node) : OtherServers);

@@ -109,6 +109,7 @@ internal static class SetupServer
         SetupRequest.ApplyRotation => new RotationPart(machine).ApplyAsync(),
         SetupRequest.ConfirmRotation => machine.Peers.ChangeAsync(newest => SecretRotation.Confirm(newest, request.Node, request.Step)),
         SetupRequest.Restart => Daemons.RestartAsync(machine),
+        SetupRequest.RestartReplicas => Daemons.RestartReplicasAsync(machine),
         _ => throw new SetupException("this server does not support the request; upgrade it"),
     };
 

@@ -152,7 +152,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 1139, Level = LogLevel.Warning,
         Message = "Ignoring configuration version {Version} ({Digest}), which this database has not stored. It comes from before a restore "
-            + "or a forced start; apply it again if you need it")]
+            + "or a forced start. If you need its changes, repeat them with `quorate config apply`")]
     public static partial void ConfigurationOfAnotherHistory(this ILogger logger, int version, string digest);
 
     [LoggerMessage(EventId = 1138, Level = LogLevel.Warning,

@@ -49,7 +49,7 @@ internal sealed record Belonging(ClusterRecord Cluster, MachineFacts Own, IReadO
         _ => null,
     };
 
-    /// <summary>A later forced start has chosen one of the two copies, and the machines follow its term.</summary>
+    /// <summary>True if the other server lacks commits of this one, and no forced start has since chosen one of the copies.</summary>
     private bool IsUndecided(Resumption resumption) => AtBoot is { HasServed: false } && resumption.Omits(AtBoot)
         && Math.Max(Cluster.Term, PairTerm.EraOf(TermInPair)) <= resumption.From.Era;
 

@@ -56,7 +56,7 @@ internal static class OperationDeadlines
             return draft.Done(draft.Next.Reason);
         }
 
-        string reason = $"{pending.Node} did not respond in time; retrying (attempt {attempt})";
+        string reason = $"{pending.Node} has not reported a result yet; retrying (attempt {attempt})";
         if (draft.Next.Pending is { AwaitsDelivery: true } start
             && draft.Situation.Now - draft.Next.Since >= draft.Situation.Timeouts.Start)
         {

@@ -199,6 +199,10 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     public async Task<IReadOnlyList<OperationRow>> ReadEarlierCommandsAsync(OperationRow command, int limit) =>
         [.. (await UntakenAsync(command.RequestedAt)).Where(row => row.Service == command.Service).Take(limit)];
 
+    /// <summary>Takes no simulated time, because it follows the statement that locks the rows.</summary>
+    public Task<IEnumerable<OperationRow>> ReadWaitingCommandsAsync(int limit) =>
+        Task.FromResult(Untaken(work.Seen<CommandIndex>(CommandIndex.Key)).Take(limit));
+
     public async Task<bool> TakeCommandAsync(string requestId)
     {
         string key = CommandRow.KeyOf(requestId);
@@ -242,10 +246,11 @@ internal sealed class SchedulerTransaction(SimulatedCluster cluster, SchedulerSt
     ];
 
     private async Task<IEnumerable<OperationRow>> UntakenAsync(long before) =>
-        ((await work.ReadAsync<CommandIndex>(CommandIndex.Key))?.RequestIds ?? [])
-            .Select(id => work.Seen<CommandRow>(CommandRow.KeyOf(id))).OfType<CommandRow>()
-            .Where(row => row is { IsTaken: false, Answers: 0 }).Select(OperationOf)
-            .Where(row => row.RequestedAt < before).OrderBy(row => row.RequestedAt);
+        Untaken(await work.ReadAsync<CommandIndex>(CommandIndex.Key)).Where(row => row.RequestedAt < before);
+
+    private IEnumerable<OperationRow> Untaken(CommandIndex? index) =>
+        (index?.RequestIds ?? []).Select(id => work.Seen<CommandRow>(CommandRow.KeyOf(id))).OfType<CommandRow>()
+            .Where(row => row is { IsTaken: false, Answers: 0 }).Select(OperationOf).OrderBy(row => row.RequestedAt);
 
     private OperationRow OperationOf(CommandRow row) => new()
     {

@@ -5,6 +5,7 @@ using Quorate.Hosting.Locks;
 using Quorate.Hosting.Outbox;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Sagas;
 using Quorate.Scheduler.Service.Store;
 
@@ -40,7 +41,9 @@ internal sealed class PlanApplier(
                         List<ServiceSaga> unchanged = await LockUnchangedAsync(work, sagas);
                         step = RowStep.Write;
                         work.Wait = unchanged.Count > 0 ? CommitWait.BeforeRelease : CommitWait.None;
-                        await transitions.SaveAsync(work, unchanged);
+                        Dictionary<ServiceName, ServiceSaga> commanded = await DecideWaitingCommandsAsync(work, unchanged);
+                        unchanged.RemoveAll(saga => commanded.ContainsKey(saga.Record.Name));
+                        await transitions.SaveAsync(work, [.. unchanged.Concat(commanded.Values).OrderBy(saga => saga.Record.Name)]);
                         await FinishAsync(work, input, [.. sagas.Except(unchanged).Select(saga => saga.Record.Name)], isPartial);
                     }
                     return true;
@@ -67,6 +70,31 @@ internal sealed class PlanApplier(
             .Where(row => row.Parked is null).Select(row => (row.Record.Name, row.Version))];
         return [.. sagas.Where(saga => versions.Contains((saga.Record.Name, saga.Stored.Version)))];
     }
+
+    /// <summary>The loss that causes a takeover can also lose the message of an accepted command that forbids it.</summary>
+    /// <returns>The sagas that replace the planned ones.</returns>
+    private async Task<Dictionary<ServiceName, ServiceSaga>> DecideWaitingCommandsAsync(ISchedulerTransaction work, List<ServiceSaga> sagas)
+    {
+        Dictionary<ServiceName, ServiceSaga> commanded = [];
+        List<ServiceSaga> planned = sagas.FindAll(saga => saga.Steps.Exists(IsPlannedChange));
+        ILookup<string, OperationRow> waiting =
+            (planned.Count == 0 ? [] : await work.ReadWaitingCommandsAsync(CommandIntake.WaitingMax)).ToLookup(row => row.Service);
+        foreach (StoredService stored in planned.Select(saga => saga.Stored))
+        {
+            // A later release may have accepted a command that this one does not know.
+            OperationRow? last = waiting[stored.Record.Name.Value].TakeWhile(row => ServiceCommands.IsKnown(row.Command))
+                .LastOrDefault(row => CommandPrecedence.PrecedesPlan(ServiceCommands.KindOf(row.Command)));
+            if (last is not null
+                && await transitions.DecideAsync(work, stored, CommandIntake.MessageOf(last).Message) is { Steps.Count: > 0 } decided)
+            {
+                commanded[stored.Record.Name] = decided;
+            }
+        }
+
+        return commanded;
+    }
+
+    private static bool IsPlannedChange(SagaStep step) => step is { Input.Plan: not null, Decision.IsChanged: true };
 
     private async Task<bool> IsCurrentAsync(ISchedulerTransaction work, EvaluationInput input)
     {
@@ -100,8 +128,7 @@ internal sealed class PlanApplier(
     private async Task RaiseAsync(
         EvaluationInput input, IReadOnlyList<ServiceSaga> sagas, RowStep step, Exception failure, CancellationToken ct)
     {
-        if (sagas.SelectMany(saga => saga.Steps).FirstOrDefault(made => made is { Input.Plan: not null, Decision.IsChanged: true })
-            is not { Input.Plan: { } plan })
+        if (sagas.SelectMany(saga => saga.Steps).FirstOrDefault(IsPlannedChange) is not { Input.Plan: { } plan })
         {
             return;
         }

@@ -84,11 +84,7 @@ internal sealed class CloneCommands(SqlSchedulerStore store, ServiceTransitions 
                 continue;
             }
 
-            sagas.Add(await transitions.OpenAsync(transaction, stored, message, isExpired: false));
-            foreach (SagaInput input in sagas[^1].Inputs)
-            {
-                await transitions.RaiseAsync(sagas[^1], input);
-            }
+            sagas.Add(await transitions.DecideAsync(transaction, stored, message));
         }
 
         await transitions.SaveAsync(transaction, sagas);

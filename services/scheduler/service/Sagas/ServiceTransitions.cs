@@ -89,14 +89,20 @@ internal sealed class ServiceTransitions(
             return false;
         }
 
-        ServiceSaga saga = await OpenAsync(work, stored, move, isExpired: false);
+        await SaveAsync(work, [await DecideAsync(work, stored, move)]);
+        return true;
+    }
+
+    /// <summary>Decides on a stored command without waiting for its message. The caller has locked the row, and saves the saga.</summary>
+    public async Task<ServiceSaga> DecideAsync(ISchedulerTransaction work, StoredService stored, object command)
+    {
+        ServiceSaga saga = await OpenAsync(work, stored, command, isExpired: false);
         foreach (SagaInput input in saga.Inputs)
         {
             await RaiseAsync(saga, input);
         }
 
-        await SaveAsync(work, [saga]);
-        return true;
+        return saga;
     }
 
     /// <summary>Decides on the results of many operations and writes them together. Waits for no locked row.</summary>

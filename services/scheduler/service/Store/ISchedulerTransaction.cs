@@ -99,6 +99,9 @@ internal interface ISchedulerTransaction
     /// <inheritdoc cref="OperationStore.BeforeAsync"/>
     Task<IReadOnlyList<OperationRow>> ReadEarlierCommandsAsync(OperationRow command, int limit);
 
+    /// <inheritdoc cref="OperationStore.WaitingAsync"/>
+    Task<IEnumerable<OperationRow>> ReadWaitingCommandsAsync(int limit);
+
     /// <inheritdoc cref="OperationStore.TakeAsync"/>
     Task<bool> TakeCommandAsync(string requestId);
 

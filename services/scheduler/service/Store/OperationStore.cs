@@ -95,6 +95,12 @@ internal static class OperationStore
             """,
             operation, uow.Transaction, cancellationToken: ct))];
 
+    /// <summary>The service commands that are accepted and not taken yet, oldest first. Locks none.</summary>
+    public static Task<IEnumerable<OperationRow>> WaitingAsync(UnitOfWork uow, int limit, CancellationToken ct) =>
+        uow.Connection.QueryAsync<OperationRow>(new CommandDefinition(
+            $"SELECT {Columns} FROM scheduler_operation WHERE service <> '' AND state = 'accepted' ORDER BY requested_at LIMIT {limit}",
+            transaction: uow.Transaction, cancellationToken: ct));
+
     /// <summary>The saga works on it from here on.</summary>
     /// <returns>False when it was answered meanwhile, as one that did not get through: then it must not be carried out.</returns>
     public static async Task<bool> TakeAsync(UnitOfWork uow, string requestId, CancellationToken ct) =>

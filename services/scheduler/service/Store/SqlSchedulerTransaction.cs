@@ -145,6 +145,8 @@ internal sealed class SqlSchedulerTransaction(
     public Task<IReadOnlyList<OperationRow>> ReadEarlierCommandsAsync(OperationRow command, int limit) =>
         OperationStore.BeforeAsync(work, command, limit, ct);
 
+    public Task<IEnumerable<OperationRow>> ReadWaitingCommandsAsync(int limit) => OperationStore.WaitingAsync(work, limit, ct);
+
     public Task<bool> TakeCommandAsync(string requestId) => OperationStore.TakeAsync(work, requestId, ct);
 
     public Task<IReadOnlyList<OperationRow>> LockUntakenCommandsAsync(DateTimeOffset before, DateTimeOffset overdue, int limit) =>

@@ -30,6 +30,11 @@ restart_nfsd() {
   local threads
   read -r threads 2>/dev/null <"$NFSD/threads" && ((threads > 0)) || return 0
   rpc.nfsd 0
+  # nfsdcld spins on the pipe of the stopped server. If it misses the next pipe for a second, the kernel drops it and it spins forever.
+  if systemctl is-active --quiet nfsdcld.service 2>/dev/null; then
+    systemctl reset-failed nfsdcld.service
+    systemctl restart --job-mode=ignore-dependencies nfsdcld.service
+  fi
   exportfs -f
   start_nfsd "$threads"
 }

@@ -106,6 +106,11 @@ class Export:
             owner.run(self.deactivate)
 
 
+def check_client_tracking(guest: Guest) -> None:
+    line = guest.run("dmesg | grep 'NFSD: Using' | tail -n 1")
+    check(f"the kernel of {guest.name} records its clients through nfsdcld", "Using nfsdcld" in line, line)
+
+
 def fail_over(cluster: Cluster, kind: str) -> None:
     export = Export(cluster, kind)
     export.prepare()
@@ -113,8 +118,10 @@ def fail_over(cluster: Cluster, kind: str) -> None:
     export.start(cluster.alpha)
     with export.moving("relocation", cluster.beta):
         cluster.command("relocate", "files", cluster.beta)
+    check_client_tracking(cluster.beta)
     with export.moving("power loss", cluster.alpha):
         cluster.beta.switch_off()
+    check_client_tracking(cluster.alpha)
     export.finish(cluster.alpha)
 
 

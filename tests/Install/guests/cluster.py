@@ -19,6 +19,9 @@ from testbed import Testbed
 
 INSTALL_SECONDS = 900
 SCSI_DISK = f"/dev/disk/by-path/ip-{GUEST_ADDRESSES['client']}:3260-iscsi-iqn.2020-01.test:disk-lun-0"
+# Uses builtins, because new processes are slow.
+PROBE_PORT = r"""exec 3<>/dev/tcp/127.0.0.1/$port; printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n' >&3
+    read -r _ code _ <&3; test $code = 200"""
 
 
 class Cluster:
@@ -111,11 +114,10 @@ class Cluster:
 
 
 def is_ready(guest: Guest, needs_rmtab: bool = False) -> bool:
-    """True if the executor and quorate-rmtab, if enabled or needed, are ready. Uses builtins, because new processes are slow."""
-    return guest.succeeds(rf"""for port in 8083 8082; do
+    """True if the executor and quorate-rmtab, if enabled or needed, are ready."""
+    return guest.succeeds(f"""for port in 8083 8082; do
         [[ $port = 8082 || {needs_rmtab} = True || -e /etc/systemd/system/multi-user.target.wants/quorate-rmtab.service ]] || continue
-        exec 3<>/dev/tcp/127.0.0.1/$port; printf 'GET /health/ready HTTP/1.1\r\nHost: localhost\r\n\r\n' >&3
-        read -r _ code _ <&3; test $code = 200
+        {PROBE_PORT}
     done""")
 
 

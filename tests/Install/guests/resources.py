@@ -1,7 +1,7 @@
 """Stories with DRBD and SCSI reservations."""
 
 from guest import Guest
-from guests.cluster import SCSI_DISK, Cluster, service
+from guests.cluster import PROBE_PORT, SCSI_DISK, Cluster, service
 from layout import GUEST_ADDRESSES
 from shell import check, parallel, wait
 
@@ -108,11 +108,13 @@ def start_replica(cluster: Cluster, guest: Guest) -> None:
     for path in ("/etc/quorate/secrets/database", "/etc/quorate/secrets/quorum", "/etc/quorate/tokens"):
         guest.write(path, cluster.server.run(f"cat {path}").rstrip())
         guest.run(f"chown quorate {path}; chmod 600 {path}")
+    # An emulated replica needs the whole processor for minutes. With the control plane's weight it would cost the node its lease.
     guest.write(
         "/etc/systemd/system/quorate-quorum.service.d/test.conf",
-        "[Service]\nEnvironment=SSL_CERT_DIR=/etc/quorate/trust Quorate__Urls=http://127.0.0.1:8091",
+        "[Service]\nSlice=system.slice\nCPUWeight=50\nEnvironment=SSL_CERT_DIR=/etc/quorate/trust Quorate__Urls=http://127.0.0.1:8091",
     )
-    guest.run("systemctl daemon-reload; systemctl start quorate-quorum")
+    guest.run("systemctl daemon-reload; systemctl start quorate-quorum", seconds=2 * cluster.wait_seconds)
+    wait("the replica is ready", lambda: guest.succeeds(f"port=8091; {PROBE_PORT}"))
 
 
 def scsi(cluster: Cluster) -> None:

@@ -141,7 +141,7 @@ def _group(needs: Needs, titles: Iterable[str], play: Callable[[str, Stage], Non
 
 def _guests() -> Iterator[Story]:
     for areas, seconds, stories in (
-        ((*RESOURCES, *FENCING[:3], "deploy"), 300, (nodes.install, nodes.unit, nodes.reboot, nodes.watchdog, nodes.pause)),
+        ((*RESOURCES, *FENCING[:3], "deploy"), 300, (nodes.install, nodes.unit, nodes.reboot, nodes.busy, nodes.watchdog, nodes.pause)),
         ((*RESOURCES, "services/rmtab"), 400, (nfs.nfsserver, nfs.nfsexport)),
         (RESOURCES, 400, (resources.drbd, resources.drbdclone, nfs.nfsguide, virtual.libvirt, virtual.adoption, virtual.imported)),
         (FENCING, 400, (resources.scsi,)),

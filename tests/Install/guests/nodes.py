@@ -15,6 +15,11 @@ from shell import check, parallel, say, wait
 
 BEACON_PORT = 7001
 APPLICATION = service("app", '<systemd name="app" unit="app.service"><action name="status" interval="5"/></systemd>')
+MONOPOLIZE_PROCESSOR = """cd /sys/fs/cgroup; mkdir -p busy; echo 10000 >busy/cpu.weight
+    (echo 0 >busy/cgroup.procs; echo 1 >system.slice/cpu.weight
+     end=$((SECONDS + 10)); while ((SECONDS < end)); do :; done
+     echo 100 >system.slice/cpu.weight)
+    rmdir busy"""
 
 
 def install_application(guest: Guest) -> None:
@@ -98,6 +103,19 @@ def reboot(cluster: Cluster) -> None:
     check("neither the watchdog nor the fence device acted", not events.keys() & {"WATCHDOG", "STOP"}, events)
     check_order(events, "takeover", "RESET guest-reset")
     export.finish(cluster.beta)
+
+
+def busy(cluster: Cluster) -> None:
+    """Another cgroup takes the processor for longer than the watchdog's timeout, but not the lease's. The node keeps its service."""
+    start_application(cluster)
+    before = cluster.alpha.run("systemctl show --property=InvocationID app")
+    with cluster.alpha.record_events() as events:
+        say("alpha is busy for 10 s")
+        result = cluster.alpha.attempt(MONOPOLIZE_PROCESSOR, seconds=60)
+    check("the watchdog did not act", "WATCHDOG" not in events, events)
+    check("the processor was taken", result.returncode == 0, result)
+    check("the application was not restarted", cluster.alpha.run("systemctl show --property=InvocationID app") == before)
+    cluster.await_service("app", cluster.alpha)
 
 
 def watchdog(cluster: Cluster) -> None:

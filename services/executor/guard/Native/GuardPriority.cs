@@ -2,11 +2,12 @@ using System.Runtime.InteropServices;
 
 namespace Quorate.Executor.Guard.Native;
 
-/// <summary>Keeps the CPU priority and the OOM protection that the unit gives the guard from being inherited by services.</summary>
+/// <summary>The CPU priority and the OOM protection of the guard, which services must not inherit.</summary>
 internal static unsafe partial class GuardPriority
 {
     private const string Library = "libc";
     private const string OomFile = "/proc/self/oom_score_adj";
+    private const int RoundRobin = 2;
     private const int ResetOnFork = 0x40000000;
     private const int LockCurrentAndFutureOnFault = 1 | 2 | 4;
 
@@ -23,6 +24,19 @@ internal static unsafe partial class GuardPriority
         {
             log.MemoryNotLocked(Libc.Failure("mlockall").Message);
         }
+    }
+
+    /// <summary>
+    /// Gives the calling thread of a prioritized guard the lowest real-time priority. A nice value counts only within the guard's
+    /// cgroup, so other cgroups can otherwise keep that thread waiting for seconds.
+    /// </summary>
+    /// <returns>The reason for a failure.</returns>
+    public static string? MakeThreadRealTime()
+    {
+        int priority = 1;
+        return !IsRaised || RealTimePriority() > 0 || SetPolicy(0, RoundRobin | ResetOnFork, &priority) == 0
+            ? null
+            : Libc.Failure("sched_setscheduler").Message;
     }
 
     /// <summary>The executor's command line. It keeps the CPU priority, because it renews the lease.</summary>
@@ -72,7 +86,7 @@ internal static unsafe partial class GuardPriority
     [LibraryImport(Library, EntryPoint = "sched_getparam")]
     private static partial int GetParameters(int thread, int* priority);
 
-    [LibraryImport(Library, EntryPoint = "sched_setscheduler")]
+    [LibraryImport(Library, EntryPoint = "sched_setscheduler", SetLastError = true)]
     private static partial int SetPolicy(int thread, int policy, int* priority);
 
     [LibraryImport(Library, EntryPoint = "mlockall", SetLastError = true)]

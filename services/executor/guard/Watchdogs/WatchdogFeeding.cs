@@ -1,3 +1,5 @@
+using Quorate.Executor.Guard.Native;
+
 namespace Quorate.Executor.Guard.Watchdogs;
 
 /// <summary>
@@ -25,7 +27,7 @@ internal sealed class WatchdogFeeding
     public TimeSpan Interval => _device.Timeout / FeedsPerTimeout;
 
     /// <summary>Feeds it from a thread of its own until <see cref="Disarm"/>.</summary>
-    public void Start() => new Thread(FeedForever) { IsBackground = true, Name = "watchdog", Priority = ThreadPriority.Highest }.Start();
+    public void Start() => new Thread(FeedForever) { IsBackground = true, Name = "watchdog" }.Start();
 
     /// <summary>Feeds it once, unless it has to starve.</summary>
     public void FeedOnce()
@@ -67,6 +69,11 @@ internal sealed class WatchdogFeeding
 
     private void FeedForever()
     {
+        if (GuardPriority.MakeThreadRealTime() is { } problem)
+        {
+            _log.WatchdogNotRealTime(problem);
+        }
+
         lock (_gate)
         {
             while (!_isDisarmed)

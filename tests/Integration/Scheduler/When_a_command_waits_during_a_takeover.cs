@@ -16,11 +16,11 @@ public abstract class When_a_command_waits_during_a_takeover(RealEngines? server
         ExecutorDouble n2 = await LoseOwnerAfterAsync(command, node);
 
         await Cluster.UntilAsync("web", state, owner);
-        await Eventually.HoldsAsync("the command has a result", () => Cluster.Answers.Any(answer => answer.RequestId == "lost"));
-
-        Assert.Equal(ResultCode.Success, Cluster.Answers.First(answer => answer.RequestId == "lost").Result);
-        Assert.DoesNotContain(n2.Orders, order => order is { Service.Value: "service:web", Action: NodeAction.Start });
+        await AssertObeyedAsync(n2);
     }
+
+    [Fact]
+    public async Task A_freeze_prevents_the_takeover() => await AssertObeyedAsync(await LoseOwnerAfterAsync("freeze", null));
 
     [Fact]
     public async Task An_unknown_command_does_not_delay_the_takeover()
@@ -30,6 +30,14 @@ public abstract class When_a_command_waits_during_a_takeover(RealEngines? server
         await Cluster.UntilAsync("web", ServiceState.Started, "n2");
 
         Assert.Equal("accepted", await Cluster.ScalarAsync<string>("SELECT state FROM scheduler_operation WHERE request_id = 'lost'"));
+    }
+
+    private async Task AssertObeyedAsync(ExecutorDouble n2)
+    {
+        await Eventually.HoldsAsync("the command has a result", () => Cluster.Answers.Any(answer => answer.RequestId == "lost"));
+
+        Assert.Equal(ResultCode.Success, Cluster.Answers.First(answer => answer.RequestId == "lost").Result);
+        Assert.DoesNotContain(n2.Orders, order => order is { Service.Value: "service:web", Action: NodeAction.Start });
     }
 
     private async Task<ExecutorDouble> LoseOwnerAfterAsync(string command, string? node)

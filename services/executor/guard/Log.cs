@@ -83,7 +83,9 @@ internal sealed class Log(Action<string, int, string> add)
         Add("fail", 1430, $"the executor has no lease and has not responded for {waited.TotalSeconds:F0} s; restarting it");
 
     public void WatchdogNotRealTime(string problem) =>
-        Add("warn", 1434, $"cannot feed the watchdog with real-time priority, so a busy processor can reset this machine: {problem}");
+        Add("warn", 1434,
+            $"cannot feed the watchdog with real-time priority, so a busy processor can reset this machine: {problem}. "
+            + "Grant the guard CAP_SYS_NICE and real-time runtime in its cgroup, or raise --watchdog-timeout");
 
     public void MemoryNotLocked(string problem) =>
         Add("warn", 1431, $"cannot lock the guard's memory, so paging can delay it: {problem}. Grant it CAP_IPC_LOCK");

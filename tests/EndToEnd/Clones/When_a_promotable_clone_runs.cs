@@ -40,8 +40,7 @@ public sealed class When_a_promotable_clone_runs : IDisposable
     public async Task It_switches_over_demotes_a_stray_primary_and_fails_over()
     {
         await using Lab lab = await UpAsync();
-        await lab.WaitAsync(
-            "n3 can run clones", async () => (await lab.QuorateAsync("enable", "clone:db@n3")).ExitCode == 0, LabStory.StepTimeout);
+        (await lab.QuorateAsync("enable", "clone:db@n3")).MustSucceed();
         await PrimaryAsync(lab, "n3");
         await lab.WaitAsync(
             "all instances run", async () => (await lab.QuorateAsync("enable", "clone:db")).ExitCode == 0, LabStory.StepTimeout);

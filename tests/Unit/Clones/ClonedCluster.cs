@@ -59,6 +59,13 @@ internal sealed class ClonedCluster
         return Settle(Cluster.Up(node));
     }
 
+    /// <summary>The node joins now, and its first inventory is still on its way.</summary>
+    public ClonedCluster ReturnUnreported(string node)
+    {
+        Cluster.Node(node, NodeState.Online, life: 2).Since[node] = Cluster.Now;
+        return Settle(Cluster.Up(node));
+    }
+
     public ClonedCluster Settle(PlacementEvent? cause = null)
     {
         Operations.Clear();
@@ -97,7 +104,7 @@ internal sealed class ClonedCluster
         return hasMoved;
     }
 
-    private void Register(string node)
+    public void Register(string node)
     {
         if (!_old.Contains(node))
         {

@@ -31,7 +31,51 @@ public sealed class When_a_clone_is_placed
 
         Assert.DoesNotContain(cluster.Operations, operation => operation.EndsWith(" a", StringComparison.Ordinal));
         Assert.Equal("b", cluster["ip"]);
+
+        cluster.Cluster.Now += TimeSpan.FromSeconds(20);
+
+        Assert.Empty(cluster.Settle().Operations);
         Assert.Contains("older release", cluster.Cluster["clone:proxy@a"].Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_enable_waits_a_while_for_the_report_of_a_node_that_has_just_joined(bool reports)
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy()).Start().Lose("b");
+        cluster.Cluster.Now += TimeSpan.FromMinutes(10);
+        cluster.ReturnUnreported("b").Cluster.Command("clone:proxy@b", CommandKind.Disable);
+        cluster.Cluster.Command("clone:proxy@b", CommandKind.Enable, request: "r2");
+
+        Assert.Empty(cluster.Settle().Operations);
+        Assert.Equal("waiting for b to report that it can run clones", cluster.Cluster["clone:proxy@b"].Reason);
+        Assert.NotNull(cluster.Cluster["clone:proxy@b"].Journey);
+
+        if (reports)
+        {
+            cluster.Register("b");
+        }
+        else
+        {
+            cluster.Cluster.Now += TimeSpan.FromSeconds(20);
+        }
+
+        Assert.Equal(reports ? "b" : null, cluster.Settle()["clone:proxy@b"]);
+        Assert.Null(cluster.Cluster["clone:proxy@b"].Journey);
+    }
+
+    [Fact]
+    public void An_election_waits_for_the_instance_of_a_node_that_has_just_joined()
+    {
+        ClonedCluster cluster = new ClonedCluster(ClonedCluster.Database).Scores("30", "20", "10").Start().Lose("b");
+        cluster.Cluster.Now += TimeSpan.FromMinutes(10);
+
+        Assert.Null(cluster.ReturnUnreported("b").Lose("a")["primary:db"]);
+
+        cluster.Register("b");
+
+        Assert.Equal("b", cluster.Settle()["primary:db"]);
     }
 
     [Fact]

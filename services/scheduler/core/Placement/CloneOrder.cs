@@ -19,6 +19,8 @@ internal static class CloneOrder
         null => null,
         { IsRole: true } role => @case.Board.Situation.Configuration.InstancesOf(role.Name)
             .Select(instance => ReasonToAwait(@case, instance)).FirstOrDefault(reason => reason is not null),
+        { Node: { } node } when MayReport(@case, node) && !ClonePlanner.IsDormant(@case) =>
+            $"waiting for {node} to report that it can run clones",
         _ => RoleOf(@case.Board, @case.Record.Name) is { } role && IsChanging(@case.Board, role)
             ? $"waiting for {role.Name} to change" : null,
     };
@@ -51,7 +53,7 @@ internal static class CloneOrder
             && record.Pending is { Action: NodeAction.Stop, AwaitedDependents: null, AwaitsFencing: false, Refusals: 0 }
                 ? $"waiting for {instance.Name} to stop before an instance is promoted"
             : IsSwitchover(journey) || (isRequested && journey is { Target: not null, StartsFailed: 0 }) ? null
-            : IsAboutToRun(board, instance, record, node) || (!isRequested && MayReport(@case, node))
+            : IsAboutToRun(board, instance, record, node) || (!isRequested && !record.IsSwitchedOff && MayReport(@case, node))
                 ? $"waiting for {instance.Name} to start before an instance is promoted"
             : null;
     }
@@ -77,11 +79,12 @@ internal static class CloneOrder
                 && Promotion.HasFailed(board, instance, node))
             || (record.Journey is { Intent: Intent.Restart or Intent.Recover, StartsFailed: 0 } && record.Pending is not null));
 
-    /// <summary>A node reports with its next inventory that it can run the first clone. An older node never does.</summary>
+    /// <summary>A node reports that it can run clones after its join, or when the first is added. An older node never does.</summary>
     private static bool MayReport(Case @case, NodeName node) =>
         @case.Board.Situation is { Attributes: not null, Now: var now } && @case.Membership.CanStartOn(node)
         && @case.Board.Attribute(node, AttributeNames.Sequence) is null
-        && SearchBeforeStart.HasNeverRun(@case.Record) && now - @case.Record.Since < ReportTimeMax;
+        && (now - @case.Membership.Find(node)?.Since < ReportTimeMax
+            || (SearchBeforeStart.HasNeverRun(@case.Record) && now - @case.Record.Since < ReportTimeMax));
 
     private static ServiceRecord? RoleOf(Board board, ServiceName instance) =>
         DefinitionOf(board, instance)?.InClone is { IsRole: false } member ? board.Find(CloneMember.RoleOf(member.Name)) : null;

@@ -140,9 +140,9 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
 
         await channel.QueueDeclareAsync(
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
-        if (_isIndependent)
+        if (_isIndependent || server == machine.Node)
         {
-            // Its clients also use classic queues, whose storage can be damaged on its own.
+            // Its clients also use classic queues, whose storage can be damaged on its own. Such a peer still has the replicated queues.
             await channel.QueueDeclareAsync($"{Queue}.{Guid.NewGuid():N}", cancellationToken: cancellation);
         }
 

@@ -207,7 +207,6 @@ internal sealed class BrokerRepair(LocalMachine machine) : IEngineRepair
     {
         if (!wasMember)
         {
-            // Awaited: RabbitMQ 3.10 has failed to boot with no_epmd_port while rabbitmqctl, which also starts epmd, ran beside it.
             await Unit.StartAsync(machine);
             await machine.Units.StartAsync(Unit.Name, StartTimeMax);
         }

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorate.Machine.Core.Brokers;
 using Quorate.Machine.Core.Repair;
-using Quorate.Machine.Service.Engines;
 using Quorate.Machine.Service.Engines.Broker;
 
 namespace Quorate.Machine.Service.Brokers;
@@ -16,7 +15,7 @@ internal sealed class DefinitionWatch(LocalMachine machine)
     private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(20);
 
     private readonly RabbitCluster _broker = new(machine);
-    private (int Process, DefinitionCopies Copies)? _last;
+    private readonly LastComparison _last = new(machine);
     private IReadOnlyList<string> _servers = machine.Cluster.Servers;
     private Marks? _copied;
     private Marks? _seen;
@@ -53,8 +52,9 @@ internal sealed class DefinitionWatch(LocalMachine machine)
     public async Task<bool> TryCopyAsync()
     {
         StoredDefinitions database = await StoredDefinitions.OpenAsync(machine);
+        string run = await _last.ReadRunAsync();
         if (await machine.Units.ShowAsync(EngineUnit.Broker.Name) != "active" || await _broker.TryExportAsync() is not { } export
-            || await EngineUnit.Broker.FindProcessAsync(machine) is not { } process)
+            || await _last.ReadRunAsync() != run)
         {
             return false;
         }
@@ -62,19 +62,19 @@ internal sealed class DefinitionWatch(LocalMachine machine)
         string[] users = [.. EngineApi.Items(export["users"]).Select(user => $"{user["name"]}")];
         if (!users.Any(BrokerAccounts.IsGenerated))
         {
-            _last = null;
+            _last.Forget();
             return false;
         }
 
         await UpdateMembersAsync(export, users);
         DefinitionCopies copies = new(Definition.Of(export), await database.ReadAsync());
-        (string[] toStore, string[] toApply) =
-            copies.Compare(_last?.Process == process.Id ? _last?.Copies : null, machine.Store.IsBrokerStandby());
+        (string[] toStore, string[] toApply) = copies.Compare(_last.Find(run), machine.Store.IsBrokerStandby());
         Array.ForEach(toStore, key => copies.Stored[key] = copies.Own.GetValueOrDefault(key));
         await database.WriteAsync(toStore, copies.Stored);
         Dictionary<string, Definition> applied = toApply.Length > 0 ? await ApplyAsync(copies, toApply) : [];
         var own = copies.Own.ExceptBy(toApply, entry => entry.Key).Concat(applied.IntersectBy(toApply, entry => entry.Key));
-        (_last, _refusals, Problem) = ((process.Id, copies with { Own = new(own) }), 0, null);
+        _last.Save(run, copies with { Own = new(own) });
+        (_refusals, Problem) = (0, null);
         return true;
     }
 

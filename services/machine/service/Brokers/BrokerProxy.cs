@@ -19,6 +19,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StatusInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RestartWaitMax = TimeSpan.FromMinutes(1);
 
     private readonly LocalMachine _machine;
     private readonly TimeSpan _silenceMax;
@@ -29,6 +30,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
     private volatile BrokerChoice? _choice;
     private (string Text, Moment At)? _written;
     private Moment? _sinceRead;
+    private Moment? _sincePreviousLayout;
     private int _failedReads;
 
     private BrokerProxy(LocalMachine machine)
@@ -105,7 +107,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await (_failedReads < LocalAttempts ? Task.CompletedTask : _watch.RetestAsync(choice));
         (_failedReads, _sinceRead) = (0, _machine.Mark());
         if (choice.Decide(_machine.Node, Complains(choice), _own.IsReady) is { } change
-            && (choice.Active is not null || !(await Task.WhenAll(servers.Select(HasPreviousLayoutAsync))).Contains(true)))
+            && (choice.Active is not null || !await AwaitsPreviousBrokerAsync(servers)))
         {
             _sinceRead = null;
             await etcd.TryChangeAsync(change);
@@ -124,7 +126,17 @@ internal sealed class BrokerProxy : IAsyncDisposable
         _choice = choice;
     }
 
-    /// <summary>During a change of the layout, clients stay with the previous brokers until the last of them has changed.</summary>
+    /// <summary>
+    /// During a change of the layout, clients stay with the previous brokers. The last of those has the messages, and becomes active after
+    /// its restart. What another broker accepted in between would remain there.
+    /// </summary>
+    private async Task<bool> AwaitsPreviousBrokerAsync(string[] servers)
+    {
+        bool isSeen = (await Task.WhenAll(servers.Select(HasPreviousLayoutAsync))).Contains(true);
+        _sincePreviousLayout = isSeen ? _machine.Mark() : _sincePreviousLayout;
+        return _sincePreviousLayout?.Elapsed < RestartWaitMax;
+    }
+
     private async Task<bool> HasPreviousLayoutAsync(string server)
     {
         await using BrokerProbe front = new(server, _machine) { Stores = false, IsPublic = true };

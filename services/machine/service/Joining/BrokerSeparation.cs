@@ -1,4 +1,5 @@
 using Quorate.Machine.Core.Brokers;
+using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines.Broker;
 using Quorate.Machine.Service.Engines.Etcd;
@@ -29,7 +30,13 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
             await machine.Peers.ChangeAsync(newest => newest.WithStandbyBrokers());
         }));
         await new LayoutChange(steps, machine).AdaptAsync(servers);
-        await steps.RunAsync($"make the broker on {machine.Node} active", () => Retry.UntilAsync("etcd", TryActivateAsync, machine));
+        await steps.RunAsync(
+            $"make the broker on {machine.Node} active", () => Retry.UntilAsync("the active broker", TryActivateAsync, machine));
+
+        // The first comparison would undo a deletion that precedes it.
+        LastComparison last = new(machine);
+        await steps.RunAsync("wait until changes to users and queues are copied", () => Retry.UntilAsync(
+            MachineLayout.RepairUnit, async () => last.Find(await last.ReadRunAsync()) is not null, machine));
         if (!steps.IsDryRun)
         {
             machine.Host.Log(LogEvent.Progress, "The brokers are independent. A machine's processes write less after their next restart.");
@@ -51,6 +58,8 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
         EtcdCluster etcd = new(machine.Node, machine) { Scope = BrokerChoice.Scope };
         BrokerChoice choice = new(await etcd.Client.ReadAsync(), machine.Cluster.JoinedServers());
         await (choice.Active == machine.Node ? Task.CompletedTask : etcd.TryChangeAsync(choice.Activate(machine.Node)));
-        return machine.Store.FindActiveBroker() == machine.Node;
+        await using BrokerProbe front = new(machine.Node, machine) { IsPublic = true };
+        return choice.Active == machine.Node && machine.Store.FindActiveBroker() == machine.Node
+            && await front.TestAsync(machine.Cancellation, countsConsumers: false) == BrokerState.Works;
     }
 }

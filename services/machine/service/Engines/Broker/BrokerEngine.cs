@@ -41,8 +41,10 @@ internal sealed class BrokerEngine(LocalMachine machine) : IEngine
         await (seed is null ? OperatorDefinitions.SaveAsync(machine) : Task.CompletedTask);
         if (seed is null ? !await _broker.LeaveUnlessLastAsync(machine.Node) : seed == machine.Node)
         {
-            await Unit.StopAsync(machine);
-            await machine.Units.StartAsync(Unit.Name);
+            // The caller's lock keeps quorate-repair from replacing the data meanwhile.
+            await using BrokerRepair kept = new(machine);
+            await Unit.RestartAsync(machine);
+            await Retry.UntilAsync($"RabbitMQ on {machine.Node}, which has the messages", () => kept.WorksAsync(machine.Node), machine);
             return;
         }
 

@@ -3,10 +3,12 @@
 import time
 
 import network
+from installation import operate
 from scene import Scene, Skipped
 
 NOTICE_SECONDS_MAX = 8  # the tick time is 3 s, and closing a full TLS connection without a timeout takes 10 s more
 EXPIRY_SECONDS = 60
+EPMD_PORT = 4379
 
 # Sends more than a socket buffer holds, and records when the broker notices the loss.
 FLOOD = """
@@ -45,3 +47,14 @@ def broker_loss(scene: Scene) -> None:
         lost_at + EXPIRY_SECONDS - time.time(), poll=5)
     network.heal()
     victim.restore_power()
+
+
+def tool_without_broker(scene: Scene) -> None:
+    """rabbitmqctl reaches another broker while the local one is stopped, and starts no epmd on which that one would then depend."""
+    if not scene.testbed.has_broker_cluster():
+        raise Skipped("it needs --replicated-queues")
+    victim = scene.server_victim()
+    operate(victim, f"systemctl stop quorate-rabbitmq && quorate-rabbitmqctl eval ok. --node quorate@{scene.others(victim)[0]}")
+    if victim.run(f"ss --no-header --listening --tcp sport = {EPMD_PORT}"):
+        scene.judge.report(f"epmd runs on {victim.name} outside the broker's unit")
+    operate(victim, "systemctl start quorate-rabbitmq && quorate-rabbitmqctl list_queues")

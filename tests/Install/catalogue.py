@@ -50,7 +50,7 @@ BLANK = Needs("setup", THREE, None, has_workload=False)
 WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
-NEED_BROKER_CLUSTER = ("broker-loss", "separate-brokers")
+NEED_BROKER_CLUSTER = ("broker-loss", "tool-without-broker", "emptied-settings", "separate-brokers")
 DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over")
 # The areas and the usual seconds of the incidents, by the module that defines them.
 INCIDENT_MODULES = {
@@ -116,7 +116,7 @@ def _incidents() -> Iterator[Story]:
     yield from (accounts(TRIXIE), incident(TRIXIE, "leader-loss"), storm(TRIXIE, 15))
     yield Story(TRIXIE, "address", lambda stage: stage.storm.play("address", server_stories.undo_address, False), SETUP, 240, destroys=True)
     yield Story(NEWEST, "versions", lambda stage: stage.storm.play("versions", server_stories.untested_engine, False), SETUP, 60)
-    yield from (incident(NEWEST, title) for title in ("stalled-etcd-25s", "power-loss", "separate-brokers"))
+    yield from (incident(NEWEST, title) for title in ("stalled-etcd-25s", "power-loss", "tool-without-broker", "separate-brokers"))
 
 
 def _upgrades() -> Iterator[Story]:

@@ -153,6 +153,8 @@ _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fe
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
     THREE: {
         "broker-loss": brokers.broker_loss,
+        "tool-without-broker": brokers.tool_without_broker,
+        "emptied-settings": standby_brokers.emptied_settings,
         "active-broker-loss": standby_brokers.active_broker_loss,
         "slow-broker": standby_brokers.slow_broker,
         "separate-brokers": standby_brokers.separate,

@@ -1,13 +1,16 @@
 """Incidents of independent brokers, as an outside AMQP client sees them."""
 
 import contextlib
+import re
 import ssl
+import time
 from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlsplit
 
 import pika  # type: ignore  # it has no type hints
 
+import journal
 from api import AMQP_PORT
 from engines import ENGINES
 from installation import operate
@@ -62,7 +65,7 @@ def _expect_copies(scene: Scene, expected: dict[str, bool]) -> None:
 
 
 def active_broker_loss(scene: Scene) -> None:
-    """Nobody declares anything twice. What is deleted while a server is down does not return with it."""
+    """Nobody declares anything twice. What is deleted while a server or quorate-repair is down does not return with it."""
     if scene.testbed.has_broker_cluster():
         raise Skipped("the brokers are a cluster")
     judge, victim = scene.judge, scene.testbed.machines[scene.testbed.servers[0].active_broker() or ""]
@@ -75,7 +78,7 @@ def active_broker_loss(scene: Scene) -> None:
     judge.expect("events", lambda: None if _count(first) and _count(second) else "the queue is empty", COPY_SECONDS_MAX)
     with _channel(first) as channel:
         channel.queue_delete(QUEUE)
-    operate(first, f"quorate-rabbitmqctl delete_user '{USER[0]}'")
+    operate(first, f"systemctl stop quorate-repair && quorate-rabbitmqctl delete_user '{USER[0]}' && systemctl start quorate-repair")
     victim.restore_power()
     judge.expect_redundancy()
     _expect_copies(scene, {"a key": False, "observer.-a": False, USER[0]: False})
@@ -99,6 +102,23 @@ def slow_broker(scene: Scene) -> None:
     judge.expect_service()
 
 
+def emptied_settings(scene: Scene) -> None:
+    """A power loss can empty the settings of a new virtual host. That broker must not become the only one, and its start repairs it."""
+    if not scene.testbed.has_broker_cluster():
+        raise Skipped("it needs --replicated-queues")
+    judge, victim, began = scene.judge, scene.server_victim(), time.time()
+    operate(victim, "truncate --size=0 /var/lib/quorate-rabbitmq/data/*/msg_stores/vhosts/*/.config")
+    result = victim.attempt("quorate broker separate 2>&1")
+    if result.returncode == 0 or f"RabbitMQ on {victim.name} does not work" not in result.stdout:
+        raise Failure(f"the conversion was not refused: {result.stdout}")
+    operate(victim, "systemctl restart quorate-rabbitmq")
+    with _channel(victim) as channel:
+        channel.queue_declare(QUEUE, exclusive=True)
+    judge.expect_redundancy()
+    if "replacing the data" in journal.read([victim], began, "quorate-repair"):
+        judge.report(f"the repair replaced data on {victim.name}")
+
+
 def separate(scene: Scene) -> None:
     """No service stops, and a subscriber keeps its user, its queue and the messages in it."""
     if not scene.testbed.has_broker_cluster():
@@ -108,6 +128,7 @@ def separate(scene: Scene) -> None:
     judge.expect("events", lambda: None if _count(first) else "the queue is empty", COPY_SECONDS_MAX)
     with _channel(first) as channel:
         oldest = channel.basic_get(QUEUE)[2]
+    began = time.time()
     operate(second, "quorate broker separate")
     judge.expect_service()
     _expect_copies(scene, {"a key": True, '"^observer"': True})
@@ -117,3 +138,6 @@ def separate(scene: Scene) -> None:
         channel.queue_delete(QUEUE)
     operate(second, f"quorate-rabbitmqctl delete_user '{USER[0]}'")
     _expect_copies(scene, {"a key": False, USER[0]: False})
+    active = set(re.findall(r"the broker on (\S+) is active", journal.read(scene.testbed.servers, began, "quorate-amqp")))
+    if active != {second.name}:
+        judge.report(f"the brokers on {sorted(active)} were active, but only {second.name} has the messages")

@@ -79,6 +79,29 @@ public sealed class When_a_clone_is_placed
     }
 
     [Fact]
+    public void An_election_does_not_wait_for_a_disabled_instance_of_a_node_that_has_just_joined()
+    {
+        ClonedCluster cluster = new ClonedCluster(ClonedCluster.Database).Scores("30", "20", "10").Start().Lose("b");
+        cluster.Cluster.Command("clone:db@b", CommandKind.Disable);
+        cluster.Cluster.Now += TimeSpan.FromMinutes(10);
+
+        Assert.Equal("c", cluster.ReturnUnreported("b").Lose("a")["primary:db"]);
+    }
+
+    [Fact]
+    public void An_enable_does_not_wait_for_the_report_of_a_node_that_the_rule_excludes()
+    {
+        ClonedCluster cluster = new ClonedCluster(Proxy(" where='#uname ne b'")).Start().Lose("b");
+        cluster.Cluster.Now += TimeSpan.FromMinutes(10);
+
+        cluster.ReturnUnreported("b").Cluster.Command("clone:proxy@b", CommandKind.Disable);
+        cluster.Cluster.Command("clone:proxy@b", CommandKind.Enable, request: "r2");
+
+        Assert.Empty(cluster.Settle().Operations);
+        Assert.Null(cluster.Cluster["clone:proxy@b"].Journey);
+    }
+
+    [Fact]
     public void A_lost_node_lowers_no_health_and_the_follower_returns_after_its_instance()
     {
         ClonedCluster cluster = new ClonedCluster(Proxy() + Address).Start();

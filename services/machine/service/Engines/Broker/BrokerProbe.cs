@@ -142,7 +142,8 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
         if (_isIndependent || server == machine.Node)
         {
-            // Its clients also use classic queues, whose storage can be damaged on its own. Such a peer still has the replicated queues.
+            // Its clients also use classic queues, whose storage can be damaged on its own.
+            // A peer in a cluster is not tested for that, because it can still provide the replicated queues for a repair.
             await channel.QueueDeclareAsync($"{Queue}.{Guid.NewGuid():N}", cancellationToken: cancellation);
         }
 

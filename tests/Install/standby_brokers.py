@@ -22,6 +22,7 @@ QUEUE = "observer.-a \"queue\". é"
 EXCHANGE = "CommandAnswered"
 USER = ("guest of honour", "secret")
 COPY_SECONDS_MAX = 90
+REPAIR_SECONDS_MAX = 240
 SLOW_SECONDS = 4
 HUNG_SECONDS_MAX = 45
 
@@ -103,7 +104,7 @@ def slow_broker(scene: Scene) -> None:
 
 
 def emptied_settings(scene: Scene) -> None:
-    """A power loss can empty the settings of a new virtual host. That broker must not become the only one, and its start repairs it."""
+    """A broker whose virtual host has empty settings must not become the only one, and the repair restarts it."""
     if not scene.testbed.has_broker_cluster():
         raise Skipped("it needs --replicated-queues")
     judge, victim, began = scene.judge, scene.server_victim(), time.time()
@@ -111,9 +112,16 @@ def emptied_settings(scene: Scene) -> None:
     result = victim.attempt("quorate broker separate 2>&1")
     if result.returncode == 0 or f"RabbitMQ on {victim.name} does not work" not in result.stdout:
         raise Failure(f"the conversion was not refused: {result.stdout}")
-    operate(victim, "systemctl restart quorate-rabbitmq")
-    with _channel(victim) as channel:
-        channel.queue_declare(QUEUE, exclusive=True)
+
+    def defect() -> str | None:
+        try:
+            with _channel(victim) as channel:
+                channel.queue_declare(QUEUE, exclusive=True)
+        except Failure as failure:
+            return str(failure)
+        return None
+
+    judge.expect("a classic queue", defect, REPAIR_SECONDS_MAX, poll=5)
     judge.expect_redundancy()
     if "replacing the data" in journal.read([victim], began, "quorate-repair"):
         judge.report(f"the repair replaced data on {victim.name}")
@@ -141,3 +149,14 @@ def separate(scene: Scene) -> None:
     active = set(re.findall(r"the broker on (\S+) is active", journal.read(scene.testbed.servers, began, "quorate-amqp")))
     if active != {second.name}:
         judge.report(f"the brokers on {sorted(active)} were active, but only {second.name} has the messages")
+    _repeat_without_proxy(scene, second)
+
+
+def _repeat_without_proxy(scene: Scene, server: Machine) -> None:
+    """A repetition succeeds only if clients can reach a broker."""
+    operate(server, "systemctl stop quorate-repair quorate-amqp")
+    result = server.attempt("timeout 10 quorate broker separate 2>&1")
+    operate(server, "systemctl start quorate-repair quorate-amqp")
+    if result.returncode == 0:
+        scene.judge.report(f"the command succeeded without a reachable broker: {result.stdout}")
+    operate(server, "quorate broker separate")

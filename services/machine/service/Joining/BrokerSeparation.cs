@@ -15,6 +15,8 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
         cluster.RequireSecrets();
         if (cluster.WithStandbyBrokers().IsPair || machine.State.Layout == MachineLayout.ProxiesKey)
         {
+            // An earlier run may have ended before these steps.
+            await (cluster.HasBrokerProxies ? VerifyAsync() : Task.CompletedTask);
             machine.Host.Log(LogEvent.Progress, "The brokers are already independent.");
             return;
         }
@@ -32,15 +34,24 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
         await new LayoutChange(steps, machine).AdaptAsync(servers);
         await steps.RunAsync(
             $"make the broker on {machine.Node} active", () => Retry.UntilAsync("the active broker", TryActivateAsync, machine));
+        await VerifyAsync();
+        if (!steps.IsDryRun)
+        {
+            machine.Host.Log(LogEvent.Progress, "The brokers are independent. A machine's processes write less after their next restart.");
+        }
+    }
+
+    private async Task VerifyAsync()
+    {
+        await using BrokerProbe front = new(machine.Node, machine) { IsPublic = true };
+        await steps.RunAsync("send a test message to the active broker", () => Retry.UntilAsync(
+            "the active broker",
+            async () => await front.TestAsync(machine.Cancellation, countsConsumers: false) == BrokerState.Works, machine));
 
         // The first comparison would undo a deletion that precedes it.
         LastComparison last = new(machine);
         await steps.RunAsync("wait until changes to users and queues are copied", () => Retry.UntilAsync(
             MachineLayout.RepairUnit, async () => last.Find(await last.ReadRunAsync()) is not null, machine));
-        if (!steps.IsDryRun)
-        {
-            machine.Host.Log(LogEvent.Progress, "The brokers are independent. A machine's processes write less after their next restart.");
-        }
     }
 
     private async Task<string?> FindObstacleAsync(string server)
@@ -57,9 +68,11 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
     {
         EtcdCluster etcd = new(machine.Node, machine) { Scope = BrokerChoice.Scope };
         BrokerChoice choice = new(await etcd.Client.ReadAsync(), machine.Cluster.JoinedServers());
-        await (choice.Active == machine.Node ? Task.CompletedTask : etcd.TryChangeAsync(choice.Activate(machine.Node)));
-        await using BrokerProbe front = new(machine.Node, machine) { IsPublic = true };
-        return choice.Active == machine.Node && machine.Store.FindActiveBroker() == machine.Node
-            && await front.TestAsync(machine.Cancellation, countsConsumers: false) == BrokerState.Works;
+        if (choice.Active != machine.Node && await etcd.TryChangeAsync(choice.Activate(machine.Node)) && choice.Active is { } other)
+        {
+            machine.Host.Log(LogEvent.Progress, $"The broker on {other} was active meanwhile. The messages that it received remain there.");
+        }
+
+        return choice.Active == machine.Node && machine.Store.FindActiveBroker() == machine.Node;
     }
 }

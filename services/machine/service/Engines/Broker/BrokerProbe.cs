@@ -19,6 +19,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
 
     /// <summary>An independent broker has no majority to lose, so most tests spare its disk.</summary>
     private static readonly TimeSpan StoreInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DeclareInterval = TimeSpan.FromMinutes(1);
 
     private static readonly Dictionary<string, object?> Arguments = new()
     {
@@ -30,6 +31,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private volatile bool _isBlocked;
     private bool _isIndependent;
     private Moment? _sinceStored;
+    private Moment? _sinceDeclared;
 
     /// <summary>False if no test may wait for the broker's disk.</summary>
     public bool Stores { get; init; } = true;
@@ -57,6 +59,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
             await channel.BasicPublishAsync("", stores ? Queue : "", mandatory: stores, ReadOnlyMemory<byte>.Empty, limit.Token).AsTask()
                 .WaitAsync(limit.Token);
             _sinceStored = stores ? machine.Mark() : _sinceStored;
+            await (stores ? TestClassicQueueAsync(channel, limit.Token) : Task.CompletedTask);
 
             // A broker that was never active lacks the queue, and each attempt would cost a new connection.
             LacksConsumers = countsConsumers && await CountConsumersAsync(channel, QueueNames.Scheduler, limit.Token) == 0;
@@ -126,7 +129,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private async Task<IChannel> ConnectAsync(CancellationToken cancellation)
     {
         await DisposeAsync();
-        (_isBlocked, _sinceStored, _isIndependent) = (false, null, machine.Cluster.HasIndependentBrokers);
+        (_isBlocked, _sinceStored, _sinceDeclared, _isIndependent) = (false, null, null, machine.Cluster.HasIndependentBrokers);
         IConnection connection = _connection = await Factory(BusParty.Scheduler).CreateConnectionAsync(cancellation);
         Connections++;
         string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);
@@ -140,14 +143,22 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
 
         await channel.QueueDeclareAsync(
             Queue, durable: true, exclusive: false, autoDelete: false, Arguments, cancellationToken: cancellation);
-        if (_isIndependent || server == machine.Node)
-        {
-            // Its clients also use classic queues, whose storage can be damaged on its own.
-            // A peer in a cluster is not tested for that, because it can still provide the replicated queues for a repair.
-            await channel.QueueDeclareAsync($"{Queue}.{Guid.NewGuid():N}", cancellationToken: cancellation);
-        }
-
         return _channel = channel;
+    }
+
+    /// <summary>
+    /// Clients also use classic queues, whose storage can be damaged on its own. A peer in a cluster is not tested for that, because it can
+    /// still provide the replicated queues for a repair.
+    /// </summary>
+    private async Task TestClassicQueueAsync(IChannel channel, CancellationToken cancellation)
+    {
+        if ((_isIndependent || server == machine.Node) && !(_sinceDeclared?.Elapsed < DeclareInterval))
+        {
+            string name = $"{Queue}.{Guid.NewGuid():N}";
+            await channel.QueueDeclareAsync(name, cancellationToken: cancellation).WaitAsync(cancellation);
+            await channel.QueueDeleteAsync(name, cancellationToken: cancellation).WaitAsync(cancellation);
+            _sinceDeclared = machine.Mark();
+        }
     }
 
     /// <summary>An independent broker is reached directly, because the public port leads only to the active one.</summary>

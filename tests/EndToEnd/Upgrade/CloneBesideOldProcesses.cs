@@ -43,8 +43,9 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
         await lab.WaitForServiceAsync("local", "n3", Timeout);
     }
 
-    /// <summary>Each instance gets each notification once, whichever release sends it.</summary>
-    public async Task SwitchOverAsync(params string[] nodes)
+    /// <summary>Moves the primary until it is on n3. Each instance gets each notification once, whichever release sends it.</summary>
+    /// <remarks>After a power loss of n3, the primary is on n2 unless n3 returned before the election.</remarks>
+    public async Task SwitchOverAsync()
     {
         string[] notices = ["pre-demote", "post-demote", "pre-promote", "post-promote"];
         string file = lab.FileCalled("notices");
@@ -52,6 +53,12 @@ internal sealed class CloneBesideOldProcesses(Lab lab)
             "the clone runs",
             async () => (await lab.ClusterAsync())?.Services.Count(each => each is { CloneName: "db", State: ServiceState.Started }) == 4,
             Timeout);
+        await lab.WaitAsync(
+            "the notifications of the last start or promotion have arrived",
+            async () => (await File.ReadAllLinesAsync(file)).GroupBy(line => line[..2])
+                .All(seen => seen.Last().Contains(" post-", StringComparison.Ordinal)),
+            Timeout);
+        string[] nodes = Find((await lab.ClusterAsync())!, "primary:db").Owner?.Value == "n3" ? ["n2", "n3"] : ["n3"];
         foreach (string node in nodes)
         {
             await File.WriteAllTextAsync(file, "");

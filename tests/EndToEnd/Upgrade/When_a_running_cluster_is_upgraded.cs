@@ -116,11 +116,11 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
     private async Task UpgradeUnderCloneAsync(Lab lab)
     {
         CloneBesideOldProcesses clone = new(lab);
-        await clone.SwitchOverAsync("n2", "n3");
+        await clone.SwitchOverAsync();
         await UpgradeGuardsAsync(lab, ["n1", "n2"]);
-        await clone.SwitchOverAsync("n2", "n3");
+        await clone.SwitchOverAsync();
         await UpgradeGuardsAsync(lab, ["n3"]);
-        await clone.SwitchOverAsync("n3");
+        await clone.SwitchOverAsync();
     }
 
     /// <summary>The clone is added while all of n3 is old. A new executor under the old guard gets no instance either.</summary>

@@ -11,6 +11,7 @@ import false_fences
 import faults
 import fence_rules
 import honesty
+import interrupted_copies
 import network
 import planned
 import process_faults
@@ -159,6 +160,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "slow-broker": standby_brokers.slow_broker,
         "separate-brokers": standby_brokers.separate,
         "brief-standby": brief_standby,
+        "interrupted-copy": interrupted_copies.copy,
         "drain-without-etcd": etcd_stalls.drain_without_etcd,
         "fence-needed-server": fence_rules.fence_needed_server,
         "network-135s": partial(switch.outage, seconds=135),
@@ -204,6 +206,7 @@ _FAMILIES: tuple[dict[str, Fault], ...] = (
 _COMMON_INCIDENTS: dict[str, Fault] = {
     "returning-primary": returning_primary,
     "stale-standby": stale_standby,
+    "interrupted-rewind": interrupted_copies.rewind,
     "two-return": two_return,
     "low-disk": low_disk,
     "damaged-certificates": damaged_certificates,

@@ -25,6 +25,18 @@ public sealed class When_the_database_is_checked
     }
 
     [Fact]
+    public void The_data_of_an_interrupted_copy_is_replaced_at_once_if_there_is_a_primary_and_space()
+    {
+        DatabaseProbe interrupted = new(PostgresState.Down) { IsManaged = true, IsInterrupted = true };
+
+        Diagnosis diagnosis = Diagnose(interrupted, Primary);
+
+        Assert.Equal((Remedy.Rebuild, TimeSpan.Zero), (diagnosis.First, diagnosis.Wait));
+        Assert.Equal(Remedy.None, Diagnose(interrupted, null).First);
+        Assert.Equal(Remedy.None, EngineDiagnosis.OfDatabase(interrupted, Primary, 15, hasSpace: false, isAdvancing: false).First);
+    }
+
+    [Fact]
     public void A_copy_in_progress_is_reported_and_left_alone()
     {
         Diagnosis diagnosis = EngineDiagnosis.OfDatabase(Stale, Primary, 15, hasSpace: true, isAdvancing: true);

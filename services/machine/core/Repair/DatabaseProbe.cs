@@ -37,6 +37,9 @@ internal sealed record DatabaseProbe(PostgresState State)
     /// <summary>A standby that is set to follow no server, and has replayed all that is on its disk.</summary>
     public bool IsAtEndOfLog { get; init; }
 
+    /// <summary>A rewind or copy did not finish, so the data is unusable. Known only for the local server.</summary>
+    public bool IsInterrupted { get; init; }
+
     /// <summary>The major version of the running server.</summary>
     public int? Version { get; init; }
 

@@ -52,6 +52,8 @@ internal static class EngineDiagnosis
             (_, not null) when isSuperseded =>
                 new("has the data of a primary that was superseded", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.Suspend),
             ({ Works: true }, _) => Diagnosis.Working,
+            ({ IsInterrupted: true }, not null) =>
+                new("has the data of an interrupted rewind or copy", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None),
             (_, { Version: { } version }) when dataVersion < version =>
                 new($"has data of version {dataVersion}, but the primary runs {version}", TimeSpan.Zero, rebuild),
             ({ State: PostgresState.Down or PostgresState.Detached }, not null) when isAdvancing =>

@@ -47,13 +47,16 @@ internal static class EngineControl
     public static async Task ClearAsync(this EngineUnit unit, LocalMachine machine)
     {
         await unit.StopAsync(machine);
-        if (machine.Host.Exists(unit.Directory) && !machine.Host.Exists(unit.IncompleteFile))
+        // Never deleted in place, because the engine could start with the files that a power loss leaves.
+        string discarded = $"{unit.Directory}.discarded";
+        if (machine.Host.Exists(unit.Directory))
         {
-            machine.Host.Delete(unit.SetAside);
-            machine.Host.Move(unit.Directory, unit.SetAside);
+            string target = machine.Host.Exists(unit.IncompleteFile) ? discarded : unit.SetAside;
+            machine.Host.Delete(target);
+            machine.Host.Move(unit.Directory, target);
         }
 
-        machine.Host.Delete(unit.Directory);
+        machine.Host.Delete(discarded);
         machine.Host.Write(new(unit.IncompleteFile, ""));
     }
 

@@ -8,6 +8,9 @@ internal static class DatabaseInspector
 {
     private const int VersionDigits = 10_000;
 
+    /// <summary>The name that quorate-patroni gives to the control file of unusable data.</summary>
+    private const string InterruptedFile = "global/pg_control.interrupted";
+
     /// <summary>Longer than Patroni's ttl.</summary>
     private const int PatroniSilenceSecondsMax = 30;
 
@@ -30,6 +33,7 @@ internal static class DatabaseInspector
             Timeline = (int?)patroni?["timeline"],
             SystemIdentifier = (string?)patroni?["database_system_identifier"],
             IsAtEndOfLog = end is not null && end == position,
+            IsInterrupted = server == machine.Node && machine.Host.Exists($"{EngineUnit.Database.Directory}/{InterruptedFile}"),
             Version = (int?)patroni?["server_version"] / VersionDigits,
         };
     }

@@ -37,6 +37,15 @@ public sealed class When_the_database_is_checked
     }
 
     [Fact]
+    public void Without_a_primary_the_operator_is_told_that_an_interrupted_copy_is_unusable()
+    {
+        Diagnosis diagnosis = Diagnose(new(PostgresState.Down) { IsManaged = true, IsInterrupted = true }, null);
+
+        Assert.Contains("interrupted", diagnosis.Problem, StringComparison.Ordinal);
+        Assert.Contains("unusable", diagnosis.Advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_copy_in_progress_is_reported_and_left_alone()
     {
         Diagnosis diagnosis = EngineDiagnosis.OfDatabase(Stale, Primary, 15, hasSpace: true, isAdvancing: true);

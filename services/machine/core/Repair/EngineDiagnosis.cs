@@ -61,6 +61,10 @@ internal static class EngineDiagnosis
             ({ State: PostgresState.Hung }, _) => new("does not respond", Wait, Remedy.Restart, primary is null ? null : rebuild),
             ({ IsManaged: false }, _) =>
                 new("is not managed: Patroni does not respond or cannot use etcd", Wait, Remedy.Restart, primary is null ? null : rebuild),
+            ({ IsInterrupted: true }, null) => new("has the data of an interrupted rewind or copy, and no primary to copy from")
+            {
+                Advice = "This copy is unusable. Bring back another server's database, or restore a backup",
+            },
             (_, null) => new("has no primary to follow"),
             ({ State: PostgresState.Detached }, _) when primary.Position - local.Position > KeptBytes =>
                 new("is too far behind to replicate", StaleWait, rebuild),

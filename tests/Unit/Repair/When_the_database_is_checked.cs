@@ -30,10 +30,12 @@ public sealed class When_the_database_is_checked
         DatabaseProbe interrupted = new(PostgresState.Down) { IsManaged = true, IsInterrupted = true };
 
         Diagnosis diagnosis = Diagnose(interrupted, Primary);
+        Diagnosis withoutSpace = EngineDiagnosis.OfDatabase(interrupted, Primary, 15, hasSpace: false, isAdvancing: false);
 
         Assert.Equal((Remedy.Rebuild, TimeSpan.Zero), (diagnosis.First, diagnosis.Wait));
         Assert.Equal(Remedy.None, Diagnose(interrupted, null).First);
-        Assert.Equal(Remedy.None, EngineDiagnosis.OfDatabase(interrupted, Primary, 15, hasSpace: false, isAdvancing: false).First);
+        Assert.Equal(Remedy.None, withoutSpace.First);
+        Assert.Contains(EngineUnit.Database.Home, withoutSpace.Advice, StringComparison.Ordinal);
     }
 
     [Fact]

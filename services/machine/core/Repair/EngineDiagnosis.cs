@@ -53,7 +53,10 @@ internal static class EngineDiagnosis
                 new("has the data of a primary that was superseded", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.Suspend),
             ({ Works: true }, _) => Diagnosis.Working,
             ({ IsInterrupted: true }, not null) =>
-                new("has the data of an interrupted rewind or copy", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None),
+                new("has the data of an interrupted rewind or copy", TimeSpan.Zero, hasSpace ? Remedy.Rebuild : Remedy.None)
+                {
+                    Advice = hasSpace ? null : $"Free space in {EngineUnit.Database.Home}, so that the database can be copied again",
+                },
             (_, { Version: { } version }) when dataVersion < version =>
                 new($"has data of version {dataVersion}, but the primary runs {version}", TimeSpan.Zero, rebuild),
             ({ State: PostgresState.Down or PostgresState.Detached }, not null) when isAdvancing =>

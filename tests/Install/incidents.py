@@ -169,6 +169,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
     },
     PAIR: {
         **_TWO_SERVERS,
+        "stopping-standby": two_servers.stopping_standby,
         "stale-boot": two_servers.stale_boot,
         "stale-boot-peer-off": partial(two_servers.stale_boot, is_peer_on=False),
         "survivor-reboot": two_servers.survivor_reboot,

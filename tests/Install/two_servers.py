@@ -19,6 +19,7 @@ UNFENCED_SECONDS = 20  # longer than a takeover with a fence delay
 STALE_SECONDS = 25
 WITNESS_ABSENCE_SECONDS = 25  # Patroni's ttl and a loop
 WITNESS_MB_MAX = 120
+SLOW_STOP = Path("/run/systemd/system/quorate-postgresql.service.d/slow-stop.conf")
 NOT_ON_A_WITNESS = "quorate-{node,scheduler,rmtab,postgresql,rabbitmq,repair,pair}.service"
 
 
@@ -43,6 +44,20 @@ def fence_race(scene: Scene) -> None:
     scene.hold(5, 20)  # the loser boots, and must not fence back
     judge.expect_service(losers)
     network.heal()
+
+
+def stopping_standby(scene: Scene) -> None:
+    """The stop of the standby's Patroni is slow, as it is without etcd. Commits need the resignation, which must not wait for it."""
+    standby = scene.roles["standby"]
+    scene.forbid_fencing()
+    standby.run(f"""mkdir -p {SLOW_STOP.parent}; printf '[Service]\\nExecStopPost=/bin/sleep 600\\nTimeoutStopSec=600\\n' >{SLOW_STOP}
+        systemctl daemon-reload; systemctl stop --no-block quorate-postgresql
+        until [[ $(systemctl show --value --property SubState quorate-postgresql) == stop-post ]]; do sleep 0.1; done""")
+    try:
+        scene.judge.expect_service()
+    finally:
+        standby.run(f"""rm {SLOW_STOP}; systemctl kill quorate-postgresql; systemctl daemon-reload
+            systemctl restart --no-block quorate-postgresql""")
 
 
 def lost_fence_device(scene: Scene) -> None:

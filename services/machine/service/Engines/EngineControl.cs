@@ -27,7 +27,7 @@ internal static class EngineControl
     {
         machine.Host.Write(new(unit.SuspendedFile, ""));
         await machine.Units.KillAsync(unit.Name);
-        await machine.Units.StopAsync(unit.Name, StopTimeMax);
+        await machine.Units.StopFirstAsync(unit.Name, StopTimeMax);
     }
 
     /// <summary>Does not wait until the engine is ready, which can depend on other machines.</summary>

@@ -29,6 +29,9 @@ internal sealed class Units(LocalMachine machine)
 
     public Task StopAsync(string unit, TimeSpan? timeMax = null) => RunAsync(["stop", unit], timeMax);
 
+    /// <summary>Does not wait for the stop of a unit that is ordered after this one.</summary>
+    public Task StopFirstAsync(string unit, TimeSpan timeMax) => RunAsync(["stop", "--job-mode=ignore-dependencies", unit], timeMax);
+
     public Task KillAsync(params string[] units) => RunAsync(["kill", "--signal=KILL", .. units]).OrNullAsync();
 
     public Task TerminateAsync(string unit) => RunAsync(["kill", "--kill-who=main", unit]).OrNullAsync();

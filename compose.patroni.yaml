@@ -76,14 +76,21 @@ services:
     command: [start-patroni]
     dns_opt: ["timeout:1", "attempts:1"]
     networks: [database, etcd]
-    volumes: ["./deploy/containers/engines/patroni.json:/etc/quorate/patroni.json:ro,z"]
+    volumes: ["./deploy/containers/engines/patroni.json:/etc/quorate/patroni.json:ro,z", "patroni1:/var/lib/postgresql"]
     stop_signal: SIGTERM
     depends_on:
       etcd2: {condition: service_started}
       etcd3: {condition: service_started}
 
-  postgres2: {<<: *standby, hostname: postgres2, volumes: ["secrets-postgres:/run/secrets:ro", "postgres2:/var/lib/postgresql/data"]}
-  postgres3: {<<: *standby, hostname: postgres3, volumes: ["secrets-postgres:/run/secrets:ro", "postgres3:/var/lib/postgresql/data"]}
+  postgres2:
+    <<: *standby
+    hostname: postgres2
+    volumes: ["secrets-postgres:/run/secrets:ro", "patroni2:/var/lib/postgresql", "postgres2:/var/lib/postgresql/data"]
+
+  postgres3:
+    <<: *standby
+    hostname: postgres3
+    volumes: ["secrets-postgres:/run/secrets:ro", "patroni3:/var/lib/postgresql", "postgres3:/var/lib/postgresql/data"]
 
   quorum3:
     <<: *container
@@ -122,6 +129,10 @@ volumes:
   etcd1: {}
   etcd2: {}
   etcd3: {}
+  # quorate-patroni marks a rewind or copy beside the data directory. The mark must outlive the container.
+  patroni1: {}
+  patroni2: {}
+  patroni3: {}
   postgres2: {}
   postgres3: {}
   quorum3: {}

@@ -31,6 +31,18 @@ public sealed class When_the_database_is_replicated
         Assert.NotEmpty(history);
         Assert.Empty(history.Except(await HistoryAsync(cluster)));
         cluster.AssertNeverTwoOwners();
+        await AssertInterruptedCopyOutlivesContainerAsync(cluster);
+    }
+
+    private static async Task AssertInterruptedCopyOutlivesContainerAsync(ContainerCluster cluster)
+    {
+        Task UntilAsync(string test) => cluster.ExecuteAsync("postgres", "timeout", "120", "sh", "-c", $"until {test}; do sleep 1; done");
+
+        await cluster.ComposeAsync("run", "--rm", "--no-deps", "postgres", "touch", "/var/lib/postgresql/data.copying");
+        await cluster.ComposeAsync("up", "--detach", "--no-deps", "--force-recreate", "postgres");
+        await UntilAsync("test -e $PGDATA/global/pg_control.interrupted");
+        await UntilAsync("patronictl --config-file /tmp/patroni.yaml reinit --force quorate postgres | grep ^Success");
+        await UntilAsync("pg_isready --host=127.0.0.1");
     }
 
     private static async Task<string[]> HistoryAsync(ContainerCluster cluster)

@@ -41,7 +41,7 @@ public sealed class When_the_database_is_replicated
         await cluster.ComposeAsync("run", "--rm", "--no-deps", "postgres", "touch", "/var/lib/postgresql/data.copying");
         await cluster.ComposeAsync("up", "--detach", "--no-deps", "--force-recreate", "postgres");
         await UntilAsync("test -e $PGDATA/global/pg_control.interrupted");
-        await UntilAsync("patronictl --config-file /tmp/patroni.yaml reinit --force quorate postgres | grep ^Success");
+        await UntilAsync("patronictl --config-file /tmp/patroni.yaml reinit --force quorate postgres | tee /dev/stderr | grep ^Success");
         await UntilAsync("pg_isready --host=127.0.0.1");
     }
 

@@ -318,7 +318,7 @@ internal sealed class Draft(ServiceSituation situation)
 
         ImmutableArray<ServiceName> concerned =
         [
-            .. _seeks ? [Next.Name] : Array.Empty<ServiceName>(),
+            .. _seeks || MayHaveMissedDependency() ? [Next.Name] : Array.Empty<ServiceName>(),
             .. Dependents().Union(DeferredStop.Concerned(situation, Next)).Union(CloneTransitions.Concerned(situation, Next)),
         ];
         if (!concerned.IsEmpty)
@@ -336,6 +336,12 @@ internal sealed class Draft(ServiceSituation situation)
 
         return new Decision(Next, _effects.ToImmutable(), reason) { IsChanged = true, Through = _through.ToImmutable() };
     }
+
+    /// <summary>The planner leaves a stopping service alone, so it must look again in case a dependency started meanwhile.</summary>
+    /// <remarks>Where services compete, such a stop ends with a sweep instead.</remarks>
+    private bool MayHaveMissedDependency() =>
+        situation.Service is { State: ServiceState.Stopping, StoppedFor: null, Journey: { Intent: Intent.Stop, RequestIds: [] } }
+        && Next.State == ServiceState.Stopped && !situation.Configuration.HasCompetition && situation.Definition?.Needs.Any() == true;
 
     /// <summary>Who may start, or must stop, because this service came to rest in another state.</summary>
     private IEnumerable<ServiceName> Dependents()

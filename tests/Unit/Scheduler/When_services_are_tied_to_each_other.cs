@@ -54,6 +54,21 @@ public sealed class When_services_are_tied_to_each_other
         Assert.Equal(NodeAction.Start, cluster.Place("x").Ordered()?.Action);
     }
 
+    [Fact]
+    [Trait("Rule", "S13")]
+    public void A_dependent_starts_again_without_a_sweep_if_its_dependency_started_during_its_stop()
+    {
+        Cluster cluster = new Cluster("a", "b").Service("base").Service("x", depend: "base");
+        cluster.Running("x", "b").At("base", ServiceState.Stopped);
+        Playback playback = new(cluster) { Hanging = { "stop x b" } };
+        playback.After(cluster.Place("x")).After(cluster.Place("base"));
+        Assert.Equal((ServiceState.Started, ServiceState.Stopping), (cluster["base"].State, cluster["x"].State));
+
+        playback.After(cluster.Ends("x", OperationOutcome.Succeeded, isRunning: false));
+
+        Assert.Equal(ServiceState.Started, cluster["x"].State);
+    }
+
     /// <summary>Its start failed everywhere while what it needs was sick: that this has been started anew is news.</summary>
     [Fact]
     [Trait("Rule", "S13")]

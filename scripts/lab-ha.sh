@@ -37,6 +37,16 @@ etcd_start() { # NUMBER
     --initial-cluster "$members" --initial-cluster-token "$LAB_ID"
 }
 
+etcd_has_cluster_version() { # NUMBER
+  [[ $(http_get "$(port_of "etcd$1")" /version) == *'"etcdcluster":"'[0-9]* ]]
+}
+
+# A new etcd cluster answers before it has decided on its version. Patroni exits on that answer, and the lab does not restart it.
+etcd_await() { # NUMBER
+  wait_until "$PATRONI_START_SECONDS_MAX" "etcd$1" etcd_has_cluster_version "$1" ||
+    die_with_log "$DIR/log/etcd$1.log" "etcd$1 reports no cluster version"
+}
+
 # Debian's Patroni supports Debian's PostgreSQL but not the newer one that QUORATE_ENGINES can select.
 patroni_configuration() { # NUMBER
   local api server
@@ -101,6 +111,7 @@ patroni_await() { # NUMBER
 ha_database_start() {
   local machine
   for machine in "${MACHINES[@]}"; do etcd_start "$machine"; done
+  for machine in "${MACHINES[@]}"; do etcd_await "$machine"; done
   for machine in "${MACHINES[@]}"; do patroni_start "$machine"; done
   for machine in "${MACHINES[@]}"; do patroni_await "$machine"; done
 }

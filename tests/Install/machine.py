@@ -3,6 +3,7 @@
 import contextlib
 import os
 import re
+import select
 import signal
 import subprocess
 import threading
@@ -16,6 +17,8 @@ from links import Links
 from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say, wait
 
 SHUTDOWN_SECONDS_MAX = 300
+EXIT_SECONDS_MAX = 60
+STARVED_CPU_QUOTA = 3000  # microseconds in each 100 ms
 SETTINGS_IMAGE = "/var/lib/settings.tar"  # only in an image of the disk, which has nothing but /var/lib
 # With SYS_BOOT, reboot(2) ends the container's PID namespace.
 CAPABILITIES = ("SYS_ADMIN", "SYS_NICE", "SYS_PTRACE", "NET_ADMIN", "IPC_LOCK", "SYS_BOOT")
@@ -72,6 +75,7 @@ class Machine:
         self._has_carrier = True
         self._is_down = False
         self._is_shutting_down = False
+        self._is_starved = False
         self._pid = 0
         self._lock = threading.RLock()
 
@@ -231,10 +235,13 @@ class Machine:
             if self.is_running:
                 self.links.silence(self._pid)
                 self.disk.lose_power()
-                with contextlib.suppress(ProcessLookupError):
-                    os.kill(self._pid, signal.SIGKILL)
+                if self._is_starved:  # its processes would take seconds to end
+                    self._limit_cpu(False)
+                self._kill()
                 self.is_switched_on = False  # not earlier: the fence device reports it
                 self._await_exit()
+                if self._is_starved:
+                    self._limit_cpu(True)
             self.is_switched_on = False
 
     def switch_on(self) -> None:
@@ -249,6 +256,12 @@ class Machine:
             self._has_carrier = has_carrier
             if self.is_running:
                 self.links.set_carrier(self._pid, has_carrier)
+
+    def set_starved(self, is_starved: bool) -> None:
+        """Leaves it 3% of a core, also for later boots."""
+        with self._lock:
+            self._is_starved = is_starved
+            self._limit_cpu(is_starved)
 
     def shut_down(self, seconds: float = SHUTDOWN_SECONDS_MAX) -> None:
         """Returns after an orderly shutdown. The machine stays down until `restore_power`."""
@@ -282,6 +295,16 @@ class Machine:
         with self._lock:
             self.disk.mount()
             self.disk.free()
+
+    def _limit_cpu(self, is_limited: bool) -> None:
+        run("docker", "update", f"--cpu-quota={STARVED_CPU_QUOTA if is_limited else -1}", self.container)
+
+    def _kill(self) -> None:
+        """Returns when all its processes have ended. The first process of a PID namespace is the last to end."""
+        with contextlib.suppress(ProcessLookupError), open(os.pidfd_open(self._pid), "rb", buffering=0) as process:
+            signal.pidfd_send_signal(process.fileno(), signal.SIGKILL)
+            if not select.select([process], [], [], EXIT_SECONDS_MAX)[0]:
+                raise Failure(f"{self.name} still has processes {EXIT_SECONDS_MAX} s after it lost power")
 
     def _await_exit(self) -> None:
         self._pid = 0

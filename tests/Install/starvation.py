@@ -82,11 +82,11 @@ def overloaded_boot(scene: Scene) -> None:
 def starved_machine(scene: Scene) -> None:
     victim = scene.server_victim()
     _forbid(scene, f"{DISCARDS} RabbitMQ")
-    run("docker", "update", "--cpu-quota=3000", victim.container)
+    victim.set_starved(True)
     try:
         scene.hold(45, 120)
     finally:
-        run("docker", "update", "--cpu-quota=-1", victim.container)
+        victim.set_starved(False)
 
 
 def wrong_owner(scene: Scene) -> None:

@@ -54,14 +54,16 @@ public sealed class When_services_are_tied_to_each_other
         Assert.Equal(NodeAction.Start, cluster.Place("x").Ordered()?.Action);
     }
 
-    [Fact]
+    [Theory, InlineData(false), InlineData(true)]
     [Trait("Rule", "S13")]
-    public void A_dependent_starts_again_without_a_sweep_if_its_dependency_started_during_its_stop()
+    public void A_dependent_starts_again_at_once_if_its_dependency_started_during_its_stop(bool hasCompetition)
     {
-        Cluster cluster = new Cluster("a", "b").Service("base").Service("x", depend: "base");
-        cluster.Running("x", "b").At("base", ServiceState.Stopped);
+        Cluster cluster = new Cluster("a", "b").Service("base").Service("x", depend: "base").Service("y").Service("z")
+            .Ties("y", "z", colocate: hasCompetition ? Colocation.Never : Colocation.None);
+        Assert.Equal(hasCompetition, cluster.Configuration.HasCompetition);
+        cluster.Running("x", "b").At("base", ServiceState.Disabled);
         Playback playback = new(cluster) { Hanging = { "stop x b" } };
-        playback.After(cluster.Place("x")).After(cluster.Place("base"));
+        playback.After(cluster.Place("x")).Command("base", CommandKind.Enable);
         Assert.Equal((ServiceState.Started, ServiceState.Stopping), (cluster["base"].State, cluster["x"].State));
 
         playback.After(cluster.Ends("x", OperationOutcome.Succeeded, isRunning: false));

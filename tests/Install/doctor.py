@@ -10,6 +10,8 @@ from testbed import Testbed
 
 SAMPLE_SECONDS = 4
 GRACE_SECONDS = 45
+CLOSE_SAMPLE_SECONDS = 1
+CLOSE_WATCH_SECONDS = 35
 REPEAT_SECONDS = 15
 DOCTOR_SECONDS_MAX = 45
 
@@ -32,8 +34,12 @@ class DoctorWatch:
         # The loss can begin at any time up to the next sample.
         self._due = time.monotonic() + SAMPLE_SECONDS + GRACE_SECONDS
 
+    def _pause(self) -> float:
+        """A rolling restart restores redundancy for only a few seconds after each server. Missing that would join separate losses."""
+        return CLOSE_SAMPLE_SECONDS if self._due - time.monotonic() < CLOSE_WATCH_SECONDS else SAMPLE_SECONDS
+
     def _watch(self) -> None:
-        while not self._is_stopped.wait(SAMPLE_SECONDS):
+        while not self._is_stopped.wait(self._pause()):
             if not self.is_enabled or self._redundancy.engines() is None:
                 self.note_redundancy()
             elif time.monotonic() > self._due and (machine := next(self._machines)).is_running:

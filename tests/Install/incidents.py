@@ -164,6 +164,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "drain-without-etcd": etcd_stalls.drain_without_etcd,
         "fence-needed-server": fence_rules.fence_needed_server,
         "network-135s": partial(switch.outage, seconds=135),
+        "pause-quorum-fenced": partial(process_faults.impair_replica, process_faults.IMPAIRMENTS["pause-quorum"]),
         "last-stays-off": shutdowns.last_stays_off,
         "last-boots-late": shutdowns.last_boots_late,
     },
@@ -197,7 +198,8 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
 }
 NEED_FENCE_DEVICES = (
     "lost-fence-device", "fence-needed-server", "failed-stops", "fence-during-outage", "loss-during-fencing", "network-135s",
-    "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", *switch.INCIDENTS, *false_fences.INCIDENTS,
+    "pause-machine", "hang-node", "starved-machine", "replace", "replace-address", "pause-quorum-fenced",
+    *switch.INCIDENTS, *false_fences.INCIDENTS,
 )
 
 _FAMILIES: tuple[dict[str, Fault], ...] = (

@@ -19,10 +19,6 @@ def add_devices(cluster: ElementTree.Element) -> None:
         ElementTree.SubElement(method, "device", name="power", plug=node.attrib["name"])
 
 
-def has_fence_devices(machine: Machine) -> bool:
-    return _configuration(machine).find(".//fence/method/device") is not None
-
-
 def set_fence_devices(machine: Machine, is_wanted: bool) -> None:
     cluster = _configuration(machine)
     if all((node.find("fence/method/device") is not None) == is_wanted for node in cluster.iter("clusternode")):

@@ -11,7 +11,6 @@ from functools import partial
 import witness
 from api import AMQP_PORT
 from faults import Fault
-from fencing import has_fence_devices
 from installation import AGENT
 from layout import SHARED_MOUNT, STEADY_SERVICES, THREE
 from machine import Machine
@@ -108,15 +107,9 @@ def impair_node(impairment: Impairment, scene: Scene) -> None:
 
 
 def impair_replica(impairment: Impairment, scene: Scene) -> None:
-    """No service stops. With three servers, a standby's machine is lost with and without the fault, which must hardly delay that.
-
-    With a paused quorum replica, that loss leaves one replica of three. Rule S15 then permits no extension and no fencing by time, so the
-    machine is lost only where there are fence devices.
-    """
+    """No service stops. With three servers, a standby's machine is lost with and without the fault, which must hardly delay that."""
     judge, victim = scene.judge, scene.server_victim()
     lost = [scene.roles[role] for role in THREE.roles[1:] if scene.layout == THREE and scene.roles[role] is not victim][:1]
-    if impairment is IMPAIRMENTS["pause-quorum"] and not has_fence_devices(victim):
-        lost = []
     usual = [time_takeover(scene, machine) for machine in lost]
     judge.expect_redundancy()
     judge.spread_services()

@@ -99,7 +99,7 @@ def _troubles(scene: Scene) -> list[Troubles]:
         **{f"kill-{name}": partial(_between, partial(ENGINES[name].signal, victim, "KILL")) for name in ("postgres", "rabbitmq")},
         "pause-postgres": partial(_between, *(partial(ENGINES["postgres"].signal, victim, name) for name in ("STOP", "CONT"))),
     }
-    if fencing.has_fence_devices(victim):
+    if "<device " in victim.run("quorate config show"):
         machine["pause-machine"] = partial(frozen, victim)
     return [daemons, agents, {f"{name} on {victim.name}": trouble for name, trouble in machine.items()}]
 

@@ -8,7 +8,7 @@ namespace Quorate.Hosting.Processes;
 /// A round that fails has ended too, so an outage of the database or the bus restarts nothing. Time is counted in feedings, and so
 /// passes more slowly for a process that is starved or suspended.
 /// </remarks>
-/// <param name="interval">The time between two calls of <see cref="FindOverdue"/>.</param>
+/// <param name="interval">The time between two calls of <see cref="FindOverdue"/>, unless it is shortened.</param>
 internal sealed class LoopWatchdog(TimeSpan interval)
 {
     public const string TimeoutVariable = "WATCHDOG_USEC";
@@ -25,6 +25,9 @@ internal sealed class LoopWatchdog(TimeSpan interval)
 
     private const int FeedingsPerTimeout = 8;
 
+    /// <summary>An operator who raises the unit's timeout also raises the shortened one.</summary>
+    private const int ShorteningMax = 5;
+
     private static readonly string? Socket = Environment.GetEnvironmentVariable(Systemd.NotifyVariable);
     private static readonly string? SignFile = Environment.GetEnvironmentVariable(FileVariable);
     private static readonly LoopWatchdog? Shared =
@@ -32,12 +35,19 @@ internal sealed class LoopWatchdog(TimeSpan interval)
             ? new(TimeSpan.FromMicroseconds(timeout) / FeedingsPerTimeout) : null;
 
     private readonly ConcurrentDictionary<Round, long> _deadlines = new();
-    private long _feedings;
+    private long _countedTicks;
+    private long _wantedTicks = long.MaxValue;
+
+    /// <summary>The time until the next feeding.</summary>
+    public TimeSpan Pause => new(Math.Clamp(Volatile.Read(ref _wantedTicks), interval.Ticks / ShorteningMax, interval.Ticks));
 
     /// <summary>Begins a round of this process, which ends with the result. Null if the process has no watchdog.</summary>
     /// <param name="work">Names the round in the log.</param>
     /// <param name="longer">Added to <see cref="RoundMax"/>.</param>
     public static IDisposable? Watch(string work, TimeSpan longer = default) => Shared?.Begin(work, RoundMax + longer);
+
+    /// <inheritdoc cref="Shorten"/>
+    public static void RestartWithin(TimeSpan? timeout) => Shared?.Shorten(timeout);
 
     /// <summary>Starts the thread that feeds the watchdog, if there is one.</summary>
     /// <param name="report">Receives the reason when it stops.</param>
@@ -53,24 +63,27 @@ internal sealed class LoopWatchdog(TimeSpan interval)
     public IDisposable Begin(string work, TimeSpan timeMax)
     {
         Round round = new(this, work);
-        _deadlines[round] = Volatile.Read(ref _feedings) + (long)Math.Ceiling(timeMax / interval);
+        _deadlines[round] = Volatile.Read(ref _countedTicks) + timeMax.Ticks;
         return round;
     }
 
-    /// <summary>Counts one interval. Returns the work of a round that has lasted too long, or null.</summary>
+    /// <summary>Has systemd restart the process sooner if it stands still. Null restores the unit's timeout.</summary>
+    public void Shorten(TimeSpan? timeout) => Volatile.Write(ref _wantedTicks, timeout?.Ticks / FeedingsPerTimeout ?? long.MaxValue);
+
+    /// <summary>Counts one pause. Returns the work of a round that has lasted too long, or null.</summary>
     public string? FindOverdue()
     {
-        long now = Interlocked.Increment(ref _feedings);
+        long now = Interlocked.Add(ref _countedTicks, Pause.Ticks);
         return _deadlines.FirstOrDefault(round => round.Value < now).Key?.Work;
     }
 
-    private static string? TrySignal()
+    private static string? TrySignal(TimeSpan timeout)
     {
         try
         {
             if (SignFile is null)
             {
-                return Systemd.TryNotify(Socket, "WATCHDOG=1");
+                return Systemd.TryNotify(Socket, $"{TimeoutVariable}={timeout.Ticks / TimeSpan.TicksPerMicrosecond}\nWATCHDOG=1");
             }
 
             File.WriteAllText(SignFile, $"{Environment.TickCount64}\n");
@@ -85,10 +98,12 @@ internal sealed class LoopWatchdog(TimeSpan interval)
     /// <summary>Runs until the process ends. It has its own thread, so that a busy thread pool does not count as a hang.</summary>
     private void Feed(Action<string> report, Action? probe)
     {
-        for (string? reported = null; ; Thread.Sleep(interval))
+        TimeSpan pause;
+        for (string? reported = null; ; Thread.Sleep(pause))
         {
             probe?.Invoke();
-            string? problem = FindOverdue() is { } work ? $"{work} has not ended in time" : TrySignal();
+            pause = Pause;
+            string? problem = FindOverdue() is { } work ? $"{work} has not ended in time" : TrySignal(pause * FeedingsPerTimeout);
             if (problem is not null && problem != reported)
             {
                 report($"the unit's watchdog is not fed, so this process will be restarted: {problem}");

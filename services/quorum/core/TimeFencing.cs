@@ -48,6 +48,12 @@ public static class TimeFencing
             >= WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) + WorstCase.DelayAfterOutage(timing))
         .Select(row => row.Node);
 
+    /// <summary>How long a replica may stand still before it is restarted; null if no takeover can need its report (rule S15).</summary>
+    /// <remarks>With fewer than three replicas, the report of any one is enough.</remarks>
+    internal static TimeSpan? StandstillMax(Reading reading, ClusterConfiguration configuration) => reading.Rows
+        .Where(row => row.FailsafeReplicas.Ids.Length > 2 && EndsByTime(row, HasFenceDevice(row, reading, configuration)))
+        .Max(row => (TimeSpan?)(2 * row.Ttl));
+
     /// <summary>When the next row will be due; null when none waits for a time.</summary>
     public static TimeSpan? NextAt(Watch watch, Reading reading, ClusterConfiguration configuration) =>
         Unextendable(reading).Min(row => WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) is { } wait ? watch.HeldAt(FactOf(row), wait) : null);

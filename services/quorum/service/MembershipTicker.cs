@@ -99,6 +99,7 @@ internal sealed class MembershipTicker(
         view.Note(ArbiterSight.Of(reading.Arbiter));
         _watch = _watch.Next(reading, configuration.Current, timing);
         failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
+        LoopWatchdog.RestartWithin(TimeFencing.StandstillMax(reading, configuration.Current));
         view.DistrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));
         view.Leases = new SeenLeases(_begun, reading.EndedAt, LeaseEnds.Find(_watch, reading));
         _interval = requests.Count > 0 ? timing.TickInterval : TickRate.IntervalAfter(reading, timing);

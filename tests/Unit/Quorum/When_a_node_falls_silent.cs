@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Model.Configuration;
+using Quorate.Model.Failsafe;
 using Quorate.Model.Fencing;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Fencing;
@@ -139,6 +140,19 @@ public sealed class When_a_node_falls_silent
 
         Assert.Equal(isDue, !TimeFencing.FindDue(watch, reading, Fenced, Cluster.Noon).IsEmpty);
         Assert.Equal(isDue, TimeFencing.NextAt(watch, reading, Fenced) is not null);
+    }
+
+    [Theory]
+    [InlineData("a b c", false, true)]
+    [InlineData("a b c", true, false)]
+    [InlineData("a b", false, false)]
+    [Trait("Rule", "S15")]
+    public void A_replica_may_stand_still_only_briefly_if_a_takeover_can_need_its_report(string replicas, bool hasDevice, bool isLimited)
+    {
+        LeaseRow row = Row with { FailsafeReplicas = ReplicaSet.Parse(replicas), Watchdog = TimeSpan.Zero };
+        (_, Reading reading) = Watch.Nothing.Watching(0, 0, Cluster.Quorate, row);
+
+        Assert.Equal(isLimited ? 2 * row.Ttl : null, TimeFencing.StandstillMax(reading, hasDevice ? Fenced : Bare));
     }
 
     /// <summary>Whoever takes out a device that fails, or mistypes its name, has not cut off the node.</summary>

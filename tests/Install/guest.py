@@ -31,6 +31,7 @@ class Guest(Machine):
     boot_target = "multi-user.target"
     boot_seconds = 1800
     command_seconds = 180
+    processors = 1
 
     @property
     def is_running(self) -> bool:
@@ -52,7 +53,8 @@ class Guest(Machine):
             link set {self._tap} master {network.bridge()} up
             address replace {FENCE_ADDRESS} dev {network.bridge()}""")
         options = f"""
-            -accel tcg -cpu Nehalem -m 2048 -nodefaults -display none -serial file:console -device i6300esb -device virtio-blk,drive=root
+            -accel tcg -cpu Nehalem -smp {self.processors} -m 2048 -nodefaults -display none -serial file:console
+            -device i6300esb -device virtio-blk,drive=root
             -drive id=shared,if=none,file=../shared.img,format=raw,file.locking=off -device virtio-blk,drive=shared,share-rw=on
             -drive id=local,if=none,file=../blank.img,format=raw,snapshot=on -device virtio-blk,drive=local
             -netdev tap,id=lan,ifname={self._tap},script=no,downscript=no

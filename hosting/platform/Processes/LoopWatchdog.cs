@@ -102,6 +102,8 @@ internal sealed class LoopWatchdog(TimeSpan interval)
         for (string? reported = null; ; Thread.Sleep(pause))
         {
             probe?.Invoke();
+
+            // Read once, so that the sleep until the next feeding fits the timeout that this one gives to systemd.
             pause = Pause;
             string? problem = FindOverdue() is { } work ? $"{work} has not ended in time" : TrySignal(pause * FeedingsPerTimeout);
             if (problem is not null && problem != reported)

@@ -2,7 +2,7 @@
 # Shared by the agents container and compose. The guard runs them only while the engine responds, and verifies their stops.
 # An agent sets "filters", of which a container must match one, defines may_finish, and also sources restarts.sh.
 
-readonly engine=${OCF_RESKEY_engine:-docker} OCF_DEGRADED=190
+readonly engine=${OCF_RESKEY_engine:-docker}
 [[ $engine == @(docker|podman) ]] || fail_with "$OCF_ERR_CONFIGURED" "engine must be docker or podman, not '$engine'"
 require_program "$engine" "${engine/docker/docker.io}"
 export HOME=~root # has the credentials of registries

@@ -14,9 +14,26 @@ has_mountd() { grep -qsxE 'rpc\.mountd|nfsv4\.exportd' /proc/[0-9]*/comm; }
 
 is_nfs_serving() { has_nfsd_threads && has_mountd; }
 
+# Prints the files that nfsdcld has open, or nothing if it does not run.
+nfsdcld_files() {
+  local comm
+  grep -lsx nfsdcld /proc/[0-9]*/comm | while read -r comm; do readlink -- "${comm%comm}"fd/*; done
+}
+
+# The unit is active before nfsdcld has opened its database. Only then does nfsdcld watch for the kernel's pipe.
+is_nfsdcld_ready_or_absent() {
+  local files
+  files=$(nfsdcld_files)
+  [[ -z $files || $files == *anon_inode:inotify* ]]
+}
+
+# The kernel removes its pipe if nfsdcld does not open it within a second of the server's start.
+kernel_uses_nfsdcld() { grep -q '/nfsd/cld$' <<<"$(nfsdcld_files)"; }
+
 # start_nfsd [THREADS]: the kernel takes the NFSv4 server scope from the host name of the process that starts the threads.
 start_nfsd() {
   local scope
+  wait_until "$(within_timeout 10)" is_nfsdcld_ready_or_absent || log "starting the NFS server although nfsdcld is not ready"
   if read -r scope _ 2>/dev/null <"$NFS_SERVER_RECORD"; then
     # shellcheck disable=SC2016 # expanded by the inner shell
     unshare --uts sh -c 'hostname "$0" && exec rpc.nfsd "$@"' "$scope" "$@"

@@ -42,6 +42,12 @@ start_server() {
 
 uses_shared_database() { [[ -z $shared || $shared -ef $database ]]; }
 
+# The server still serves its clients, and a restart would cost them the same locks as a failover.
+report_unrecorded_clients() {
+  [[ -z $shared ]] || kernel_uses_nfsdcld ||
+    fail_with "$OCF_DEGRADED" "the kernel does not use nfsdcld, so NFSv4 clients lose their locks when the service moves or restarts"
+}
+
 agent_start() {
   [[ ${owner:-$OCF_RESOURCE_INSTANCE} == "$OCF_RESOURCE_INSTANCE" ]] ||
     fail "this node's NFS server belongs to $owner; a node can run only one nfsserver resource"
@@ -57,6 +63,7 @@ agent_start() {
     must "cannot start the NFS server" start_server
   fi
   require_serving
+  report_unrecorded_clients
 }
 
 agent_stop() {
@@ -77,4 +84,5 @@ agent_monitor() {
     [[ $daemon == nfsdcld || $(<"$NFSD/versions") == *+3* ]] || continue
     systemctl --quiet is-active "$daemon.service" || fail "$daemon.service is not running, so NFS locks do not work"
   done
+  report_unrecorded_clients
 }

@@ -5,7 +5,7 @@ using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
 
 namespace Quorate.Tests.Integration.Agents.Infrastructure;
 
-/// <summary>Mounts and exportfs are real. systemd and nfsd, which runs from the boot, are simulated; tests/Install has both.</summary>
+/// <summary>Mounts, exportfs and nfsdcld are real. systemd and an nfsd that runs from the boot are simulated.</summary>
 [Trait("Level", "2")]
 public sealed class When_an_NFS_server_moves : IDisposable
 {
@@ -18,14 +18,23 @@ public sealed class When_an_NFS_server_moves : IDisposable
     public When_an_NFS_server_moves()
     {
         _node.Shell("""
-            mount -t tmpfs tmpfs /var/lib/nfs; : >/var/lib/nfs/etab; mkdir -p /srv/a /srv/b /run/systemd/system
+            mount -t tmpfs tmpfs /var/lib/nfs; : >/var/lib/nfs/etab; mkdir -p /srv/a /srv/b /run/systemd/system /run/pipes/nfsd
             mount -t tmpfs tmpfs /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads; echo +3 +4 >/proc/fs/nfsd/versions
             cp /bin/sleep /run/rpc.mountd; /run/rpc.mountd 600 &
             """);
-        _node.Mock("rpc.nfsd", "echo ${1:-8} >/proc/fs/nfsd/threads; [[ $1 == 0 ]] || hostname >>/run/scopes");
+
+        // Like the kernel, it gives up on an nfsdcld that does not open the pipe, here because it is not watching yet.
+        _node.Mock("rpc.nfsd", """
+            echo ${1:-8} >/proc/fs/nfsd/threads; rm -f /run/pipes/nfsd/cld
+            [[ $1 != 0 ]] || exit 0
+            hostname >>/run/scopes
+            has() { ls -l /proc/$(pgrep -x -r R,S,D nfsdcld)/fd 2>/dev/null | grep -q "$1"; }
+            if has inotify; then mkfifo /run/pipes/nfsd/cld; until has 'nfsd/cld$'; do sleep 0.02; done; fi
+            """);
         _node.Mock("systemctl", """
             case $* in
-              'start nfsdcld.service') touch /var/lib/nfs/nfsdcld/main.sqlite ;;
+              'start nfsdcld.service') nfsdcld --pipefsdir /run/pipes ;;
+              'stop --job-mode=ignore-dependencies nfsdcld.service') while pkill -KILL -x -r R,S,D nfsdcld; do sleep 0.02; done ;;
               'start nfs-server.service'*) exportfs -au ;;
               'stop nfsdcld.service') echo 'deadlocks at shutdown'; exit 1 ;;
             esac
@@ -53,6 +62,28 @@ public sealed class When_an_NFS_server_moves : IDisposable
         _node.Expect(7, Server, "monitor");
         Assert.Equal("files", _node.Shell("cat /run/scopes"));
         Assert.Equal("/srv/a/.clumanager/nfs/nfsdcld/main.sqlite", _node.Shell("find /srv /var/lib/nfs -name main.sqlite"));
+    }
+
+    [SandboxFact("/usr/sbin/nfsdcld")]
+    public void The_server_waits_for_an_nfsdcld_that_is_slow_to_create_its_database()
+    {
+        // With a new database, nfsdcld reads this file before it watches for the pipe.
+        _node.Shell("""
+            mkfifo /proc/fs/nfsd/nfsv4recoverydir
+            { until pgrep -x nfsdcld; do sleep 0.1; done; sleep 1; echo /none >/proc/fs/nfsd/nfsv4recoverydir; } &>/dev/null &
+            """);
+
+        _node.Expect(0, Server, "start");
+        _node.Expect(0, Server, "monitor");
+    }
+
+    [SandboxFact("/usr/sbin/nfsdcld")]
+    public void A_server_that_does_not_use_nfsdcld_is_degraded()
+    {
+        _node.Expect(0, Server, "start");
+        _node.Shell("rm /run/pipes/nfsd/cld");
+
+        _node.Expect(190, Server, "monitor", "NFSv4 clients lose their locks");
     }
 
     [SandboxFact("/usr/sbin/nfsdcld")]

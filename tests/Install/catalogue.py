@@ -148,7 +148,7 @@ def _guests() -> Iterator[Story]:
         (FENCING, 400, (resources.scsi,)),
     ):
         yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), areas, seconds) for story in stories)
-    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "agents"), 3600)
+    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "agents"), 1200)
 
 
 CATALOGUE: list[Story | Suite] = [

@@ -23,6 +23,8 @@ KERNEL_OPTIONS = (
     "root=/dev/vda rw console=ttyS0 quiet net.ifnames=0 norandmaps nokaslr mitigations=off init_on_alloc=0 apparmor=0 audit=0 "
     "selinux=0 cryptomgr.notests no_timer_check tsc=reliable"
 )
+# All timers of such a guest run at a sixth of their speed, so that its processor seems six times as fast.
+SLOW_CLOCK = {"LD_PRELOAD": "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1", "FAKETIME": "+0 x0.1667"}
 
 
 class Guest(Machine):
@@ -31,7 +33,7 @@ class Guest(Machine):
     boot_target = "multi-user.target"
     boot_seconds = 1800
     command_seconds = 180
-    processors = 1
+    has_slow_clock = False
 
     @property
     def is_running(self) -> bool:
@@ -53,8 +55,7 @@ class Guest(Machine):
             link set {self._tap} master {network.bridge()} up
             address replace {FENCE_ADDRESS} dev {network.bridge()}""")
         options = f"""
-            -accel tcg -cpu Nehalem -smp {self.processors} -m 2048 -nodefaults -display none -serial file:console
-            -device i6300esb -device virtio-blk,drive=root
+            -accel tcg -cpu Nehalem -m 2048 -nodefaults -display none -serial file:console -device i6300esb -device virtio-blk,drive=root
             -drive id=shared,if=none,file=../shared.img,format=raw,file.locking=off -device virtio-blk,drive=shared,share-rw=on
             -drive id=local,if=none,file=../blank.img,format=raw,snapshot=on -device virtio-blk,drive=local
             -netdev tap,id=lan,ifname={self._tap},script=no,downscript=no
@@ -65,7 +66,7 @@ class Guest(Machine):
             subprocess.Popen(
                 ["qemu-system-x86_64", *options.split(), "-kernel", f"{image}/kernel", "-initrd", f"{image}/initrd", "-drive",
                  f"id=root,if=none,file={image}/disk,format=raw,snapshot=on", "-append", f"{KERNEL_OPTIONS} systemd.hostname={self.name}"],
-                cwd=self.disk.directory, env=os.environ | {"TMPDIR": str(STATE)},
+                cwd=self.disk.directory, env=os.environ | {"TMPDIR": str(STATE)} | (SLOW_CLOCK if self.has_slow_clock else {}),
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
             )
         wait(f"QEMU has started {self.name}", (self.disk.directory / "events").exists, seconds=30)

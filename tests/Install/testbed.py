@@ -172,7 +172,7 @@ def _create(image: str, layout: Layout, kind: Kind, spares: Sequence[str], volum
         network.skip_duplicate_detection()
     for machine in map(_machine, (*layout.members, *spares)):
         if isinstance(machine, Guest) and machine.name in layout.servers:
-            machine.processors = 2  # on one emulated processor, a control plane leaves the node no time to start
+            machine.has_slow_clock = True  # in real time, an idle control plane needs more than an emulated processor
         machine.create(image if isinstance(machine, KINDS[kind]) else images.machine_image("bookworm"), volumes)
 
 

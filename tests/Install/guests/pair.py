@@ -8,31 +8,29 @@ from typing import Any
 
 import installation
 from guest import Guest
-from guests.cluster import INSTALL_SECONDS, Cluster, allow_slow_executor
-from guests.nfs import Export
+from guests.cluster import INSTALL_SECONDS, Cluster
+from guests.nfs import Export, check_client_tracking
 from guests.resources import MIRROR_DEVICE, await_mirror, create_mirror
 from machine import Machine
-from shell import Failure, parallel, say, wait
+from shell import parallel, wait
 from testbed import Testbed
 
 SETUP_SECONDS = 1800
-SETUP_ATTEMPTS = 3
 
 
 class Pair(Cluster):
     """`server` is the guest that gets the operator's commands."""
 
-    token_milliseconds = 60_000
+    token_milliseconds = 10_000
     wait_seconds = 900
 
     @classmethod
     def install(cls, bed: Testbed, package: Path) -> None:
         cluster = cls(bed)
         installation.prepare(bed, package)
-        parallel(cluster.guests, allow_slow_executor)
-        parallel(cluster.guests, lambda guest: guest.run("systemctl daemon-reload"))
         cluster.alpha.write("/root/cluster.conf", cluster.configuration(1, "", "power"))
-        set_up(cluster.beta, re.findall(r"quorate join [^-\s]\S{19,}", set_up(cluster.alpha, "quorate init --config cluster.conf"))[0])
+        output = cluster.alpha.type("quorate init --config cluster.conf", SETUP_SECONDS)
+        cluster.beta.type(re.findall(r"quorate join [^-\s]\S{19,}", output)[0], SETUP_SECONDS)
         parallel(cluster.guests, lambda guest: guest.run("sync", seconds=INSTALL_SECONDS))
 
     def status(self) -> Any:
@@ -61,12 +59,10 @@ class MirroredExport(Export):
     device = MIRROR_DEVICE
     activate = "drbdadm primary mirror"
     deactivate = "udevadm settle; drbdadm secondary mirror"
-    grace_seconds = 180
+    grace_seconds = 30
 
     def on_device(self, resources: str) -> str:
-        # Beside an emulated control plane, an agent can take longer than its timeout.
-        return f'<drbd name="mirror" resource="mirror">{resources}</drbd>'.replace(" name=", ' __enforce_timeouts="0" name=').replace(
-            "<ip ", '<ip __enforce_timeouts="0" ')
+        return f'<drbd name="mirror" resource="mirror">{resources}</drbd>'
 
     def create_file_system(self) -> None:
         create_mirror(self.cluster)
@@ -78,16 +74,6 @@ def read_json(machine: Machine, command: str) -> Any:
         return json.loads(machine.attempt(f"{command} 2>/dev/null || true").stdout)
     except ValueError:
         return {}
-
-
-def set_up(guest: Guest, command: str) -> str:
-    """An emulated engine can take longer to start than init and join wait. The manual says to run them again."""
-    for _ in range(SETUP_ATTEMPTS - 1):
-        try:
-            return guest.type(command, SETUP_SECONDS)
-        except Failure as failure:
-            say(f"repeating after this failure: {failure}")
-    return guest.type(command, SETUP_SECONDS)
 
 
 def pair(cluster: Cluster) -> None:
@@ -102,6 +88,8 @@ def pair(cluster: Cluster) -> None:
         cluster.server = survivor
         cluster.await_state("isArmed", alpha, beta)
         await_mirror(cluster, survivor)
+        check_client_tracking(lost)
+        wait(f"{lost.name} has saved the NFS 3 lock holder", functools.partial(lost.succeeds, "ls /srv/files/.clumanager/statd/sm/*"))
         with export.moving(f"power loss of {lost.name}", survivor):
             lost.switch_off()
             cluster.await_state("isAlone", survivor)

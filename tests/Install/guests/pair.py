@@ -87,7 +87,7 @@ def pair(cluster: Cluster) -> None:
     for lost, survivor in ((alpha, beta), (beta, alpha)):
         cluster.server = survivor
         cluster.await_state("isArmed", alpha, beta)
-        await_mirror(cluster, survivor)
+        await_mirror(cluster)
         check_client_tracking(lost)
         wait(f"{lost.name} has saved the NFS 3 lock holder", functools.partial(lost.succeeds, "ls /srv/files/.clumanager/statd/sm/*"))
         with export.moving(f"power loss of {lost.name}", survivor):
@@ -96,6 +96,6 @@ def pair(cluster: Cluster) -> None:
         wait(f"{survivor.name} has switched {lost.name} on", functools.partial(lost.succeeds, "true"), cluster.wait_seconds)
         lost.run("modprobe drbd; drbdadm adjust mirror", seconds=cluster.wait_seconds)
         cluster.await_nodes()
-        await_mirror(cluster, survivor)
+        await_mirror(cluster)
         survivor.type("quorate status", cluster.wait_seconds)
     export.finish(alpha)

@@ -9,6 +9,7 @@ MIRROR_DEVICE = "/dev/drbd0"
 DRBD_RESOURCE = f"""resource mirror {{
   device {MIRROR_DEVICE}; disk /dev/vdc; meta-disk internal;
   net {{ protocol C; ping-timeout 30; }}
+  disk {{ c-plan-ahead 0; resync-rate 200M; }}
   on alpha {{ address {GUEST_ADDRESSES["alpha"]}:7789; }}
   on beta {{ address {GUEST_ADDRESSES["beta"]}:7789; }}
 }}"""
@@ -27,13 +28,15 @@ def create_mirror(cluster: Cluster) -> None:
         guest.run("modprobe drbd; drbdadm down mirror; drbdadm create-md --force mirror; drbdadm up mirror")
 
     parallel(cluster.guests, prepare)
-    cluster.alpha.run(f"""drbdadm wait-connect mirror; drbdadm new-current-uuid --clear-bitmap mirror/0
-        drbdadm primary mirror; mkfs.ext4 -qF {MIRROR_DEVICE}; udevadm settle; drbdadm secondary mirror""")
+    # Right after the connection, --clear-bitmap can leave the peer UpToDate in its own view only, so that it gets no writes.
+    cluster.alpha.run("drbdadm wait-connect mirror; drbdadm primary --force mirror")
+    await_mirror(cluster)
+    cluster.alpha.run(f"mkfs.ext4 -qF {MIRROR_DEVICE}; udevadm settle; drbdadm secondary mirror")
 
 
-def await_mirror(cluster: Cluster, guest: Guest) -> None:
-    wait("both DRBD disks are up to date", lambda: guest.succeeds("grep 'cs:Connected .*ds:UpToDate/UpToDate' /proc/drbd"),
-         cluster.wait_seconds)
+def await_mirror(cluster: Cluster) -> None:
+    command = "grep 'cs:Connected .*ds:UpToDate/UpToDate' /proc/drbd"
+    wait("both DRBD disks are up to date", lambda: all(guest.succeeds(command) for guest in cluster.guests), cluster.wait_seconds)
 
 
 def drbd(cluster: Cluster) -> None:
@@ -84,7 +87,7 @@ def drbdclone(cluster: Cluster) -> None:
     cluster.await_service("data", alpha)
     check("no write was lost", append_name(alpha, "/srv/mirror/owners") == ["beta", "alpha"])
     cluster.await_nodes()
-    await_mirror(cluster, beta)
+    await_mirror(cluster)
     wait("the resynchronization ends alpha's claim", lambda: not is_claimed())
 
     alpha.run(f"ip route add blackhole {GUEST_ADDRESSES['beta']}")

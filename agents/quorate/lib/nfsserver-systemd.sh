@@ -44,8 +44,8 @@ uses_shared_database() { [[ -z $shared || $shared -ef $database ]]; }
 
 # The server still serves its clients, and a restart would cost them the same locks as a failover.
 report_unrecorded_clients() {
-  [[ -z $shared ]] || kernel_uses_nfsdcld ||
-    fail_with "$OCF_DEGRADED" "the kernel does not use nfsdcld, so NFSv4 clients lose their locks when the service moves or restarts"
+  local problem="the kernel does not use nfsdcld, so NFSv4 clients lose their locks when the service moves or restarts"
+  [[ -z $shared ]] || kernel_uses_nfsdcld || fail_with "$OCF_DEGRADED" "$problem; restart it when they can do without them"
 }
 
 agent_start() {

@@ -83,7 +83,7 @@ public sealed class When_an_NFS_server_moves : IDisposable
         _node.Expect(0, Server, "start");
         _node.Shell("rm /run/pipes/nfsd/cld");
 
-        _node.Expect(190, Server, "monitor", "NFSv4 clients lose their locks");
+        _node.Expect(190, Server, "monitor", "NFSv4 clients lose their locks when the service moves or restarts; restart it");
     }
 
     [SandboxFact("/usr/sbin/nfsdcld")]

@@ -9,15 +9,25 @@ readonly NFS_INIT=${BASH_SOURCE[0]%/*}/nfs-init
 
 has_nfsd_threads() { [[ -r $NFSD/threads && $(<"$NFSD/threads") != 0 ]]; }
 
+# nfs_daemons PATTERN: prints the /proc directory of each such daemon. A container with its own network has its own NFS server.
+nfs_daemons() {
+  local comm process
+  grep -lsxE "$1" /proc/[0-9]*/comm | while read -r comm; do
+    process=${comm%/comm}
+    grep -qs '^State:.[^Z]' "$process/status" || continue
+    [[ -e $process/ns/pid && ! $process/ns/pid -ef /proc/$$/ns/pid && ! $process/ns/net -ef /proc/$$/ns/net ]] || echo "$process"
+  done
+}
+
 # The kernel asks one of these daemons whether a client may use an export.
-has_mountd() { grep -qsxE 'rpc\.mountd|nfsv4\.exportd' /proc/[0-9]*/comm; }
+has_mountd() { [[ -n $(nfs_daemons 'rpc\.mountd|nfsv4\.exportd') ]]; }
 
 is_nfs_serving() { has_nfsd_threads && has_mountd; }
 
 # Prints the files that nfsdcld has open, or nothing if it does not run.
 nfsdcld_files() {
-  local comm
-  grep -lsx nfsdcld /proc/[0-9]*/comm | while read -r comm; do readlink -- "${comm%comm}"fd/*; done
+  local process
+  nfs_daemons nfsdcld | while read -r process; do readlink -- "$process"/fd/*; done
 }
 
 # The unit is active before nfsdcld has opened its database. Only then does nfsdcld watch for the kernel's pipe.

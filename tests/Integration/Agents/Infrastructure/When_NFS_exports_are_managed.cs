@@ -93,5 +93,20 @@ public sealed class When_NFS_exports_are_managed : IDisposable
         Assert.Matches("^[0-9a-f-]+$", unsafeName.Environment["OCF_RESKEY_nfs_server_scope"]);
     }
 
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void A_stop_leaves_the_mountd_of_a_container_running()
+    {
+        _node.Mock("agent", "$OCF_RESKEY_nfs_init_script $1");
+        _node.Shell("""
+            mount --bind /run/bin/agent /usr/lib/ocf/resource.d/heartbeat/nfsserver
+            unshare --pid --net --fork sh -c '/run/rpc.mountd 601 & wait' &>/dev/null &
+            until pgrep -fx '/run/rpc.mountd 601'; do sleep 0.02; done
+            """);
+
+        _node.Expect(0, Resource("<nfsserver name='files' path='/srv/a'/>"), "stop");
+
+        _node.Shell("while pgrep -fx '/run/rpc.mountd 600'; do sleep 0.02; done; pgrep -fx '/run/rpc.mountd 601'");
+    }
+
     public void Dispose() => _node.Dispose();
 }

@@ -87,6 +87,23 @@ public sealed class When_an_NFS_server_moves : IDisposable
     }
 
     [SandboxFact("/usr/sbin/nfsdcld")]
+    public void The_daemons_of_a_container_do_not_count()
+    {
+        _node.Expect(0, Server, "start");
+        _node.Shell("""
+            mkdir -p /run/container/nfsd; cp /bin/sleep /run/container/nfsdcld
+            unshare --pid --net --fork sh -c '/run/container/nfsdcld 600 3>/run/container/nfsd/cld & exec /run/rpc.mountd 601' &>/dev/null &
+            until pgrep -fx '/run/container/nfsdcld 600' && pgrep -fx '/run/rpc.mountd 601'; do sleep 0.02; done
+            rm /run/pipes/nfsd/cld
+            """);
+        _node.Expect(190, Server, "monitor", "does not use nfsdcld");
+
+        _node.Shell("pkill -KILL -fx '/run/rpc.mountd 600'; while pgrep -fx '/run/rpc.mountd 600'; do sleep 0.02; done");
+
+        _node.Expect(1, Server, "monitor", "rpc.mountd is not running");
+    }
+
+    [SandboxFact("/usr/sbin/nfsdcld")]
     public void Other_exports_of_the_node_remain()
     {
         _node.Expect(0, Resource(Client), "start");

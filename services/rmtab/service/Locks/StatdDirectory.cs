@@ -23,7 +23,8 @@ internal sealed partial class StatdDirectory(string path, string hosts, bool isS
 
     private const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    private string Hosts { get; } = hosts;
+    /// <summary>The directory with one record for each lock holder.</summary>
+    public string Hosts { get; } = hosts;
 
     /// <summary>Where <c>sm-notify</c> moves those whom it has yet to reach.</summary>
     private string Awaited => Path.Combine(path, "sm.bak");

@@ -1,5 +1,3 @@
-using Quorate.Hosting.Files;
-
 namespace Quorate.Rmtab.Service.Tables;
 
 /// <summary>
@@ -21,31 +19,35 @@ public sealed class TableWatch : IDisposable
     /// <summary>After a change this long is waited for more of them: when a client boots it mounts everything at once.</summary>
     public static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(100);
 
-    private const int NoSuchFile = 2;
-
-    private readonly string _directory;
-    private readonly string _name;
+    private readonly DirectoryWatch _table;
+    private readonly DirectoryWatch? _lockHolders;
     private readonly TimeSpan _interval;
     private readonly TimeProvider _clock;
 
-    private FileSystemWatcher? _watcher;
-    private ulong? _watchedInode;
-    private volatile bool _isNotificationLost;
     private volatile TaskCompletionSource _written = NewSignal();
 
     /// <param name="table">The table.</param>
     /// <param name="interval">The longest time between two looks; <see cref="IntervalDefault"/> where null.</param>
     /// <param name="clock">The machine's where null.</param>
     public TableWatch(SystemTable table, TimeSpan? interval = null, TimeProvider? clock = null)
+        : this(table, null, interval, clock)
     {
-        (_directory, _name) = (Path.GetDirectoryName(table.Path) ?? "/", Path.GetFileName(table.Path));
+    }
+
+    /// <summary>Also watches the directory in which <c>rpc.statd</c> records lock holders. A change there counts as one of the table.</summary>
+    internal TableWatch(SystemTable table, Func<string>? lockHolders, TimeSpan? interval, TimeProvider? clock)
+    {
+        void Changed() => _written.TrySetResult();
+
+        _table = new DirectoryWatch(() => Path.GetDirectoryName(table.Path) ?? "/", Path.GetFileName(table.Path), Changed);
+        _lockHolders = lockHolders is null ? null : new DirectoryWatch(lockHolders, "*", Changed);
         _interval = TimeSpan.FromTicks(Math.Clamp((interval ?? IntervalDefault).Ticks, IntervalMin.Ticks, IntervalMax.Ticks));
         _clock = clock ?? TimeProvider.System;
         Watch();
     }
 
     /// <summary>Why changes are only noticed at intervals, in the system's words; null where they are noticed at once.</summary>
-    public string? Problem { get; private set; }
+    public string? Problem => _table.Problem;
 
     /// <summary>Waits until the table was written, or the interval is over. Changes since the last wait count, many at once as one.</summary>
     /// <returns>Whether the table was written.</returns>
@@ -73,47 +75,16 @@ public sealed class TableWatch : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _watcher?.Dispose();
-
-    /// <summary>Begins to watch the directory, or begins anew when it is another one or notifications were lost.</summary>
-    private void Watch()
+    public void Dispose()
     {
-        try
-        {
-            ulong? inode = FileStatus.Of(_directory)?.Inode;
-            if (_watcher is not null && inode == _watchedInode && !_isNotificationLost)
-            {
-                return;
-            }
-
-            _watcher?.Dispose();
-            _watcher = null;
-            (_watchedInode, _isNotificationLost) = (inode ?? throw SystemError.Of(NoSuchFile), false);
-            _watcher = Begin();
-            Problem = null;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            // Tried again at the next wait: a directory may be missing, or all watches of this user taken, for a while.
-            Problem = SystemError.TextOf(exception);
-        }
+        _table.Dispose();
+        _lockHolders?.Dispose();
     }
 
-    private FileSystemWatcher Begin()
+    private void Watch()
     {
-        FileSystemWatcher watcher = new(_directory, _name) { NotifyFilter = NotifyFilters.FileName | NotifyFilters.LastWrite };
-        watcher.Changed += (_, _) => _written.TrySetResult();
-        watcher.Created += (_, _) => _written.TrySetResult();
-        watcher.Deleted += (_, _) => _written.TrySetResult();
-        watcher.Renamed += (_, _) => _written.TrySetResult();
-        watcher.Error += (_, _) =>
-        {
-            // Notifications were lost, so anything may have been written; the next wait begins to watch anew.
-            _isNotificationLost = true;
-            _written.TrySetResult();
-        };
-        watcher.EnableRaisingEvents = true;
-        return watcher;
+        _table.Renew();
+        _lockHolders?.Renew();
     }
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);

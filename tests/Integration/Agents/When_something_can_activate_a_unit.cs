@@ -141,6 +141,37 @@ public sealed class When_something_can_activate_a_unit : IAsyncLifetime, IAsyncD
     }
 
     [SystemctlFact]
+    [Trait("Run", "long")]
+    public async Task A_restart_loop_between_the_checks_is_degraded_until_it_ends()
+    {
+        _systemd.Unit("mail.service", "StartLimitIntervalSec=0", "[Service]", "Restart=always", "RestartSec=0",
+            $"ExecStart=/bin/sh -c 'test -e {_node.Root}/repaired && exec sleep 600; sleep 1.3; exit 1'");
+        StopScenario service = await PrepareAsync("<systemd name='mail' unit='mail'><action name='status' depth='*' interval='1'/></systemd>");
+
+        await service.SucceedAsync(NodeAction.Start);
+        await _node.UntilAsync(
+            () => _node.Inventories.LastOrDefault()?.Services is [{ Degradation: "systemd restarts systemd:mail repeatedly" }], "it loops");
+
+        Assert.DoesNotContain(_node.Inventories.SelectMany(inventory => inventory.Services), entry => entry.CheckResult == CheckResult.Passed);
+        File.WriteAllText($"{_node.Root}/repaired", "");
+        await _node.UntilAsync(
+            () => _node.Inventories.LastOrDefault()?.Services is [{ CheckResult: CheckResult.Passed, Degradation: null }], "it works");
+    }
+
+    [SystemctlFact]
+    [Trait("Run", "long")]
+    public async Task A_unit_that_exits_after_its_start_fails_before_its_interval()
+    {
+        _systemd.Unit("mail.service", "[Service]", "ExecStart=/bin/sh -c 'sleep 1; exit 3'");
+        StopScenario service = await PrepareAsync("<systemd name='mail' unit='mail'><action name='status' depth='*' interval='1h'/></systemd>");
+
+        await service.SucceedAsync(NodeAction.Start);
+        await _node.UntilAsync(() => !_node.Failures.IsEmpty, "the unit fails");
+
+        Assert.Contains("reports Result=exit-code, ExecMainStatus=3, ActiveState=failed", _node.Failures.First().Detail, StringComparison.Ordinal);
+    }
+
+    [SystemctlFact]
     public async Task An_inspection_names_a_stopped_unit_that_cannot_be_ordered_for_shutdown()
     {
         _systemd.Unit("quorate-node.service", Daemon);

@@ -40,7 +40,9 @@ public sealed class When_a_systemd_unit_is_asked
     public void The_program_gets_the_unit_as_a_name_and_never_as_an_option()
     {
         Assert.Equal(["start", "--no-ask-password", "--", "a@b.service"], SystemdUnit.Arguments("start", "a@b.service"));
-        Assert.Equal(["show", "--property=ActiveState,TasksCurrent,ControlGroup,Job", "--", "a"], SystemdUnit.Arguments("monitor", "a"));
+        Assert.Equal(
+            ["show", "--property=ActiveState,TasksCurrent,ControlGroup,Job,NRestarts,Result,ExecMainStatus", "--", "a"],
+            SystemdUnit.Arguments("monitor", "a"));
     }
 
     [Theory]

@@ -96,7 +96,7 @@ public static class AgentMeaning
         string end = result.End switch
         {
             AgentEnd.Exited when invocation is { Class: AgentClass.Systemd, Action: "monitor" or "status" } && result.ExitCode == 0 =>
-                $"reports {result.Output.Trim().ReplaceLineEndings(", ")}",
+                $"reports {SystemdUnit.Summarize(result.Output)}",
             AgentEnd.Exited => $"returned {result.ExitCode} ({NameOf(invocation.Class, invocation.Action, result.ExitCode)})",
             AgentEnd.Signalled => $"died by signal {result.Signal}",
             AgentEnd.TimedOut => $"timed out after {invocation.TimeoutMilliseconds} ms and was killed",

@@ -18,8 +18,13 @@ public static class SystemdUnit
 
     /// <summary>The words after the program's name.</summary>
     public static string[] Arguments(string action, string unit) => action is "status" or "monitor"
-        ? ["show", $"--property={State},{Tasks},{Group},{Job}", "--", unit]
+        ? ["show", $"--property={State},{Tasks},{Group},{Job},NRestarts,Result,ExecMainStatus", "--", unit]
         : [action, "--no-ask-password", "--", unit];
+
+    /// <summary>The answer to a monitor on one line, without the properties that are empty or have their normal value.</summary>
+    internal static string Summarize(string properties) => string.Join(", ", properties
+        .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+        .Where(line => line.Split('=', 2) is not [_, "" or "0" or NoTasks or "success"]));
 
     /// <summary>What the answer to a monitor says. A unit that failed is stopped once none of its processes is left.</summary>
     public static ResourceRunState Judge(string properties)

@@ -20,10 +20,11 @@ internal sealed class ServiceChecks
     private readonly long _startEpoch;
     private readonly ImmutableArray<ResourceNode> _steps;
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
-    private volatile ImmutableDictionary<StatusCheck, string> _degraded = ImmutableDictionary<StatusCheck, string>.Empty;
+    private readonly Degradations _degraded = new();
     private readonly bool _isPunctual;
     private readonly Dictionary<int, RequestFailures> _requests = [];
     private readonly UnitRestarts _units = new();
+    private readonly Dictionary<int, RestartCount> _restarts = [];
     private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
@@ -67,8 +68,7 @@ internal sealed class ServiceChecks
         _failing.Where(check => !_recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
 
     /// <summary>The report of an agent whose resource is degraded; null for none.</summary>
-    public string? Degradation =>
-        _degraded.Where(pair => !_recovery.IsQuiesced(pair.Key.Step)).Select(pair => pair.Value).Min(StringComparer.Ordinal);
+    public string? Degradation => _degraded.Reported(_recovery.IsQuiesced);
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
     public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
@@ -89,8 +89,12 @@ internal sealed class ServiceChecks
         _first = _first.Without(_recovery.IsQuiesced);
         foreach (StatusCheck check in _first.Due(_context.Clock.Now).Where(_ => continues && !cancellation.IsCancellationRequested))
         {
-            // A daemon may need its whole interval to come up, so a failure of this additional check has no effect.
-            await ObserveAsync(check, isCounted: false, cancellation);
+            // A daemon may need its whole interval to come up, so this additional check fails only a unit that has ended.
+            if (await ObserveAsync(check, isCounted: false, cancellation) is { } result && !HasPassed(check, result))
+            {
+                _degraded.Note(check, _runs[check], result);
+                continues = !HasEnded(check, result) || await CheckAsync(check, cancellation);
+            }
         }
 
         if (reported != (Result, Degradation))
@@ -163,6 +167,9 @@ internal sealed class ServiceChecks
     private bool HasPassed(StatusCheck check, AgentResult result) =>
         AgentMeaning.Judge(_runs[check].Class, result) == ResourceRunState.Running;
 
+    private bool HasEnded(StatusCheck check, AgentResult result) =>
+        _runs[check].Class == AgentClass.Systemd && AgentMeaning.Judge(AgentClass.Systemd, result) == ResourceRunState.NotRunning;
+
     /// <summary>Runs a check, and records a success. Null if it has no result.</summary>
     private async Task<AgentResult?> ObserveAsync(StatusCheck check, bool isCounted, CancellationToken cancellation)
     {
@@ -174,26 +181,25 @@ internal sealed class ServiceChecks
             return result is { End: AgentEnd.Cancelled } ? null : result;
         }
 
-        (_first, _failing, Unproven) = (_first.Pass(check, began), _failing.Remove(check), Unproven.Remove(check.Resource));
-        if (!AgentMeaning.IsDegraded(run.Class, result))
+        RestartCount restarts = run.Class != AgentClass.Systemd ? RestartCount.None
+            : _restarts[check.Step] = _restarts.GetValueOrDefault(check.Step, RestartCount.None).After(result.Output, _context.Clock.Now);
+        _first = restarts.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
+        (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
+        if (restarts.IsLoop)
         {
-            _degraded = _degraded.Remove(check);
+            // It is not stopped, because some daemons exit regularly in order to be restarted.
+            _degraded.NoteRestartLoop(check);
         }
-        else if (NoteDegraded(check, result))
+        else if (!AgentMeaning.IsDegraded(run.Class, result))
+        {
+            _degraded.Remove(check);
+        }
+        else if (_degraded.Note(check, run, result))
         {
             _context.Logger.ResourceDegraded(_service.Value, AgentMeaning.Describe(run, result));
         }
 
         return result;
-    }
-
-    /// <summary>Only the first reason is kept, so that one with a changing number causes no writes.</summary>
-    private bool NoteDegraded(StatusCheck check, AgentResult result)
-    {
-        bool isNew = !_degraded.ContainsKey(check);
-        string reason = PlainText.Shorten(AgentMeaning.Describe(_runs[check], result), AgentOutput.LineLengthMax);
-        _degraded = isNew ? _degraded.Add(check, reason) : _degraded;
-        return isNew;
     }
 
     private async Task<bool> CheckAsync(StatusCheck check, CancellationToken cancellation)
@@ -217,7 +223,7 @@ internal sealed class ServiceChecks
             return true;
         }
 
-        NoteDegraded(check, result);
+        _degraded.Note(check, _runs[check], result);
         return isExcused || request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
     }
 

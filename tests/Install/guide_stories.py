@@ -37,6 +37,7 @@ def play_daemon(testbed: Testbed, package: Path) -> None:
         testbed.machines["beta"].restore_power()
         testbed.machines["beta"].await_boot()
         unit_stories.add_unprepared(testbed)
+        unit_stories.break_daemons(testbed)
         unit_stories.shut_down_owner(testbed)
 
 

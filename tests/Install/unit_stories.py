@@ -13,6 +13,7 @@ UNITS = {
     "front@": f"{DAEMON}ExecStop=/bin/sleep 2\nExecStop=-/usr/bin/curl --silent --output {SHARED_MOUNT}/last-page http://127.0.0.1/",
     "late": f"[Unit]\nAfter=multi-user.target\n{DAEMON}",
 }
+BRITTLE = "[Service]\nExecStart=/bin/sh -c 'test -e /etc/broken || exec sleep infinity; sleep 3; exit 1'\n"
 
 
 def add_unprepared(testbed: Testbed) -> None:
@@ -27,6 +28,25 @@ def add_unprepared(testbed: Testbed) -> None:
     testbed.on_each(lambda machine: machine.run("systemctl disable nginx"))
     testbed.on_each(lambda machine: machine.run("systemctl stop nginx"), ("alpha", "beta"))
     alpha.type("quorate enable site; quorate wait site --node gamma; quorate service list", SECONDS_MAX)
+
+
+def break_daemons(testbed: Testbed) -> None:
+    """Two daemons exit soon after each start on beta. The cluster moves one, and reports the other, which systemd restarts."""
+    alpha, beta = testbed.machines["alpha"], testbed.machines["beta"]
+    for machine in testbed.machines.values():
+        machine.write("/etc/systemd/system/exits.service", BRITTLE)
+        machine.write("/etc/systemd/system/loops.service", f"{BRITTLE}Restart=on-failure\n")
+    beta.write("/etc/broken", "")
+    for name in ("exits", "loops"):
+        alpha.type(f"quorate service add {name} autostart=0 --unit {name}; quorate start {name} beta")
+    if alpha.succeeds("quorate wait loops --timeout 25"):
+        raise Failure("a unit in a restart loop counts as working")
+    wait("the loop is reported", partial(alpha.succeeds, "quorate why loops | grep 'loops repeatedly\\|NRestarts'"), SECONDS_MAX)
+    alpha.type("quorate wait exits --timeout 120; quorate history exits", SECONDS_MAX)
+    if not any(machine.succeeds("systemctl is-active exits") for machine in testbed.machines.values() if machine is not beta):
+        raise Failure("the daemon did not leave the node on which it is broken")
+    beta.run("rm /etc/broken")
+    alpha.type("quorate wait loops --timeout 120; quorate service remove exits; quorate service remove loops", SECONDS_MAX)
 
 
 def shut_down_owner(testbed: Testbed) -> None:

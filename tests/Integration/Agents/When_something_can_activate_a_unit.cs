@@ -145,12 +145,13 @@ public sealed class When_something_can_activate_a_unit : IAsyncLifetime, IAsyncD
     public async Task A_restart_loop_between_the_checks_is_degraded_until_it_ends()
     {
         _systemd.Unit("mail.service", "StartLimitIntervalSec=0", "[Service]", "Restart=always", "RestartSec=0",
-            $"ExecStart=/bin/sh -c 'test -e {_node.Root}/repaired && exec sleep 600; sleep 1.3; exit 1'");
+            $"ExecStart=/bin/sh -c 'test -e {_node.Root}/repaired && exec sleep 600; sleep 1.6; exit 1'");
         StopScenario service = await PrepareAsync("<systemd name='mail' unit='mail'><action name='status' depth='*' interval='1'/></systemd>");
 
         await service.SucceedAsync(NodeAction.Start);
         await _node.UntilAsync(
-            () => _node.Inventories.LastOrDefault()?.Services is [{ Degradation: "systemd restarts systemd:mail repeatedly" }], "it loops");
+            () => _node.Inventories.LastOrDefault()?.Services is [{ Degradation: "systemd restarts systemd:mail repeatedly; see its journal" }],
+            "it loops");
 
         Assert.DoesNotContain(_node.Inventories.SelectMany(inventory => inventory.Services), entry => entry.CheckResult == CheckResult.Passed);
         File.WriteAllText($"{_node.Root}/repaired", "");

@@ -7,12 +7,19 @@ namespace Quorate.Executor.Core.Status;
 internal sealed class UnitRestarts
 {
     private readonly Dictionary<string, long> _deadlines = [];
+    private readonly Dictionary<string, RestartCount> _counts = [];
+
+    /// <summary>Records a check that found the resource running. Only a unit has a count.</summary>
+    public RestartCount NoteRunning(ResourceNode resource, AgentResult result, long now) =>
+        AgentCall.For(resource) is not { Class: AgentClass.Systemd } ? RestartCount.None
+            : _counts[resource.Label] = _counts.GetValueOrDefault(resource.Label, RestartCount.None).After(result.Output, now);
 
     /// <summary>Records the result of a check. True while the unit is activating and has time left.</summary>
     /// <param name="resource">Any resource.</param>
     /// <param name="result">Of its check.</param>
     /// <param name="now">Milliseconds of CLOCK_BOOTTIME.</param>
-    public bool Excuses(ResourceNode resource, AgentResult result, long now)
+    /// <param name="awaitsFirstCheck">True if it has passed no check since its start.</param>
+    public bool Excuses(ResourceNode resource, AgentResult result, long now, bool awaitsFirstCheck)
     {
         if (!result.IsSuccess || new UnitProperties(resource.Name, result.Output).Values("ActiveState") is not ["activating"]
             || InvocationOf.Action(resource, "start") is not { Class: AgentClass.Systemd } start)
@@ -22,6 +29,8 @@ internal sealed class UnitRestarts
         }
 
         _deadlines.TryAdd(resource.Label, now + start.TimeoutMilliseconds);
-        return now < _deadlines[resource.Label];
+
+        // A unit that no check has found running cannot start. One that awaits its first check only because it restarts may be healthy.
+        return now < _deadlines[resource.Label] && (!awaitsFirstCheck || _counts.GetValueOrDefault(resource.Label) is { IsUnsettled: true });
     }
 }

@@ -24,7 +24,6 @@ internal sealed class ServiceChecks
     private readonly bool _isPunctual;
     private readonly Dictionary<int, RequestFailures> _requests = [];
     private readonly UnitRestarts _units = new();
-    private readonly Dictionary<int, RestartCount> _restarts = [];
     private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
@@ -181,8 +180,7 @@ internal sealed class ServiceChecks
             return result is { End: AgentEnd.Cancelled } ? null : result;
         }
 
-        RestartCount restarts = run.Class != AgentClass.Systemd ? RestartCount.None
-            : _restarts[check.Step] = _restarts.GetValueOrDefault(check.Step, RestartCount.None).After(result.Output, _context.Clock.Now);
+        RestartCount restarts = _units.NoteRunning(_steps[check.Step], result, _context.Clock.Now);
         _first = restarts.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
         (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
         if (restarts.IsLoop)
@@ -216,8 +214,7 @@ internal sealed class ServiceChecks
             _requests[check.Step] = request = request.After(HasPassed(check, result), began);
         }
 
-        // A unit that has not worked since its start is probably in a restart loop.
-        bool isExcused = _units.Excuses(_steps[check.Step], result, began) && !_first.Awaits(check);
+        bool isExcused = _units.Excuses(_steps[check.Step], result, began, _first.Awaits(check));
         if (HasPassed(check, result))
         {
             return true;

@@ -36,4 +36,7 @@ public sealed record InventoryEntry
 
     /// <summary>Whether the node treats the service as frozen; null from an older executor.</summary>
     public bool? IsFrozen { get; init; }
+
+    /// <summary>All facts of the service; null if the node knows none, and from an older executor.</summary>
+    public IReadOnlyList<ResourceFact>? Facts { get; init; }
 }

@@ -67,4 +67,8 @@ public sealed record OperateService
     /// <summary>On a convalesce: the resource to restart instead. The result names it, unless the node's release lacks this.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Resource { get; init; }
+
+    /// <summary>The stored facts of the service; null for none. A node on which the service may run keeps its own instead.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ResourceFact>? Facts { get; init; }
 }

@@ -46,4 +46,7 @@ public sealed record OperationEnded
 
     /// <summary>A <see cref="Contracts.CheckResult"/>; null unless the service runs on the node, and from an older executor.</summary>
     public string? CheckResult { get; init; }
+
+    /// <summary>All facts of the service; null if the node knows none, and from an older executor.</summary>
+    public IReadOnlyList<ResourceFact>? Facts { get; init; }
 }

@@ -17,4 +17,7 @@ public sealed record ServiceStatusFailed
     public int? ExitCode { get; init; }
 
     public string Detail { get; init; } = "";
+
+    /// <summary>True if a restart on this node is not expected to help. A restart policy then prefers another node.</summary>
+    public bool NeedsAnotherNode { get; init; }
 }

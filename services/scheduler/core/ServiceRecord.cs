@@ -195,6 +195,11 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal CheckHistory? Checks { get; init; }
 
+    /// <summary>See <see cref="ServiceFacts"/>; null for none.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<ResourceFact>? Facts { get; init; }
+
     /// <summary>True until it has passed its checks after a start or a failure.</summary>
     internal bool AwaitsCheck => Checks?.Result is CheckResult.Pending or CheckResult.Failed;
 

@@ -58,4 +58,7 @@ public sealed record AgentInvocation
 
     /// <summary>After this time the run is killed with all it forked. From 1; at most <see cref="AgentTimeouts.CeilingMilliseconds"/>.</summary>
     public required long TimeoutMilliseconds { get; init; }
+
+    /// <summary>The resource's stored facts; null for none. Set only on the way to the guard, so a journaled run has none.</summary>
+    public ImmutableSortedDictionary<string, string>? Facts { get; init; }
 }

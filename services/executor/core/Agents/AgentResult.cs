@@ -1,3 +1,6 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+
 namespace Quorate.Executor.Core.Agents;
 
 /// <summary>What one run of an agent gave.</summary>
@@ -37,6 +40,14 @@ public sealed record AgentResult
     public long DroppedBytes { get; init; }
 
     public long DurationMilliseconds { get; init; }
+
+    /// <summary>Changes to the resource's stored facts; null for none. An empty value removes a fact.</summary>
+    /// <remarks>They count only on the owner, and within the bounds of <see cref="Operations.ResourceFacts"/>.</remarks>
+    public ImmutableSortedDictionary<string, string>? Facts { get; init; }
+
+    /// <summary>On a failed check: true if a restart on this node is not expected to help.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool NeedsAnotherNode { get; init; }
 
     /// <summary>True when the agent said that the action succeeded (exit code 0).</summary>
     public bool IsSuccess => End == AgentEnd.Exited && ExitCode == (int)OcfExitCode.Success;

@@ -14,6 +14,9 @@ public sealed record TakenOperation(OperateService Order, OperationEnded? Answer
     /// <summary>True while an operator has frozen the service.</summary>
     public bool IsFrozen { get; init; }
 
+    /// <summary>The facts of the service, including those learned since the operation arrived; null if none are known.</summary>
+    public IReadOnlyList<ResourceFact>? Facts { get; init; }
+
     /// <summary>The W3C traceparent of what ordered it, so that an executor that is started anew goes on there; null when nobody recorded it.</summary>
     public string? Trace { get; init; }
 

@@ -62,17 +62,27 @@ public sealed record InlineRecovery
     /// <summary>False if the service can run without the resource at a step.</summary>
     internal bool IsCritical(int step) => WayTo(step).All(place => place.Node.Independence != Independence.NonCritical);
 
+    /// <summary>False if a subtree around the resource is not critical, or is restarted without limit.</summary>
+    internal bool CanFailService(int step) =>
+        IsCritical(step) && WayTo(step).All(place => place.Node is { Independence: Independence.None } or { InlineRestarts: not null });
+
     /// <summary>What a failed check leads to.</summary>
     /// <param name="step">The resource's place in start order, from 0.</param>
     /// <param name="now">Milliseconds of CLOCK_BOOTTIME.</param>
+    /// <param name="needsAnotherNode">True skips the restarts on this node, if the failure of the service would follow them.</param>
     /// <returns>The step, and the counts as they are then.</returns>
-    public (InlineStep Step, InlineRecovery Next) Failed(int step, long now)
+    public (InlineStep Step, InlineRecovery Next) Failed(int step, long now, bool needsAnotherNode = false)
     {
         ImmutableArray<Place> way = WayTo(step);
         Place failed = way[^1];
         if (failed.Node.ToleratedFailures is { } tolerated && Within(failed.Path + Tolerated, tolerated, now) is { Length: var count } && count < tolerated.Max)
         {
             return (new InlineStep.Tolerate(count + 1, tolerated.Max), Count(failed.Path + Tolerated, tolerated, now));
+        }
+
+        if (needsAnotherNode && CanFailService(step))
+        {
+            return (new InlineStep.Fail("a restart on this node is not expected to help"), this);
         }
 
         bool canRecover = failed.Node.Actions.Any(action => action.Name == "recover")

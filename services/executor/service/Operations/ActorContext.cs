@@ -87,5 +87,6 @@ internal sealed record ActorContext
     }
 
     /// <summary>Tells that a running service is not well.</summary>
-    public delegate void StatusFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail);
+    public delegate void StatusFailure(
+        ServiceName service, long epoch, string resource, int? exitCode, string detail, bool needsAnotherNode = false);
 }

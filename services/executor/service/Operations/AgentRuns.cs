@@ -17,7 +17,7 @@ namespace Quorate.Executor.Service.Operations;
 /// Runs agents through the guard; each run is measured and, where it is part of a recorded operation, a span. Around an NFS export its
 /// clients are brought up to date.
 /// </summary>
-internal sealed class AgentRuns(GuardClient guard, Instruments instruments, ExportHandshake exports, AgentReports reports)
+internal sealed class AgentRuns(GuardClient guard, Instruments instruments, ExportHandshake exports, AgentReports reports, FactStore facts)
 {
     private readonly Histogram<double> _durations = instruments.Histogram(MetricCatalogue.AgentDuration);
 
@@ -32,7 +32,12 @@ internal sealed class AgentRuns(GuardClient guard, Instruments instruments, Expo
     public async Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, bool isPeriodic, CancellationToken cancellation)
     {
         await exports.BeforeAsync(service, run, cancellation);
-        AgentResult result = await MeasuredAsync(service, run, isPeriodic, cancellation);
+        AgentResult result = await MeasuredAsync(service, run with { Facts = facts.Of(service, run.Resource) }, isPeriodic, cancellation);
+        if (result.Facts is { } learned)
+        {
+            facts.Merge(service, run.Resource, learned);
+        }
+
         await exports.AfterAsync(service, run, result, cancellation);
         return result;
     }

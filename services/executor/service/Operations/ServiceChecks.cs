@@ -228,7 +228,7 @@ internal sealed class ServiceChecks
     {
         string detail = AgentMeaning.Describe(_runs[check], result);
         _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
-        (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now);
+        (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now, result.NeedsAnotherNode);
         bool isRepair = step is InlineStep.Fail ? Unproven.Contains(check.Resource) : step is not InlineStep.Tolerate;
         if (isRepair && _context.IsRepairSuspended(_service))
         {
@@ -361,7 +361,7 @@ internal sealed class ServiceChecks
     private bool Fail(StatusCheck check, AgentResult result, string detail)
     {
         _failing = _failing.Add(check);
-        _context.Failed(_service, _startEpoch, _runs[check].Resource, result.ExitCode, detail);
+        _context.Failed(_service, _startEpoch, _runs[check].Resource, result.ExitCode, detail, result.NeedsAnotherNode);
         return false;
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.V1;
@@ -15,7 +14,6 @@ using Quorate.Executor.Service.Guard;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Operations;
 using Quorate.Hosting.Crashing;
-using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Sessions;
@@ -32,6 +30,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private readonly LeaseKeeper _lease;
     private readonly Unfencing _unfencing;
     private readonly OperationStore _store;
+    private readonly FactStore _facts;
     private readonly ActorContext _context;
     private readonly HeartbeatLoop _heartbeats;
     private readonly AgentReports _reports;
@@ -53,10 +52,11 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _lease = new LeaseKeeper(
             parts.Guard, parts.Clock, _greeting, reason => EndIncarnation(reason, isQuorumLost: true), TakeOnLeaseLoss, _work.Token);
         _store = new OperationStore(parts.Disk.OpenOperations(_greeting.Incarnation));
+        _facts = new FactStore(_store, _gate, _actors, NoteFacts);
         _unfencing = new Unfencing(parts, _greeting.Node, _greeting.Incarnation, _lease);
         ExportHandshake exports = new(_greeting.Node, _greeting.Incarnation, parts.Bus, parts.Messages, _logger) { Unit = parts.Rmtab };
         _reports = new AgentReports(_greeting.Node, parts.Messages, service => _store.Find(service)?.Order.Epoch ?? 0, parts.Clock);
-        AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports) { Clones = OpenClones() };
+        AgentRuns agents = new(parts.Guard, parts.Instruments, exports, _reports, _facts) { Clones = OpenClones() };
         _context = new ActorContext
         {
             Node = _greeting.Node,
@@ -76,7 +76,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             Ended = End,
             InventoryChanged = () => _heartbeats?.TellAgain(),
             ChecksChanged = () => _heartbeats?.TellSoon(),
-            Failed = TellFailure,
+            Failed = new FailureReporter(parts, _greeting, _store, _reports).Report,
             LeftStopped = NoteLeftStopped,
             WasLeftStopped = service => _store.Find(service)?.LeftStopped ?? [],
             IsRepairSuspended = service => _lease.OnLoss.IsSuspended || _store.Find(service) is { IsFrozen: true },
@@ -223,7 +223,8 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     {
         _parts.Crash.Reached(CrashPoints.Decided, nameof(OperateService));
         bool isStart = OperationAdmission.StartsService(_store.Find(order.Service), order);
-        if (_store.Put(_store.Begin(order)) is { } failure and not TimeoutException && isStart) // A slow disk is left to the guard.
+        TakenOperation taken = _store.Begin(order) with { Facts = _facts.For(order) };
+        if (_store.Put(taken) is { } failure and not TimeoutException && isStart) // A slow disk is left to the guard.
         {
             Refuse(order, takesEpoch: true, $"this node cannot save the operation record: {failure.Message}");
             return;
@@ -244,7 +245,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         OperationEnded answer = Answers.To(order, new OperationResult { Outcome = OperationOutcome.Refused, Detail = reason });
         if (takesEpoch)
         {
-            Keep(new TakenOperation(order, answer) { LeftStopped = _store.Find(order.Service)?.LeftStopped ?? [] });
+            Keep(new(order, answer) { LeftStopped = _store.Find(order.Service)?.LeftStopped ?? [], Facts = _facts.For(order) });
         }
 
         _parts.Bus.Publish(answer);
@@ -260,13 +261,15 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
             return;
         }
 
-        OperationEnded answer =
-            result with { EndedAt = _parts.Clock.Now, CheckResult = _actors.GetValueOrDefault(result.Service)?.CheckResult };
+        OperationEnded answer = result with
+        {
+            EndedAt = _parts.Clock.Now, CheckResult = _actors.GetValueOrDefault(result.Service)?.CheckResult, Facts = _facts.After(result),
+        };
         lock (_gate)
         {
             if (_store.Find(answer.Service) is { } newest && newest.Order.Epoch == answer.Epoch)
             {
-                Keep(newest with { Answer = answer });
+                Keep(newest with { Answer = answer, Facts = answer.Facts });
             }
         }
 
@@ -298,22 +301,14 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _heartbeats.TellAgain();
     }
 
-    /// <summary>What its recovery leads to begins here, unless it is part of something already.</summary>
-    private void TellFailure(ServiceName service, long epoch, string resource, int? exitCode, string detail)
+    /// <summary>The result of an operation carries the facts, so that many starts do not each cause an inventory.</summary>
+    private void NoteFacts(TakenOperation taken)
     {
-        using Activity? span = Traces.Begin($"status failed {resource}", Traces.Here);
-        span?.SetTag("quorate.service", service.Value).SetTag("quorate.reason", detail);
-        _reports.Of(service).StatusFailed(resource, exitCode, detail);
-        _parts.Bus.Publish(new ServiceStatusFailed
+        Keep(taken);
+        if (!taken.IsBusy)
         {
-            Service = service,
-            Epoch = _store.Find(service) is { Order.Action: NodeAction.Convalesce or NodeAction.Condstop or NodeAction.Condstart or NodeAction.Migrate } repaired ? repaired.Order.Epoch : epoch, // the same run, by its newest order
-            Node = _greeting.Node,
-            Incarnation = _greeting.Incarnation,
-            Resource = resource,
-            ExitCode = exitCode,
-            Detail = detail,
-        });
+            _heartbeats.TellAgain();
+        }
     }
 
     /// <summary>Without the gate: heartbeats tell it, and whoever holds the gate may wait for a disk.</summary>

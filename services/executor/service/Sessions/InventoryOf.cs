@@ -17,6 +17,7 @@ internal static class InventoryOf
         IsRunning = actor is { MayRun: true },
         IsBusy = taken.IsBusy,
         IsFrozen = taken.IsFrozen,
+        Facts = actor is { MayRun: true } ? taken.Facts : null,
         StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
         IsPartial = actor is { IsPartial: true },
         LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Quorate.Contracts;
 
 namespace Quorate.Scheduler.Core.Placement;
@@ -33,8 +34,13 @@ internal static class Foresight
             : null;
     }
 
+    /// <summary>The node that would take a running service from its owner; null if none but the excluded ones can.</summary>
+    public static NodeName? OtherNode(ServiceSituation situation, params ImmutableArray<NodeName> excluded) =>
+        Plan(situation, target: null, excluded) is { } plan && (plan.Node ?? plan.AwaitedNode) is { } node
+        && node != situation.Service.Owner && !excluded.Contains(node) ? node : null;
+
     /// <summary>The plan for a running service once it has stopped for a relocation.</summary>
-    public static ServicePlan? Plan(ServiceSituation situation, NodeName? target)
+    public static ServicePlan? Plan(ServiceSituation situation, NodeName? target, params ImmutableArray<NodeName> excluded)
     {
         ServiceRecord service = situation.Service;
         ServiceRecord stopped = service with
@@ -42,7 +48,7 @@ internal static class Foresight
             State = ServiceState.Stopped,
             Owner = null,
             OwnerIncarnation = null,
-            Journey = new(Intent.Relocate) { Target = target, Origin = service.Owner, RequestIds = [""] },
+            Journey = new(Intent.Relocate) { Target = target, Origin = service.Owner, Tried = excluded, RequestIds = [""] },
         };
         return SturdyPlanner.Plan(
             new PlacementSituation

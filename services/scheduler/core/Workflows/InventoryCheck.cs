@@ -25,6 +25,7 @@ internal static class InventoryCheck
         }
 
         NoteProgress(draft, report);
+        ServiceFacts.Note(draft, report.Incarnation, report.Entry?.Epoch ?? 0, report.Entry?.Facts);
         WaitingStop.Note(draft, report);
         FreezeWorkflow.Reconcile(draft, report);
         FailedResources.Note(draft, report, isCurrent: CountsAsAbsent(service, report));

@@ -26,6 +26,7 @@ internal static class OperationResults
             return draft.Done($"no such operation is pending (epoch {report.Epoch}, {Text(report.Action)} on {report.Node}); ignored");
         }
 
+        ServiceFacts.Note(draft, report.Incarnation, report.Epoch, report.Facts);
         UnverifiedMigration.Note(draft, report);
         switch (report.Action)
         {

@@ -34,11 +34,12 @@ internal static class RecoveryWorkflow
                 + "the node is shutting down, so the service moves or stops with it");
         }
 
-        Recover(draft, $"{report.Resource} failed on {report.Node}{Because(report.Detail)}");
+        Recover(draft, $"{report.Resource} failed on {report.Node}{Because(report.Detail)}",
+            prefersAnotherNode: report.NeedsAnotherNode && Placement.Foresight.OtherNode(draft.Situation) is not null);
         return draft.Done(draft.Next.Reason);
     }
 
-    public static void Recover(Draft draft, string failure)
+    public static void Recover(Draft draft, string failure, bool prefersAnotherNode = false)
     {
         NodeName owner = draft.Next.Owner ?? throw new InvariantViolation($"{draft.Next.Name}: recovery without an owner");
         ImmutableArray<string> reasons = [failure];
@@ -57,6 +58,13 @@ internal static class RecoveryWorkflow
             RecoveryPolicy.RestartFromFailed => (Elsewhere(owner), [], "the node could not repair it by restarting resources"),
             _ => RestartOrElse(draft, definition, owner),
         };
+        if (prefersAnotherNode && journey.Target == owner)
+        {
+            // With restart-disable, the move counts as a restart, so that a service that fails everywhere is still disabled.
+            times = definition?.Recovery == RecoveryPolicy.RestartDisable ? times : [];
+            (journey, reason) = (Elsewhere(owner), "attempting to relocate");
+        }
+
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
         CheckHistory.NoteFailure(draft, failure);

@@ -259,7 +259,7 @@ internal static class StartWorkflow
 
         // A service that returns to the configuration may have been started by hand meanwhile.
         OwedSearch? owed = draft.Next.OwedSearch ?? (draft.Next.IsRemoved ? new() : null);
-        draft.Next = draft.Next with { WasEvaluated = true, IsRemoved = false, OwedSearch = owed };
+        draft.Next = draft.Next with { WasEvaluated = true, IsRemoved = false, OwedSearch = owed, Facts = ServiceFacts.Kept(draft.Next) };
         draft.Become(ServiceState.Disabled, plan.Reason);
         return draft.Done(plan.Reason);
     }

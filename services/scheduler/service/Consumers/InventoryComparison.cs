@@ -113,6 +113,11 @@ internal sealed class InventoryComparison(
 
     private static bool Disagree(ServiceRecord record, Dictionary<ServiceName, InventoryEntry> entries, NodeInventory inventory)
     {
+        if (entries.GetValueOrDefault(record.Name) is { } entry
+            && ServiceFacts.IsNews(record, inventory.Incarnation, entry.Epoch, entry.Facts))
+        {
+            return true;
+        }
         bool isExpected = record is { State: ServiceState.Started, Pending: null } && record.OwnerIncarnation == inventory.Incarnation;
         if (isExpected && entries.GetValueOrDefault(record.Name)?.IsFrozen == !record.IsFrozen)
         {

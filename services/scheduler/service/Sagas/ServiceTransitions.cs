@@ -55,7 +55,8 @@ internal sealed class ServiceTransitions(
         saga.Inputs = inputs;
         saga.Situation = saga.Situation with { IsDatabaseTooSlow = speed.IsTooSlowForStarts };
         if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
-            && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }))
+            && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }
+                or ServiceEvent.StatusFailed { Report.NeedsAnotherNode: true }))
         {
             saga.Situation = await WithNeighborsAsync(work, saga.Situation);
         }

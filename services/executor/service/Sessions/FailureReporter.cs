@@ -1,0 +1,35 @@
+using System.Diagnostics;
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Service.Diagnostics;
+using Quorate.Executor.Service.Operations;
+using Quorate.Hosting.Telemetry.Tracing;
+
+namespace Quorate.Executor.Service.Sessions;
+
+/// <summary>Publishes the failures of running services.</summary>
+internal sealed class FailureReporter(SessionParts parts, GuardReport.Hello greeting, OperationStore store, AgentReports reports)
+{
+    /// <summary>Begins the trace of the recovery, unless the failure is already part of a trace.</summary>
+    public void Report(ServiceName service, long epoch, string resource, int? exitCode, string detail, bool needsAnotherNode)
+    {
+        using Activity? span = Traces.Begin($"status failed {resource}", Traces.Here);
+        span?.SetTag("quorate.service", service.Value).SetTag("quorate.reason", detail);
+        reports.Of(service).StatusFailed(resource, exitCode, detail);
+        parts.Bus.Publish(new ServiceStatusFailed
+        {
+            Service = service,
+            Epoch = store.Find(service)?.Order is { } later && ContinuesRun(later.Action) ? later.Epoch : epoch,
+            Node = greeting.Node,
+            Incarnation = greeting.Incarnation,
+            Resource = resource,
+            ExitCode = exitCode,
+            Detail = detail,
+            NeedsAnotherNode = needsAnotherNode,
+        });
+    }
+
+    private static bool ContinuesRun(NodeAction action) =>
+        action is NodeAction.Convalesce or NodeAction.Condstop or NodeAction.Condstart or NodeAction.Migrate;
+}

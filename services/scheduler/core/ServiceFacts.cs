@@ -1,0 +1,23 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
+
+namespace Quorate.Scheduler.Core;
+
+/// <summary>Keeps <see cref="ServiceRecord.Facts"/> equal to the owner's. A report without facts, as from 0.5.0, changes nothing.</summary>
+internal static class ServiceFacts
+{
+    /// <summary>True if a report of the current owner changes the facts. An earlier epoch may belong to an earlier run.</summary>
+    public static bool IsNews(ServiceRecord record, Incarnation reporter, long epoch, IReadOnlyList<ResourceFact>? reported) =>
+        reported is not null && record.OwnerIncarnation == reporter && epoch >= record.Epoch && !reported.SequenceEqual(record.Facts ?? []);
+
+    public static void Note(Draft draft, Incarnation reporter, long epoch, IReadOnlyList<ResourceFact>? reported)
+    {
+        if (IsNews(draft.Next, reporter, epoch, reported))
+        {
+            draft.Next = draft.Next with { Facts = reported is [] ? null : reported };
+        }
+    }
+
+    /// <summary>A service that was removed and is configured again begins without facts.</summary>
+    public static IReadOnlyList<ResourceFact>? Kept(ServiceRecord record) => record.IsRemoved ? null : record.Facts;
+}

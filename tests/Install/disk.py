@@ -1,4 +1,4 @@
-"""A machine's /var/lib: an ext4 file system on a loop device."""
+"""Loop devices: a machine's /var/lib, which is an ext4 file system, and the disks that all machines share."""
 
 import errno
 import fcntl
@@ -10,6 +10,7 @@ from layout import STATE
 from shell import run
 
 SIZE_BYTES = 4 << 30
+SHARED_SIZE_BYTES = 1 << 30
 EXT4_IOC_SHUTDOWN = 0x8004587D
 EXT4_GOING_FLAGS_NOLOGFLUSH = 2
 
@@ -82,6 +83,33 @@ class Disk:
     def free(self) -> None:
         self._filler.unlink(missing_ok=True)
         self.sync()
+
+
+class SharedDisk:
+    """A blank block device of every machine that is created after it. Unlike a Disk, it loses no writes with the power."""
+
+    def __init__(self, name: str) -> None:
+        self.device = f"/dev/shared-{name}"  # on the machines
+        self._file = STATE / f"{name}.shared"
+
+    @staticmethod
+    def existing() -> list["SharedDisk"]:
+        return [SharedDisk(file.stem) for file in sorted(STATE.glob("*.shared"))]
+
+    def create(self) -> None:
+        with self._file.open("wb") as file:
+            file.truncate(SHARED_SIZE_BYTES)
+        run("losetup", "--find", self._file)
+
+    def docker_options(self) -> list[str]:
+        return [f"--device={loop}:{self.device}" for loop in self._loops()]
+
+    def detach(self) -> None:
+        for loop in self._loops():
+            run("losetup", "--detach", loop)
+
+    def _loops(self) -> list[str]:
+        return run("losetup", "--noheadings", "--output=NAME", "--associated", self._file).split()
 
 
 def _extend(descriptor: int, size: int) -> bool:

@@ -40,7 +40,7 @@ class Lender:
             raise Failure(f"the kept machines are for the stories of {kept_needs()}, not of {needs.name}")
         package = None if reuses else needs.package(options)
         image = None if reuses else needs.image(options)
-        bed = self._machines.enter_context(testbed.opened(image, needs.layout, needs.kind, needs.spares, options.keep))
+        bed = self._machines.enter_context(testbed.opened(image, needs.layout, needs.kind, needs.spares, options.keep, disks=needs.disks))
         judge = Judge(bed, Bounds(options.takeover_seconds, options.repair_seconds, options.first_start_seconds, options.pause_seconds))
         self._machines.callback(judge.stop)
         self._stage = Stage(bed, judge, Storm(judge, options.seed, options.role, QUALITIES.get(options.device)), options)

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from disk import Disk
+from disk import Disk, SharedDisk
 from layout import ADDRESSES, BINDING, DOMAIN, GATEWAY, GUEST_ADDRESSES, IS_IPV6, NETWORK, PROJECT, SECOND_ADDRESSES, SHARED, SHARED_MOUNT
 from links import Links
 from shell import COMMAND_SECONDS_MAX, Failure, attempt, output_of, run, say, wait
@@ -130,6 +130,7 @@ class Machine:
             "--ip6" if IS_IPV6 else "--ip", self.address, f"--env=SECOND={SECOND_ADDRESSES[self.hostname]}",
             *(f"--cap-add={name}" for name in CAPABILITIES), "--security-opt=seccomp=unconfined", "--security-opt=apparmor=unconfined",
             "--cgroupns=private", "--tmpfs=/run:exec", "--tmpfs=/run/lock", f"--volume={self.disk.directory}:/var/lib",
+            *(option for disk in SharedDisk.existing() for option in disk.docker_options()),
             f"--volume={SHARED}:{SHARED_MOUNT}", *(f"--volume={volume}" for volume in volumes), image, "bash", "-ec", BOOT,
         )
 

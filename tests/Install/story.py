@@ -27,6 +27,7 @@ class Needs:
     spares: tuple[str, ...] = ()  # machines outside the layout
     has_workload: bool = True  # it runs the judge's services, and gets the judge's commands
     package: Callable[[Namespace], Path] = lambda options: images.package(options.packages)
+    disks: tuple[str, ...] = ()  # the names of its shared disks
 
 
 @dataclass(frozen=True)

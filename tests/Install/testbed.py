@@ -14,6 +14,7 @@ from pathlib import Path
 
 import images
 import network
+from disk import SharedDisk
 from endpoints import Webhook
 from fence_device import FenceDevice
 from guest import Guest
@@ -123,7 +124,7 @@ def require_unused() -> None:
 
 @contextlib.contextmanager
 def opened(image: str | None, layout: Layout = THREE, kind: Kind = "package", spares: Sequence[str] = (), keep: bool = False,
-           volumes: Sequence[str] = ()) -> Iterator[Testbed]:
+           volumes: Sequence[str] = (), disks: Sequence[str] = ()) -> Iterator[Testbed]:
     """New machines that have booted, or without an image the kept ones."""
     with lock():
         bed = None
@@ -131,7 +132,7 @@ def opened(image: str | None, layout: Layout = THREE, kind: Kind = "package", sp
             end_keeper()
             network.heal()
             if image:
-                _create(image, layout, kind, spares, volumes)
+                _create(image, layout, kind, spares, volumes, disks)
             with contextlib.closing(Testbed()) as bed:
                 bed.on_each(lambda machine: machine.await_boot() if image else machine.reset_faults())
                 yield bed
@@ -159,12 +160,14 @@ def kept_layout() -> Layout:
     return LAYOUTS[LAYOUT_FILE.read_text()] if LAYOUT_FILE.exists() else THREE
 
 
-def _create(image: str, layout: Layout, kind: Kind, spares: Sequence[str], volumes: Sequence[str]) -> None:
+def _create(image: str, layout: Layout, kind: Kind, spares: Sequence[str], volumes: Sequence[str], disks: Sequence[str]) -> None:
     ADDRESSES.update({name: GUEST_ADDRESSES[name] for name in NAMES})  # a story may have changed one in the previous cluster
     remove()
     (SHARED / "witness").mkdir(parents=True)
     LAYOUT_FILE.write_text(layout.name)
     KIND_FILE.write_text(kind)
+    for name in disks:
+        SharedDisk(name).create()
     # Docker filters the IPv4 addresses that it assigns, so they must differ from those of the fence device's links.
     families = ("--ipv6", f"--subnet={SUBNET}.0/24", f"--ip-range={SUBNET}.128/25") if IS_IPV6 else ()
     run("docker", "network", "create", "--internal", *families, "--subnet", NETWORK, "--gateway", GATEWAY, PROJECT)
@@ -181,6 +184,8 @@ def remove() -> None:
     network.heal()
     for name in (*NAMES, CLIENT):
         _machine(name).remove()
+    for disk in SharedDisk.existing():
+        disk.detach()
     attempt("docker", "network", "rm", PROJECT)
     if STATE.exists():
         shutil.rmtree(STATE)

@@ -8,6 +8,7 @@ import ansible_stories
 import bus_stories
 import clone_stories
 import container_stories
+import debian_packages
 import fencing
 import guide_stories
 import honesty
@@ -17,6 +18,7 @@ import installation
 import isolation
 import layout_changes
 import migration
+import package_story
 import process_faults
 import server_stories
 import setup_stories
@@ -42,6 +44,7 @@ REPLICATED = Needs("replicated", THREE, partial(installation.install, has_replic
 TRIXIE = replace(CLUSTERS["three"], name="trixie", image=lambda _: images.machine_image("trixie"))
 NEWEST = replace(REPLICATED, name="newest", image=lambda _: images.newest_image())
 CLONES = Needs("clones", THREE, installation.install, lambda _: images.clone_image())
+DEBIAN = Needs("debian", THREE, package_story.install, lambda _: images.daemon_image(), has_workload=False, disks=debian_packages.DISKS)
 CONTAINERS = Needs("containers", THREE, container_stories.install, lambda _: images.engine_image(is_bare=False))
 HOSTS = Needs("hosts", THREE, host_stories.install, lambda _: images.engine_image(is_bare=True), "host", has_workload=False)
 GUESTS = Needs("guests", HOSTED, Cluster.install, lambda options: images.guest_image(options.directory), "guest", (CLIENT,), False)
@@ -173,6 +176,7 @@ CATALOGUE: list[Story | Suite] = [
     Story(CLONES, "frozen-nginx", lambda stage: stage.storm.play("frozen-nginx", honesty.frozen_nginx, False), RESOURCES, 60),
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
+    Story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "cli"), 720, destroys=True),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
     *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),

@@ -4,6 +4,7 @@ import shutil
 from pathlib import Path
 
 from builds import product_id
+from debian_packages import CLIENT_PACKAGES, DEBS
 from shell import ROOT, Failure, attempt, run, say
 
 BUILD_SECONDS_MAX = 1800
@@ -27,6 +28,16 @@ def clone_image() -> str:
     say(f"building {image}")
     recipe = (ROOT / "tests/Install/Dockerfile.clones").read_text()
     run("docker", "build", "--quiet", "--build-arg", f"BASE={base}", "--tag", image, "-", stdin=recipe, seconds=BUILD_SECONDS_MAX)
+    return image
+
+
+def daemon_image() -> str:
+    """A Debian 12 machine with the packages of debian_packages.py."""
+    base, image = machine_image("bookworm"), "quorate-test-machine:packages"
+    say(f"building {image}")
+    run("docker", "build", "--quiet", f"--build-arg=BASE={base}", f"--build-arg=PACKAGES={' '.join(DEBS)}",
+        f"--build-arg=CLIENTS={' '.join(CLIENT_PACKAGES)}", f"--tag={image}", "-",
+        stdin=(ROOT / "tests/Install/Dockerfile.packages").read_text(), seconds=BUILD_SECONDS_MAX)
     return image
 
 

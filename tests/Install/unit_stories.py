@@ -3,7 +3,8 @@
 from functools import partial
 
 from layout import SHARED, SHARED_MOUNT
-from shell import Failure, wait
+from machine import Machine
+from shell import Failure, check, wait
 from testbed import Testbed
 
 SECONDS_MAX = 180
@@ -16,22 +17,42 @@ UNITS = {
 BRITTLE = "[Service]\nExecStart=/bin/sh -c 'test -e /etc/broken || exec sleep infinity; sleep 3; exit 1'\n"
 
 
+def _where(testbed: Testbed, command: str) -> list[str]:
+    return [name for name, machine in testbed.machines.items() if machine.succeeds(command)]
+
+
+def _start_nginx(machine: Machine) -> None:
+    starts = partial(machine.succeeds, "systemctl enable --now nginx; systemctl is-active nginx")
+    wait(f"systemctl can start nginx on {machine.name} again", starts, SECONDS_MAX)
+
+
 def add_unprepared(testbed: Testbed) -> None:
-    """nginx is enabled and runs everywhere. After following the advice, the remaining copy is adopted."""
-    alpha = testbed.machines["alpha"]
+    """nginx is enabled and runs everywhere. Only --force stops the extra copies. A single copy is adopted."""
+    alpha, everywhere = testbed.machines["alpha"], list(testbed.machines)
+    line = "quorate service add site --unit nginx --check tcp://127.0.0.1:80"
     wait("the cluster is redundant", lambda: alpha.succeeds("quorate doctor"), SECONDS_MAX)
     alpha.type("quorate node list; quorate stop web; quorate start web; quorate disable web; quorate service delete web")
-    testbed.on_each(lambda machine: machine.run("systemctl enable --now nginx"))
-    advice = alpha.type("quorate service add site --unit nginx --check tcp://127.0.0.1:80")
-    if advice.count("systemctl disable nginx") != len(testbed.machines) or "quorate enable site" not in advice:
-        raise Failure("service add did not say what to change on each node")
-    testbed.on_each(lambda machine: machine.run("systemctl disable nginx"))
-    testbed.on_each(lambda machine: machine.run("systemctl stop nginx"), ("alpha", "beta"))
-    alpha.type("quorate enable site; quorate wait site --node gamma; quorate service list", SECONDS_MAX)
+    testbed.on_each(_start_nginx)
+
+    alpha.type(f"{line} --dry-run || true")
+    refusal = alpha.attempt(f"exec 2>&1; {line}")
+    names = [name for name in everywhere if name in refusal.stdout]
+    check("service add refuses, and names the extra copies", refusal.returncode == 1 and len(names) >= 2, refusal.stdout)
+    check("nothing has changed", _where(testbed, "systemctl is-active nginx; systemctl is-enabled nginx") == everywhere)
+
+    alpha.type(f"{line} --force; quorate wait site", SECONDS_MAX)
+    check("nginx is disabled", _where(testbed, '[ "$(systemctl is-enabled nginx)" = disabled ]') == everywhere)
+    check("systemctl start succeeds on every node", _where(testbed, "systemctl start nginx") == everywhere)
+    check("one copy runs", len(copies := _where(testbed, "systemctl is-active nginx")) == 1, copies)
+
+    alpha.type("quorate service remove site", SECONDS_MAX)
+    wait("nginx has stopped", lambda: not _where(testbed, "systemctl is-active nginx"), SECONDS_MAX)
+    _start_nginx(testbed.machines["gamma"])
+    alpha.type(f"{line} --force; quorate wait site --node gamma; quorate service list", SECONDS_MAX)
 
 
 def break_daemons(testbed: Testbed) -> None:
-    """Two daemons exit soon after each start on beta. The cluster moves one, and reports the other, which systemd restarts."""
+    """Two daemons exit soon after each start on beta. The cluster moves both, also the one that systemd restarts."""
     alpha, beta = testbed.machines["alpha"], testbed.machines["beta"]
     for machine in testbed.machines.values():
         machine.write("/etc/systemd/system/exits.service", BRITTLE)
@@ -39,14 +60,14 @@ def break_daemons(testbed: Testbed) -> None:
     beta.write("/etc/broken", "")
     for name in ("exits", "loops"):
         alpha.type(f"quorate service add {name} autostart=0 --unit {name}; quorate start {name} beta")
-    if alpha.succeeds("quorate wait loops --timeout 25"):
+    if alpha.succeeds("quorate wait loops --node beta --timeout 25"):
         raise Failure("a unit in a restart loop counts as working")
-    wait("the loop is reported", partial(alpha.succeeds, "quorate why loops | grep 'loops repeatedly\\|NRestarts'"), SECONDS_MAX)
-    alpha.type("quorate wait exits --timeout 120; quorate history exits", SECONDS_MAX)
-    if not any(machine.succeeds("systemctl is-active exits") for machine in testbed.machines.values() if machine is not beta):
-        raise Failure("the daemon did not leave the node on which it is broken")
+    for name in ("exits", "loops"):
+        alpha.type(f"quorate wait {name} --timeout 150; quorate history {name}", SECONDS_MAX)
+        copies = _where(testbed, f"systemctl is-active {name}")
+        check(f"{name} has left the node on which it is broken", copies in (["alpha"], ["gamma"]), copies)
     beta.run("rm /etc/broken")
-    alpha.type("quorate wait loops --timeout 120; quorate service remove exits; quorate service remove loops", SECONDS_MAX)
+    alpha.type("quorate service remove exits; quorate service remove loops", SECONDS_MAX)
 
 
 def shut_down_owner(testbed: Testbed) -> None:

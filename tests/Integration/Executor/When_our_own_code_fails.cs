@@ -58,7 +58,7 @@ public sealed class When_our_own_code_fails
         Messages = null!,
         Logger = NullLogger.Instance,
         Ended = ended,
-        Failed = (_, _, _, _, _) => { },
+        Failed = (_, _, _, _, _, _) => { },
         LeftStopped = (_, _) => { },
         WasLeftStopped = _ => [],
         Actors = new Dictionary<ServiceName, ServiceActor>(),

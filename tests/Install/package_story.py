@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 import installation
+from console import Console
 from debian_packages import PACKAGES, Package
 from disk import SharedDisk
 from machine import Machine
@@ -61,27 +62,33 @@ def _unit_states(trial: Trial) -> list[str]:
     return [machine.run(query) for machine in trial.machines]
 
 
-def add(trial: Trial) -> None:
-    """Only --force stops the extra copies. Afterwards the unit is disabled and not masked, and a standby skips its start."""
+def _line(trial: Trial) -> str:
+    disk = f" --device {SharedDisk(trial.name).device} --mountpoint {trial.package.data}" if trial.package.data else ""
+    return f"quorate service add {trial.name} --unit {trial.unit} --address {trial.address}{disk}"
+
+
+def add_without_force(trial: Trial) -> None:
+    """While copies run on several nodes, it must be refused and change nothing."""
     if trial.cluster.service(trial.name, 1):  # on kept machines
         return
-    package, machines = trial.package, trial.machines
-    line = f"quorate service add {trial.name} --unit {trial.unit} --address {trial.address}"
-    if package.data:
-        line += f" --device {SharedDisk(trial.name).device} --mountpoint {package.data}"
+    machines = trial.machines
     if len(trial.copies()) < len(machines):  # an earlier run has removed the service
         parallel(machines, lambda machine: machine.run(f"systemctl enable --now {trial.unit}"))
     before = _unit_states(trial)
-    trial.type(f"{line} --dry-run")
-    refusal = trial.type(line)
+    trial.type(f"{_line(trial)} --dry-run")
+    refusal = trial.type(_line(trial))
     trial.expect(refusal.returncode == 1, f"without --force, service add exits with {refusal.returncode}")
     trial.expect(sum(machine.name in refusal.stdout for machine in machines) >= 2, "service add does not name the extra copies")
     trial.expect(_unit_states(trial) == before, "service add changed a unit without --force")
-    if refusal.returncode and (forced := trial.edit(f"{line} --force")).returncode:
-        raise Failure(f"service add --force exits with {forced.returncode}: {forced.stdout}")
+
+
+def add(trial: Trial) -> None:
+    if not trial.cluster.service(trial.name) and (result := trial.edit(f"{_line(trial)} --force")).returncode:
+        raise Failure(f"service add --force exits with {result.returncode}: {result.stdout}")
 
 
 def check_charge(trial: Trial) -> None:
+    """The unit is disabled and not masked, and a standby skips its start."""
     trial.settle()
     trial.managed_since = time.time()
     for machine in trial.machines:
@@ -234,7 +241,7 @@ class Run:
         self._stopped: set[Trial] = set()  # those for which this step cannot continue
         self._victim = bed.servers[-1]
         self.steps: dict[str, Callable[[], object]] = {
-            "add": lambda: self._each(add, check_charge),
+            "add": lambda: self._each(add_without_force, add, check_charge),
             "restart": lambda: self._each(restart),
             "crash": self._crash,
             "hang": self._hang,
@@ -313,8 +320,7 @@ class Run:
         self._victim.restore_power()
         self._victim.await_boot()
         self._victim.attempt("systemctl is-system-running --wait", seconds=SETUP_SECONDS_MAX)
-        query = f'.nodes[] | select(.name == "{self._victim.name}") | .state == "online"'
-        wait(f"{self._victim.name} is online", partial(self._bed.servers[0].succeeds, f"quorate status --json | jq -e '{query}'"))
+        Console(self._bed.servers[0]).await_nodes(len(self._bed.servers))
         time.sleep(AFTERMATH_SECONDS)
         self._each(Trial.settle, partial(_expect_no_start, machine=self._victim, since=began))
 
@@ -336,6 +342,8 @@ def _table(trials: Sequence[Trial], steps: Sequence[str]) -> str:
 
 def play(stage: Stage) -> None:
     names = _selection("QUORATE_STORY_PACKAGES", [package.name for package in PACKAGES])
+    # After `update`, the cluster is still starting.
+    Console(stage.bed.servers[0]).await_nodes(len(stage.bed.servers))
     with client_machine(stage.bed) as client_pid:
         cluster = Cluster(stage.bed, client_pid)
         trials = [Trial(cluster, package, stage.options.takeover_seconds) for package in PACKAGES if package.name in names]

@@ -61,7 +61,7 @@ FROM runtime AS programs
 COPY --from=build /opt/quorate /opt/quorate
 
 FROM programs AS tools
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Quorate tools" org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=${VERSION} org.opencontainers.image.revision=${REVISION}
@@ -69,7 +69,7 @@ USER quorate
 ENTRYPOINT ["quorate"]
 
 FROM programs AS scheduler
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Quorate scheduler" org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=${VERSION} org.opencontainers.image.revision=${REVISION}
@@ -78,7 +78,7 @@ HEALTHCHECK --interval=10s --timeout=30s --start-period=5m CMD ["is-ready"]
 ENTRYPOINT ["quorate-scheduler"]
 
 FROM programs AS rmtab
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Quorate rmtab" org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=${VERSION} org.opencontainers.image.revision=${REVISION}
@@ -94,7 +94,7 @@ RUN apt-get update && apt-get install --yes --no-install-recommends \
       fence-agents fence-virt gnutls-bin ipmitool iputils-ping openssh-client sg3-utils snmp telnet \
  && rm -rf /var/lib/apt/lists/* /usr/lib/python3/dist-packages/botocore/data
 COPY --from=build /opt/quorate /opt/quorate
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Quorate quorum" org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=${VERSION} org.opencontainers.image.revision=${REVISION}
@@ -110,7 +110,7 @@ RUN apt-get update && apt-get install --yes --no-install-recommends fence-agents
 RUN apt-get update && apt-get install --yes --no-install-recommends resource-agents iproute2 iputils-ping kmod procps psmisc \
  && rm -rf /var/lib/apt/lists/*
 COPY --from=build /opt/quorate /opt/quorate
-ARG VERSION=0.5.0
+ARG VERSION=0.6.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="Quorate executor" org.opencontainers.image.licenses=Apache-2.0 \
       org.opencontainers.image.version=${VERSION} org.opencontainers.image.revision=${REVISION}

@@ -14,7 +14,7 @@ x-container: &container
     driver: json-file
     options: {max-size: 10m, max-file: "3"}
 
-x-image: &image quorate-patroni:${QUORATE_VERSION:-0.5.0}
+x-image: &image quorate-patroni:${QUORATE_VERSION:-0.6.0}
 
 x-etcd: &etcd
   <<: *container
@@ -94,7 +94,7 @@ services:
 
   quorum3:
     <<: *container
-    image: quorate-quorum:${QUORATE_VERSION:-0.5.0}
+    image: quorate-quorum:${QUORATE_VERSION:-0.6.0}
     read_only: true
     tmpfs: [/tmp]
     mem_limit: 512m

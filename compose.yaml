@@ -7,7 +7,7 @@
 
 # Each image is built for one service; its twins name it and come after that one. Two builds of one name at a time fail with a current Docker.
 x-build:
-  - &version {VERSION: "${QUORATE_VERSION:-0.5.0}", REVISION: "${QUORATE_REVISION:-unknown}"}
+  - &version {VERSION: "${QUORATE_VERSION:-0.6.0}", REVISION: "${QUORATE_REVISION:-unknown}"}
 
 x-service: &service
   restart: unless-stopped
@@ -35,7 +35,7 @@ x-control-settings: &control-settings
 
 x-quorum: &quorum
   <<: *control
-  image: quorate-quorum:${QUORATE_VERSION:-0.5.0}
+  image: quorate-quorum:${QUORATE_VERSION:-0.6.0}
   networks: [control, database, nodes]
   depends_on: &engines
     secrets: {condition: service_completed_successfully}
@@ -44,7 +44,7 @@ x-quorum: &quorum
 
 x-scheduler: &scheduler
   <<: *control
-  image: quorate-scheduler:${QUORATE_VERSION:-0.5.0}
+  image: quorate-scheduler:${QUORATE_VERSION:-0.6.0}
   networks: [control, database, front]
   depends_on: *engines
 
@@ -52,7 +52,7 @@ x-scheduler: &scheduler
 # lets the others take over without a fence device.
 x-executor: &executor
   <<: *service
-  image: quorate-executor:${QUORATE_VERSION:-0.5.0}
+  image: quorate-executor:${QUORATE_VERSION:-0.6.0}
   entrypoint: [sh, -c, 'exec quorate-guard --state /var/lib/quorate/guard --node "$$Quorate__Node" --agents /usr/local/lib/ocf --agents /usr/lib/ocf
     --containment processes --stop-deadline ${QUORATE_STOP_DEADLINE:-5000} --escalate reboot --watchdog none -- /opt/quorate/quorate-executor']
   # SYS_PTRACE: what a service has left is recognized by its environment, and another user's is shown only so.
@@ -78,7 +78,7 @@ x-executor-settings: &executor-settings
 # Keeps the list of NFS clients of one node, whose exported directories and NFS state it shares.
 x-rmtab: &rmtab
   <<: *service
-  image: quorate-rmtab:${QUORATE_VERSION:-0.5.0}
+  image: quorate-rmtab:${QUORATE_VERSION:-0.6.0}
   cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
   read_only: true
   tmpfs: [/tmp]
@@ -99,7 +99,7 @@ services:
   secrets:
     <<: *service
     restart: "no"
-    image: quorate-tools:${QUORATE_VERSION:-0.5.0}
+    image: quorate-tools:${QUORATE_VERSION:-0.6.0}
     build: {context: ., target: tools, args: *version}
     user: root
     entrypoint: [/usr/local/bin/make-secrets]

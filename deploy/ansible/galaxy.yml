@@ -1,6 +1,6 @@
 namespace: quorate
 name: cluster
-version: 0.5.0
+version: 0.6.0
 readme: README.md
 description: Install Quorate clusters, and manage their configuration and services.
 authors:

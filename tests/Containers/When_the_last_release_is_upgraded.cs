@@ -10,21 +10,21 @@ public sealed class When_the_last_release_is_upgraded
     public async Task The_documented_commands_keep_the_history_the_configuration_and_the_tokens()
     {
         ProcessRun release = await ProcessRun.RunAsync(
-            $"{ContainerCluster.Root}/scripts/build-release", ["0.4.0"], new Dictionary<string, string?>(), TimeSpan.FromMinutes(15));
+            $"{ContainerCluster.Root}/scripts/build-release", ["0.5.0"], new Dictionary<string, string?>(), TimeSpan.FromMinutes(15));
         await using ContainerCluster cluster = new("-release");
         await cluster.UseReleaseAsync(release.MustSucceed().Output.Trim());
         await cluster.InitializeAsync();
         await QuorateAsync("service", "add", "kept");
         await QuorateAsync("wait", "kept");
         string history = await QuorateAsync("history", "kept");
-        Assert.Contains("0.4.0", await QuorateAsync("--version"), StringComparison.Ordinal);
+        Assert.Contains("0.5.0", await QuorateAsync("--version"), StringComparison.Ordinal);
 
         await cluster.UseReleaseAsync(null);
         await cluster.PasteAsync("docs/upgrading.md", "echo QUORATE_VERSION");
         await cluster.PasteAsync("docs/upgrading.md", "docker compose up --detach --no-deps rabbitmq postgres");
         await cluster.BeWholeAsync();
 
-        Assert.DoesNotContain("0.4.0", await QuorateAsync("--version"), StringComparison.Ordinal);
+        Assert.DoesNotContain("0.5.0", await QuorateAsync("--version"), StringComparison.Ordinal);
         Assert.Empty(Words(history).Except(Words(await QuorateAsync("history", "kept", "--last", "100"))));
         Assert.Contains("service:kept", await cluster.PasteAsync("docs/containers.md", "secret()"), StringComparison.Ordinal);
         cluster.AssertNeverTwoOwners();

@@ -33,8 +33,13 @@ public sealed class When_a_running_cluster_is_upgraded : IDisposable
         UpgradeAsync("0.3.0", addsClone: false, hasClone: true);
 
     [ReleaseFact("0.4.0")]
+    [Trait("Run", "long")]
     public Task From_0_4_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
         UpgradeAsync("0.4.0", addsClone: false, hasClone: true);
+
+    [ReleaseFact("0.5.0")]
+    public Task From_0_5_0_state_and_history_are_kept_and_only_a_node_restart_moves_services() =>
+        UpgradeAsync("0.5.0", addsClone: false, hasClone: true);
 
     private async Task UpgradeAsync(string release, bool addsClone, bool hasClone = false)
     {

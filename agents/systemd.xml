@@ -1,10 +1,12 @@
 <resource-type name="systemd">
-  <summary>A systemd unit. Leave it disabled at boot: only the cluster may start it.</summary>
+  <summary>A systemd unit, with the units that are part of it.</summary>
   <run class="systemd" />
   <tested>systemd</tested>
+  <note>A start or stop has as long as the unit allows, unless an action sets a timeout. See [Daemons](daemons.md#systemd-units).</note>
   <attribute name="name" is="primary unique" />
   <attribute name="unit" is="unique required" />
-  <action name="start" timeout="100s" />
-  <action name="stop" timeout="100s" />
+  <attribute name="reserved" is="reconfigurable" handled="the nodes disable the unit, and block its start unless they own it" />
+  <action name="start" />
+  <action name="stop" />
   <action name="status monitor" every="30s" timeout="20s" />
 </resource-type>

@@ -17,9 +17,6 @@ install_all() {
     bind9=/usr/sbin/named bind9-host=/usr/bin/host samba=/usr/sbin/smbd smbclient=/usr/bin/smbclient slapd=/usr/sbin/slapd \
     ldap-utils=/usr/bin/ldapsearch tomcat10=/etc/tomcat10/server.xml
   [[ -n ${QUORATE_TEST_CHROMIUM:-} ]] || install_missing chromium=/usr/bin/chromium fonts-inter=/usr/share/fonts/opentype/inter
-  # Not systemd itself: a machine without systemctl has its reasons, and only skips what tries it.
-  install_missing dbus-daemon=/usr/bin/dbus-daemon python3-dbus=/usr/lib/python3/dist-packages/dbus/__init__.py \
-    python3-gi=/usr/lib/python3/dist-packages/gi/__init__.py
 }
 
 # True if the integration tests can start their servers in Docker. Given servers and an explicit QUORATE_ENGINES take precedence.

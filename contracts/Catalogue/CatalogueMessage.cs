@@ -430,6 +430,9 @@ public enum CatalogueMessage
     /// <summary>#1091: A node did not check the added or changed resources.</summary>
     ResourceNotChecked = 1091,
 
+    /// <summary>#1092: A reserved unit already runs, and the cluster would stop some of its copies.</summary>
+    UnitHasCopies = 1092,
+
     /// <summary>#1120: A node was fenced by its devices.</summary>
     NodeFenced = 1120,
 

@@ -323,5 +323,10 @@ internal static class ConfigurationMessages
             "the new resources were not checked on a node", [],
             "The node did not respond within 5 s, or runs an older release. The edit is not refused for that.",
             "Run `quorate doctor` after the edit."),
+
+        new(CatalogueMessage.UnitHasCopies, Warning, Configuration,
+            "a reserved unit already runs, and its extra copies would be stopped", [],
+            "Distributions start a daemon on every machine that installs it. The cluster keeps one copy at most.",
+            "If no client needs the copies that the warning names, confirm the change, or repeat it with --force."),
     ];
 }

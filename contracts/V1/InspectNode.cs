@@ -9,7 +9,7 @@ public sealed record InspectNode
     /// <summary>Requests the state of this service's resources.</summary>
     public ServiceName? Service { get; init; }
 
-    /// <summary>Also requests the last output of the containers of <see cref="Service"/>.</summary>
+    /// <summary>Also requests the last output of the containers and units of <see cref="Service"/>.</summary>
     public bool? WantsOutput { get; init; }
 
     /// <summary>Requests a check that the agents, programs and scripts of this configuration are installed.</summary>

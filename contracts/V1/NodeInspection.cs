@@ -12,7 +12,7 @@ public sealed record NodeInspection
 
     public IReadOnlyList<ResourceStatus>? Resources { get; init; }
 
-    /// <summary>The last output of each resource that has containers.</summary>
+    /// <summary>The last output of each resource that has containers or is a unit.</summary>
     public IReadOnlyList<AgentRun>? Output { get; init; }
 
     public IReadOnlyList<InstallationProblem>? Problems { get; init; }

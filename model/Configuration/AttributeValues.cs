@@ -44,7 +44,7 @@ internal static class AttributeValues
     private static bool IsBoolean(string name) => name
         is "__enforce_timeouts" or "__trust_stop" or "nfslock" or "monitor_link" or "self_fence" or "force_unmount"
         or "force_fsck" or "no_unmount" or "quick_status" or "nfsrestart" or "allow_recover" or "no_kill"
-        or "tunnelled" or "update_source" or "AUTOMATIC_RECOVER" or "STRICT_MONITORING" or "DBJ2EE_ONLY";
+        or "reserved" or "tunnelled" or "update_source" or "AUTOMATIC_RECOVER" or "STRICT_MONITORING" or "DBJ2EE_ONLY";
 
     private static bool IsSeconds(string name) => name
         is "sleeptime" or "startup_wait" or "shutdown_wait" or "start_timeout" or "shutdown_timeout" or "deep_probe_timeout"

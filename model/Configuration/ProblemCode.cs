@@ -75,4 +75,5 @@ public static class ProblemCode
 
     public const string ResourceNotInstalled = "Q1090";
     public const string ResourceNotChecked = "Q1091";
+    public const string UnitHasCopies = "Q1092";
 }

@@ -48,7 +48,13 @@ public static class ResourceEdits
             resource.SetAttributeValue("agent", agent);
         }
 
-        return Assignment.Apply(resource, assignments);
+        string? refusal = Assignment.Apply(resource, assignments);
+        if (known.Agent is { Class: AgentClass.Systemd } && !assignments.Any(given => given.Name is "ref" or ReservedUnits.Attribute))
+        {
+            resource.SetAttributeValue(ReservedUnits.Attribute, "1");
+        }
+
+        return refusal;
     }
 
     internal static string? Set(XElement element, IReadOnlyList<Assignment> assignments)

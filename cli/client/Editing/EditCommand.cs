@@ -59,7 +59,8 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     public Command Runs(Func<ParseResult, EditSession, CancellationToken, Task<int>> run)
     {
         Option<bool> dryRun = new("--dry-run") { Description = "Show the effect and change nothing." };
-        Option<bool> force = new("--force") { Description = "Apply the change despite new warnings.", Hidden = acceptsWarnings };
+        Option<bool> force =
+            new("--force") { Description = "Apply the change despite new warnings or running copies.", Hidden = acceptsWarnings };
         Option<int?> version = new("--if-version") { Description = "Refuse the change unless this version is active.", HelpName = "N" };
         Option<bool> json = new("--json") { Description = "Print the result as JSON." };
         Array.ForEach<Option>([dryRun, force, version, json], Add);

@@ -56,9 +56,9 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
 
         ConfigurationPreview? preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
         await PrintAsync(PreviewRequest.NodeFindings(preview));
-        if (!IsForced && preview?.ForceReason is { } doubt)
+        if (!IsForced && preview?.ForceReason is { } doubt && await FindRefusalAsync(preview, doubt) is { } unconfirmed)
         {
-            return Refuse($"{doubt}; correct it, or use --force");
+            return Refuse(unconfirmed);
         }
 
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
@@ -87,6 +87,23 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         {
             throw new NoAnswerException($"the change may have been applied; repeat it with --if-version {Version}. {failure.Message}");
         }
+    }
+
+    /// <summary>The cluster stops the copies of a unit if the operator agrees. Any other objection needs <c>--force</c>.</summary>
+    private async Task<string?> FindRefusalAsync(ConfigurationPreview preview, string objection)
+    {
+        if (!preview.Findings.Any(finding => finding.Code == ProblemCode.UnitHasCopies && finding.Text == objection))
+        {
+            return $"{objection}; correct it, or use --force";
+        }
+
+        if (IsDryRun || IsJson || Console.IsInputRedirected || Console.IsErrorRedirected)
+        {
+            return IsDryRun ? null : $"{objection}; confirm that with --force";
+        }
+
+        await Console.Error.WriteAsync("Stop these copies? [y/N] ");
+        return Console.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES" ? null : "the copies keep running";
     }
 
     /// <summary>Prints the new findings, and returns a refusal or null.</summary>

@@ -30,6 +30,6 @@ internal static class PreviewRequest
     /// <summary>The findings that came from the nodes. The client finds all others itself.</summary>
     public static IEnumerable<ConfigProblem> NodeFindings(ConfigurationPreview? preview) =>
         from finding in preview?.Findings ?? []
-        where finding.Code is ProblemCode.ResourceNotInstalled or ProblemCode.ResourceNotChecked
+        where finding.Code is ProblemCode.ResourceNotInstalled or ProblemCode.ResourceNotChecked or ProblemCode.UnitHasCopies
         select new ConfigProblem(ConfigSeverity.Warning, finding.Code, finding.Line, finding.Text);
 }

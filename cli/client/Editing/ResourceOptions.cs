@@ -18,7 +18,7 @@ internal sealed class ResourceOptions
 
     private readonly Option<string[]> _units = new("--unit")
     {
-        Description = "Run this systemd unit, and report what else starts it. Repeat the option for several, in the order of their start.",
+        Description = "Run this systemd unit, and let nothing else start it. Repeat the option for several, in the order of their start.",
         HelpName = "UNIT",
     };
 

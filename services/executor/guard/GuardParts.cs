@@ -3,6 +3,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
+using Quorate.Executor.Guard.Units;
 using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Guard;
@@ -13,6 +14,11 @@ internal sealed record GuardParts(
     IResourceAgents Agents)
 {
     public BootClock Clock => System.Clock;
+
+    /// <summary>Null in the simulation, as is <see cref="Reservations"/>.</summary>
+    public UnitWatch? Watch { get; init; }
+
+    public UnitReservations? Reservations { get; init; }
 }
 
 /// <summary>The services of the kernel that a guard's deadlines depend on.</summary>

@@ -22,8 +22,18 @@ internal sealed class GuardRequests(Guard guard, GuardParts parts, ServiceJourna
     /// <summary>One write at a time; held while the disk works.</summary>
     private readonly Lock _onLeaseLossDisk = new();
 
-    public void Serve(IExecutorConnection session) =>
+    public void Serve(IExecutorConnection session)
+    {
+        parts.Watch?.Changed = unit =>
+        {
+            // The gate keeps it out of a greeting.
+            lock (gate)
+            {
+                session.Send(new GuardReport.UnitChanged { Unit = unit });
+            }
+        };
         session.Start(request => Take(session, request), (id, problem) => Refuse(session, id, "a line", problem));
+    }
 
     private void Take(IExecutorConnection session, GuardRequest request)
     {
@@ -48,6 +58,9 @@ internal sealed class GuardRequests(Guard guard, GuardParts parts, ServiceJourna
             case GuardRequest.SetOnLeaseLoss set:
                 TakeSetOnLeaseLoss(session, set);
                 break;
+            case GuardRequest.Reserve reserve when parts.Reservations is { } reservations:
+                TakeReserve(session, reserve, reservations);
+                break;
             case GuardRequest.End end:
                 TakeEnd(session, end, end.Id, end.Reason, isLeaving: false);
                 break;
@@ -70,6 +83,18 @@ internal sealed class GuardRequests(Guard guard, GuardParts parts, ServiceJourna
         if (runs.TryBegin(session, set.Id, cancellation => SetOnLeaseLossAsync(session, set, cancellation)) is { } refusal)
         {
             Refuse(session, set.Id, NameOf(set), refusal);
+        }
+    }
+
+    private void TakeReserve(IExecutorConnection session, GuardRequest.Reserve reserve, Units.UnitReservations reservations)
+    {
+        const string Name = "to reserve units";
+        string? refusal = reserve.Units.All(Model.Resources.AgentCall.IsUnitName) ? RefuseIncarnation(reserve) : "a name is invalid";
+        refusal ??= runs.TryBegin(session, reserve.Id, async cancellation =>
+            Answer(session, reserve.Id, Name, await reservations.ReserveAsync(reserve.Units, cancellation)));
+        if (refusal is not null)
+        {
+            Refuse(session, reserve.Id, Name, refusal);
         }
     }
 

@@ -7,6 +7,7 @@ using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Journal;
 using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Session;
+using Quorate.Executor.Guard.Units;
 using Quorate.Executor.Guard.Verification;
 using Quorate.Executor.Guard.Watchdogs;
 using Quorate.Hosting.Processes;
@@ -102,12 +103,19 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
     {
         Tools = tools,
     };
+    SystemdConnection systemd = new();
+    UnitWatch watch = new(systemd);
+    using UnitReservations reservations = new(systemd, runner, state.Location, log);
     Guard guard;
     try
     {
-        ContainerRunner verified = new(new VerifyingRunner(runner, containment, log), runner, log);
+        ContainerRunner verified = new(new VerifyingRunner(runner, containment, systemd, watch, log), runner, log);
         CloneRunner agents = new(verified, options.Node, tools.AttributeFile, system.Clock);
-        guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents));
+        guard = new(new GuardParts(options, log, system, state, new StopDeadlineFile(state.Location, log), containment, agents)
+        {
+            Watch = watch,
+            Reservations = reservations,
+        });
         FeedWatchdog(guard);
     }
     catch (Exception failure) when (failure is StateDirectoryException or WatchdogException)

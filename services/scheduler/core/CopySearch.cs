@@ -19,6 +19,9 @@ public sealed record CopySearch
     /// <summary>The version of that configuration.</summary>
     public int RanByVersion { get; init; }
 
+    /// <summary>The nodes that were told to stop an extra copy, and to search again; null if none were.</summary>
+    public ImmutableArray<NodeName>? Stopping { get; init; }
+
     /// <summary>The response of one incarnation.</summary>
     /// <param name="Node">Who responded.</param>
     /// <param name="Incarnation">In which incarnation.</param>

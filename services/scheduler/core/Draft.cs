@@ -139,6 +139,10 @@ internal sealed class Draft(ServiceSituation situation)
         Operate(pending, Next.PendingEpoch, reason);
     }
 
+    /// <summary>Tells a node to stop its copy of the service's reserved units. No start awaits the response.</summary>
+    public void StopUnitsOn(NodeName node, Incarnation incarnation) => _effects.Add(new Effect.Search(
+        node, incarnation, situation.Configuration.Digest, new() { Service = Next.Name, Epoch = 0, StopsUnits = true }));
+
     private void Operate(PendingOperation order, long epoch, string reason, bool isConfirmed = false, bool announcesStop = false) =>
         _effects.Add(new Effect.Operate(new OperateService
         {

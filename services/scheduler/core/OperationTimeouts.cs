@@ -28,6 +28,9 @@ public sealed record OperationTimeouts(
     private static readonly TimeSpan ActionMargin = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ActionWithoutTimeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>Only the nodes know the timeouts of a unit. This is a little more than systemd's default.</summary>
+    private static readonly TimeSpan ActionOfUnit = TimeSpan.FromSeconds(100);
+
     /// <summary>What holds where the configuration says nothing.</summary>
     public static OperationTimeouts Default { get; } = new(
         TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(60), TimeSpan.FromSeconds(30),
@@ -69,7 +72,8 @@ public sealed record OperationTimeouts(
     private static TimeSpan Sum(ResourceNode node, string action)
     {
         ResourceAction? found = node.Actions.FirstOrDefault(candidate => candidate.Name == action);
-        TimeSpan sum = found is { Timeout: var timeout } && timeout > TimeSpan.Zero ? timeout : ActionWithoutTimeout;
+        TimeSpan sum = found is { Timeout: var timeout } && timeout > TimeSpan.Zero ? timeout
+            : node.Type.Agent is { Class: AgentClass.Systemd } ? ActionOfUnit : ActionWithoutTimeout;
         foreach (ResourceNode child in node.Children)
         {
             sum += Sum(child, action);

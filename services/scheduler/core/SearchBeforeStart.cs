@@ -51,7 +51,10 @@ internal static class SearchBeforeStart
     public static IEnumerable<Effect> Requests(Draft draft, PendingOperation start, CopySearch search) =>
         Silent(draft, search).Select(node => new Effect.Search(
             node.Name, node.Incarnation, start.ConfigurationDigest ?? draft.Situation.Configuration.Digest,
-            new SearchedService { Service = draft.Next.Name, Epoch = draft.Next.PendingEpoch }));
+            new SearchedService
+            {
+                Service = draft.Next.Name, Epoch = draft.Next.PendingEpoch, StopsUnits = search.Stopping?.Contains(node.Name) == true,
+            }));
 
     public static Decision OnFinding(Draft draft, ServiceEvent.CopySearched report)
     {
@@ -195,6 +198,15 @@ internal static class SearchBeforeStart
         }
 
         FoundCopies found = new(search.Responses);
+        if (search.Stopping is null && draft.Situation.Definition is { } definition
+            && new ExtraCopies(draft.Situation.Configuration, definition).Among(found.Copies, start.Node) is [_, ..] extra)
+        {
+            search = search with { Stopping = [.. extra], Responses = search.Responses.RemoveAll(known => extra.Contains(known.Node)) };
+            draft.Become(ServiceState.Starting, $"stopping the extra copies on {string.Join(", ", extra)}");
+            Send(draft, start with { Search = search }, attempt: 1, draft.Next.Reason);
+            return true;
+        }
+
         OwedSearch owed = draft.Next.OwedSearch ?? new();
         ImmutableArray<NodeName> seen = [.. found.Copies.Select(copy => copy.Node)];
         ImmutableArray<NodeName> seenOn = [.. owed.SeenOn.Where(node => !membership.IsOnline(node)).Union(seen).Order()];

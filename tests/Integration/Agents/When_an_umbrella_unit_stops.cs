@@ -21,11 +21,7 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
 
     async Task IAsyncLifetime.DisposeAsync() => await DisposeAsync();
 
-    public async ValueTask DisposeAsync()
-    {
-        await _systemd.DisposeAsync();
-        await _node.DisposeAsync();
-    }
+    public ValueTask DisposeAsync() => _systemd.DisposeAsync();
 
     [SystemctlFact]
     public async Task The_stop_succeeds_only_after_its_instances_have_shut_down()
@@ -51,14 +47,13 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
     private async Task<StopScenario> StartAsync(int shutdownSeconds)
     {
         string root = _node.Root;
-        Directory.CreateDirectory($"{root}/units");
         AgentFile.Write($"{root}/daemon", $"""
             #!/bin/sh
             trap 'sleep {shutdownSeconds}; touch {root}/flushed; exit' TERM
             echo $$ >{root}/pid
             sleep 600 & wait
             """);
-        File.WriteAllText($"{root}/units/db.service", """
+        File.WriteAllText($"{_systemd.Units}/db.service", """
             [Unit]
             DefaultDependencies=no
             Wants=db@15\x2dmain.service
@@ -67,7 +62,7 @@ public sealed class When_an_umbrella_unit_stops : IAsyncLifetime, IAsyncDisposab
             ExecStart=/bin/true
             RemainAfterExit=on
             """);
-        File.WriteAllText($"{root}/units/db@.service", $"""
+        File.WriteAllText($"{_systemd.Units}/db@.service", $"""
             [Unit]
             DefaultDependencies=no
             PartOf=db.service

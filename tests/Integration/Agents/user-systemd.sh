@@ -1,12 +1,12 @@
 #!/bin/sh
-# Runs a real "systemd --user" with the units in DIRECTORY/units until standard input closes.
-# It has its own cgroup, mount and network namespaces. Reach it with XDG_RUNTIME_DIR=DIRECTORY/run.
+# Runs a real "systemd --user" with the units in DIRECTORY/.config/systemd/user until standard input closes.
+# It has its own cgroup, mount and network namespaces. DIRECTORY/run is its /run and its XDG_RUNTIME_DIR.
 set -eu
 directory=$1
 case ${2:-} in
 '')
   group=$(findmnt -n -t cgroup2 -o TARGET | head -n 1)/quorate-test-systemd-$$
-  mkdir "$group" "$directory/run"
+  mkdir "$group"
   sh "$0" "$directory" enter "$group" &
   cat >/dev/null
   echo 1 >"$group/cgroup.kill"
@@ -21,12 +21,11 @@ enter)
   exec unshare --cgroup --mount --net sh "$0" "$directory" run
   ;;
 run)
-  mount -t tmpfs none /run
-  mkdir -p /run/systemd/system
+  mount --bind "$directory/run" /run
   mount -t tmpfs none /sys/fs/cgroup
   mount -t cgroup2 none /sys/fs/cgroup
-  printf '[Unit]\nDefaultDependencies=no\n' >"$directory/units/idle.target"
-  exec env -i HOME="$directory" XDG_RUNTIME_DIR="$directory/run" SYSTEMD_UNIT_PATH="$directory/units" \
+  printf '[Unit]\nDefaultDependencies=no\n' >"$directory/.config/systemd/user/idle.target"
+  exec env -i HOME="$directory" XDG_RUNTIME_DIR="$directory/run" SYSTEMD_UNIT_PATH="$directory/.config/systemd/user" \
     /lib/systemd/systemd --user --unit=idle.target
   ;;
 esac

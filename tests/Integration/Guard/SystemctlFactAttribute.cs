@@ -1,25 +1,11 @@
 namespace Quorate.Tests.Integration.Guard;
 
-/// <summary>A test that has systemctl talk to a systemd of its own; skipped, by name of what is missing, where it cannot. ./test installs all but systemd.</summary>
+/// <summary>A test that runs a systemd of its own. ./test does not install systemd, because a machine without it has its reasons.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 internal sealed class SystemctlFactAttribute : FactAttribute
 {
-    private static readonly (string File, string Package)[] Needed =
-    [
-        ("/usr/bin/systemctl", "systemd"), ("/usr/bin/dbus-daemon", "dbus-daemon"), ("/usr/bin/unshare", "util-linux"), ("/usr/bin/python3", "python3"),
-        ("/usr/lib/python3/dist-packages/dbus/__init__.py", "python3-dbus"), ("/usr/lib/python3/dist-packages/gi/__init__.py", "python3-gi"),
-    ];
-
-    public SystemctlFactAttribute()
-    {
-        string[] missing = [.. Needed.Where(needed => !File.Exists(needed.File)).Select(needed => needed.Package)];
-        if (missing.Length > 0)
-        {
-            Skip = $"systemctl cannot be tried here: apt-get install {string.Join(' ', missing)}";
-        }
-        else if (Environment.UserName != "root")
-        {
-            Skip = "hiding the machine's own systemd from systemctl needs root";
-        }
-    }
+    public SystemctlFactAttribute() =>
+        Skip = !File.Exists("/usr/bin/systemctl") ? "systemd is not installed"
+            : Environment.UserName != "root" ? "hiding the machine's own systemd needs root"
+            : null;
 }

@@ -29,6 +29,7 @@ public sealed class When_a_daemon_is_added
         ResourceNode[] order = [.. read.Configuration?.Services.SelectMany(service => ResourceOrder.Start(service.Tree)) ?? []];
         Assert.All(read.Diagnostics, problem => Assert.True(EditFindings.IsAdvice(problem), problem.Text));
         Assert.Equal(["service:web", "ip:192.0.2.1", "systemd:php@8", "systemd:nginx", "check:web"], order.Select(node => node.Label));
+        Assert.Equal(["php@8", "nginx"], ReservedUnits.In(order[0]).Select(ReservedUnits.UnitOf));
         Assert.Equal(target, order[^1].Attributes[kind]);
     }
 

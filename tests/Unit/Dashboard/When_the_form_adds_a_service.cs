@@ -29,7 +29,7 @@ public sealed class When_the_form_adds_a_service
         Assert.Equal(
             """<service name="a:&lt;b&gt;" domain="front"><ip address="192.0.2.1">"""
             + """<ocf name="www" agent="heartbeat:nginx" options="&quot;&amp;"><script name="s" file="/s" /></ocf></ip>"""
-            + """<systemd name="u" unit="u.service" /></service>""",
+            + """<systemd name="u" unit="u.service" reserved="1" /></service>""",
             XElement.Parse(edit.Text).Descendants("service").Last().ToString(SaveOptions.DisableFormatting));
     }
 

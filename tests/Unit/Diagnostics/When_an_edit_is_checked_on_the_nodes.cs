@@ -11,6 +11,7 @@ public sealed class When_an_edit_is_checked_on_the_nodes
 {
     private const string Application = """<script name="app" file="/app"/>""";
     private const string Report = """<script name="report" file="/d/report"/>""";
+    private const string Unit = """<systemd name="u" unit="cron" reserved="1"/>""";
     private const string Disk = """<fs name="d" mountpoint="/d" device="/dev/d"/>""";
 
     private static readonly ServiceName Service = new("service:s");
@@ -65,6 +66,31 @@ public sealed class When_an_edit_is_checked_on_the_nodes
         Assert.Null(check.Objection(responses));
         Assert.Equal(ProblemCode.ResourceNotChecked, finding.Code);
         Assert.Contains("n1, n2", finding.Text, StringComparison.Ordinal);
+    }
+
+    [Fact, Trait("Message", "1092")]
+    public void The_copies_of_a_new_unit_are_named_and_need_force()
+    {
+        EditCheck check = Check(Application, Application + Unit, "systemd:u");
+        NodeInspection clean = new() { Id = "1", Problems = [] };
+        NodeInspection copy = clean with { Strays = [new() { Service = Service, Resources = [new() { Resource = "systemd:u" }] }] };
+
+        ConfigProblem finding = Assert.Single(check.Findings([(Owner, clean), (Standby, copy)]));
+
+        Assert.Equal(
+            (ProblemCode.UnitHasCopies, "cron of service:s already runs on n2, and would be stopped on n2"), (finding.Code, finding.Text));
+        Assert.Equal(finding.Text, check.Objection([(Owner, clean), (Standby, copy)]));
+        Assert.Null(check.Objection([(Owner, clean), (Standby, clean)]));
+    }
+
+    [Fact]
+    public void A_unit_that_every_node_rejects_needs_force_even_if_nothing_would_start()
+    {
+        EditCheck check = Check(Disk, Disk + Unit);
+        NodeInspection missing = Missing() with { Problems = [Missing().Problems![0] with { Resource = "systemd:u" }] };
+
+        Assert.Equal("systemd:u cannot start on any node: no such file", check.Objection([(Owner, missing), (Standby, missing)]));
+        Assert.Null(check.Objection([(Owner, missing with { Problems = [] }), (Standby, missing)]));
     }
 
     private static NodeInspection Missing(bool isCertain = true) => new()

@@ -66,7 +66,8 @@ public sealed class When_a_configuration_is_edited
         string added = ResourceEdits.Add(text, In("web"), "systemd", Values("unit=u")).Text;
 
         Assert.Contains(
-            $"-->{newLine}{indent}{indent}{indent}<systemd name=\"web\" unit=\"u\"/>{newLine}", added, StringComparison.Ordinal);
+            $"-->{newLine}{indent}{indent}{indent}<systemd name=\"web\" unit=\"u\" reserved=\"1\"/>{newLine}", added,
+                StringComparison.Ordinal);
         Assert.Equal(text, ResourceEdits.Remove(added, In("web"), "systemd:web", isRecursive: false).Text);
     }
 

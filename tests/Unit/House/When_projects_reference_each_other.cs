@@ -109,7 +109,7 @@ public sealed class When_projects_reference_each_other
             ["System.CommandLine", "Spectre.Console"]),
         "Quorate.Cli" => ([.. ProjectFiles().Select(file => Path.GetFileNameWithoutExtension(file))],
             ["System.CommandLine", "Spectre.Console", "SharpZipLib"]),
-        "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], []),
+        "Quorate.Executor.Guard" => ([.. PureProjects, "Quorate.Executor.Core", "Quorate.Hosting.Platform"], ["Tmds.DBus.Protocol"]),
         "Quorate.Machine.Core" or FencingDrivers => ([FencingCore, "Quorate.Hosting.Platform"], []),
         "Quorate.Machine.Service" => (["Quorate.Machine.Core", FencingDrivers, "Quorate.Client"], ["Npgsql", "RabbitMQ.Client"]),
         "Quorate.Quorum.Core" => ([.. PureProjects, FencingCore], []),

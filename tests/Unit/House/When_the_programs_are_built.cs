@@ -25,7 +25,8 @@ public sealed class When_the_programs_are_built
     [InlineData("quorate-guard")]
     public void A_native_program_links_only_code_that_the_AOT_analyzers_check(string program)
     {
-        string[] libraries = [.. Libraries(program).Except(["System.CommandLine", "Spectre.Console", "Microsoft.NET.ILLink.Tasks"])];
+        string[] libraries =
+            [.. Libraries(program).Except(["System.CommandLine", "Spectre.Console", "Tmds.DBus.Protocol", "Microsoft.NET.ILLink.Tasks"])];
 
         Assert.Contains(program, libraries);
         Assert.All(libraries, library => Assert.Contains(

@@ -36,7 +36,7 @@ public static class AgentMeaning
         { ExitCode: (int)OcfExitCode.BadArguments or (int)OcfExitCode.NotConfigured, NeverStarted: true } when agentClass == AgentClass.Ocf
             => ResourceRunState.NotRunning,
         { End: not AgentEnd.Exited } or { ExitCode: null } => ResourceRunState.Unknown,
-        { ExitCode: 0 } when agentClass == AgentClass.Systemd => SystemdUnit.Judge(monitor.Output),
+        { ExitCode: 0 } when agentClass == AgentClass.Systemd && monitor.Output.Length > 0 => JudgeProperties(monitor.Output.Split('\n')),
         { ExitCode: { } code } => JudgeExitCode(agentClass, code),
     };
 
@@ -51,9 +51,12 @@ public static class AgentMeaning
     /// <summary>As above; an OCF agent whose start ends with its monitor may also report "degraded".</summary>
     public static bool IsStarted(AgentClass agentClass, AgentResult start) => IsStarted(start) || IsDegraded(agentClass, start);
 
-    /// <summary>True if an OCF agent reports that the resource works but is more likely to fail (OCF 1.1).</summary>
+    /// <summary>
+    /// True if an OCF agent or the guard's check of a unit reports that the resource works but is more likely to fail (OCF 1.1).
+    /// </summary>
     public static bool IsDegraded(AgentClass agentClass, AgentResult result) =>
-        agentClass == AgentClass.Ocf && result.ExitCode is (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted;
+        agentClass is AgentClass.Ocf or AgentClass.Systemd
+            && result.ExitCode is (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted;
 
     /// <summary>
     /// True when a stop action has nothing to complain about. It is not the proof: that is each resource's monitor (rule S9).
@@ -88,15 +91,16 @@ public static class AgentMeaning
     /// <summary>One line for a person: how it ended and what the agent said.</summary>
     public static string Describe(AgentInvocation invocation, AgentResult result)
     {
-        if (RequestCheck.IsLabel(invocation.Resource) && result.End == AgentEnd.Exited)
+        bool isUnitCheck = invocation.Class == AgentClass.Systemd && IsLook(invocation.Action) && result.Reason.Length > 0;
+        if ((RequestCheck.IsLabel(invocation.Resource) || isUnitCheck) && result.End == AgentEnd.Exited)
         {
             return result.IsSuccess ? $"{invocation.Resource} passed" : $"{invocation.Resource}: {result.Reason}";
         }
 
         string end = result.End switch
         {
-            AgentEnd.Exited when invocation is { Class: AgentClass.Systemd, Action: "monitor" or "status" } && result.ExitCode == 0 =>
-                $"reports {SystemdUnit.Summarize(result.Output)}",
+            AgentEnd.Exited when invocation.Class == AgentClass.Systemd && !result.IsSuccess && result.Reason.Length > 0 => "failed",
+            AgentEnd.TimedOut when invocation.Class == AgentClass.Systemd => $"timed out after {invocation.TimeoutMilliseconds} ms",
             AgentEnd.Exited => $"returned {result.ExitCode} ({NameOf(invocation.Class, invocation.Action, result.ExitCode)})",
             AgentEnd.Signalled => $"died by signal {result.Signal}",
             AgentEnd.TimedOut => $"timed out after {invocation.TimeoutMilliseconds} ms and was killed",
@@ -117,9 +121,16 @@ public static class AgentMeaning
 
     private static bool IsLook(string action) => action is "monitor" or "status";
 
+    /// <summary>A guard of 0.5.0 returns the output of <c>systemctl show</c>. It can start this executor during an upgrade.</summary>
+    private static ResourceRunState JudgeProperties(string[] lines) =>
+        lines.Intersect(["ActiveState=active", "ActiveState=reloading", "ActiveState=refreshing"]).Any() ? ResourceRunState.Running
+        : lines.Intersect(["ActiveState=inactive", "ActiveState=failed"]).Any()
+            && !lines.Any(line => line.Split('=', 2) is ["ControlGroup" or "Job", not ("" or "0")]) ? ResourceRunState.NotRunning
+        : ResourceRunState.Unknown;
+
     private static ResourceRunState JudgeExitCode(AgentClass agentClass, int code) => agentClass switch
     {
-        AgentClass.Ocf => code switch
+        AgentClass.Ocf or AgentClass.Systemd => code switch
         {
             (int)OcfExitCode.Success or (int)OcfExitCode.RunningPromoted => ResourceRunState.Running,
             (int)OcfExitCode.Degraded or (int)OcfExitCode.DegradedPromoted => ResourceRunState.Running,

@@ -49,6 +49,10 @@ public sealed record AgentResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsAnotherNode { get; init; }
 
+    /// <summary>On a degraded unit: it is being started or restarted, so this result does not show that it works.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnsettled { get; init; }
+
     /// <summary>True when the agent said that the action succeeded (exit code 0).</summary>
     public bool IsSuccess => End == AgentEnd.Exited && ExitCode == (int)OcfExitCode.Success;
 }

@@ -46,7 +46,7 @@ public static class InstallationRules
         bool isOnStorage = ResourceOrder.Start(service.Tree)
             .Select(node => node.Attributes.GetValueOrDefault("mountpoint")
                 ?? (AgentCall.For(node)?.Type == "Filesystem" ? node.Attributes.GetValueOrDefault("directory") : null))
-            .Any(mount => mount is { Length: > 1 } && reason.Split(' ', '"', '\'', '[', ']', ',')
+            .Any(mount => mount is { Length: > 1 } && reason.Split(' ', '"', '\'', '[', ']', ',', '=', '!')
                 .Any(word => $"{word}/".StartsWith($"{mount.TrimEnd('/')}/", StringComparison.Ordinal)));
         if (isOnStorage && !isLocalData)
         {

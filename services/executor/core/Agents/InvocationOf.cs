@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Quorate.Executor.Core.Clones;
+using Quorate.Executor.Core.Units;
 using Quorate.Model.Clones;
 using Quorate.Model.Resources;
 
@@ -30,7 +31,8 @@ public static class InvocationOf
         }
 
         string called = NameFor(agent.Class, action);
-        long timeout = AgentTimeouts.Effective(TimeoutOf(node, action, depth, interval), node.EnforceTimeouts ?? true);
+        bool hasOwnTimeout = agent.Class == AgentClass.Systemd && action is "start" or "stop" && !UnitTimeouts.IsConfigured(node, action);
+        long timeout = AgentTimeouts.Effective(TimeoutOf(node, action, depth, interval), !hasOwnTimeout && (node.EnforceTimeouts ?? true));
         return new AgentInvocation
         {
             Class = agent.Class,
@@ -100,7 +102,7 @@ public static class InvocationOf
             variables["OCF_RESOURCE_PROVIDER"] = agent.Provider;
             variables["OCF_RESOURCE_INSTANCE"] = InstanceName(node);
             variables["OCF_RESKEY_CRM_meta_timeout"] = timeoutText;
-            variables["OCF_RESKEY_CRM_meta_interval"] = ((long)interval.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
+            variables["OCF_RESKEY_CRM_meta_interval"] = Milliseconds(interval);
             variables["OCF_RESKEY_CRM_meta_name"] = action;
         }
         else
@@ -110,6 +112,12 @@ public static class InvocationOf
             variables["OCF_RESKEY_RGMANAGER_meta_refcnt"] = "0";
         }
 
+        if (agent.Class == AgentClass.Systemd && interval > TimeSpan.Zero)
+        {
+            variables["OCF_RESKEY_CRM_meta_interval"] = Milliseconds(interval);
+            variables[UnitTimeouts.StartVariable] = Milliseconds(TimeoutOf(node, "start", 0));
+        }
+
         if (node.InClone is { } clone)
         {
             CloneRuns.AddEnvironment(clone, node.Name, variables);
@@ -117,6 +125,8 @@ public static class InvocationOf
 
         return variables.ToImmutable();
     }
+
+    private static string Milliseconds(TimeSpan time) => ((long)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
 
     /// <summary>The deepest check that makes sense: a file system that is mounted read-only takes no test file.</summary>
     /// <remarks>

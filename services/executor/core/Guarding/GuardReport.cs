@@ -12,6 +12,7 @@ namespace Quorate.Executor.Core.Guarding;
 [JsonDerivedType(typeof(Done), "done")]
 [JsonDerivedType(typeof(Refused), "refused")]
 [JsonDerivedType(typeof(Ran), "ran")]
+[JsonDerivedType(typeof(UnitChanged), "unitChanged")]
 [JsonDerivedType(typeof(HandOver), "handOver")]
 [JsonDerivedType(typeof(Ending), "ending")]
 [JsonDerivedType(typeof(Unproven), "unproven")]
@@ -68,6 +69,9 @@ public abstract record GuardReport
         /// <summary>True if the guard knows the action <c>find-starters</c>.</summary>
         public bool FindsStarters { get; init; }
 
+        /// <summary>True if the guard takes <see cref="GuardRequest.Reserve"/>.</summary>
+        public bool ReservesUnits { get; init; }
+
         /// <summary>The directories given with <c>--agents</c>; null from an older guard.</summary>
         public IReadOnlyList<string>? AgentDirectories { get; init; }
 
@@ -105,6 +109,13 @@ public abstract record GuardReport
         public required long Id { get; init; }
 
         public required AgentResult Result { get; init; }
+    }
+
+    /// <summary>systemd has reported a change of a unit that runs here. It is not sent again until the unit's next check.</summary>
+    public sealed record UnitChanged : GuardReport
+    {
+        /// <summary>As in <see cref="AgentInvocation.Type"/>.</summary>
+        public required string Unit { get; init; }
     }
 
     /// <summary>

@@ -15,6 +15,7 @@ namespace Quorate.Executor.Core.Guarding;
 [JsonDerivedType(typeof(Cancel), "cancel")]
 [JsonDerivedType(typeof(Lease), "lease")]
 [JsonDerivedType(typeof(SetOnLeaseLoss), "setOnLeaseLoss")]
+[JsonDerivedType(typeof(Reserve), "reserve")]
 [JsonDerivedType(typeof(End), "end")]
 [JsonDerivedType(typeof(Leave), "leave")]
 public abstract record GuardRequest
@@ -129,6 +130,17 @@ public abstract record GuardRequest
         public required long Id { get; init; }
 
         public required OnLeaseLoss OnLeaseLoss { get; init; }
+    }
+
+    /// <summary>
+    /// Reserve exactly these systemd units from now on; answered by <see cref="GuardReport.Done"/> once systemd has reloaded.
+    /// </summary>
+    public sealed record Reserve : GuardRequest
+    {
+        /// <summary>As <see cref="Begin.Id"/>.</summary>
+        public required long Id { get; init; }
+
+        public required IReadOnlyList<string> Units { get; init; }
     }
 
     /// <summary>Stop everything, prove it, and go on as a new incarnation; answered by <see cref="GuardReport.Ended"/>.</summary>

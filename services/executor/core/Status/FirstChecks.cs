@@ -32,8 +32,6 @@ internal sealed record FirstChecks
     /// <summary>After a failure that needs a recovery. Only that same check can withdraw it.</summary>
     public FirstChecks Fail(StatusCheck check, long now) => Begin([check], now) with { HasFailed = true };
 
-    public bool Awaits(StatusCheck check) => Open.ContainsKey(check.Step);
-
     /// <summary>The checks to run ahead of their schedule.</summary>
     public IEnumerable<StatusCheck> Due(long now) => Open.Values.Where(entry => entry.DueAt <= now).Select(entry => entry.Check);
 

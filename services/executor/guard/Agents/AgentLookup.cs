@@ -16,6 +16,9 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
     /// <summary>Where Debian and others put OCF agents.</summary>
     public const string DefaultDirectory = "/usr/lib/ocf";
 
+    /// <summary>A node without this program has no systemd.</summary>
+    public const string Systemctl = "systemctl";
+
     private const string OwnProvider = "quorate";
 
     /// <summary>How much of a first line the kernel reads.</summary>
@@ -57,7 +60,7 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
 
     /// <summary>A system program, from the agent directories or the agents' PATH; null if it is not installed.</summary>
     public string? FindProgram(string name) =>
-        (name == SystemdUnit.Program ? directories.Concat(SystemDirectories) : SystemDirectories.Concat(directories))
+        (name == Systemctl ? directories.Concat(SystemDirectories) : SystemDirectories.Concat(directories))
             .Select(directory => Path.Combine(directory, name)).FirstOrDefault(File.Exists);
 
     /// <summary>What its first line names and this machine lacks (a line feed of Windows included); null where nothing is missing.</summary>
@@ -94,7 +97,7 @@ internal sealed class AgentLookup(IReadOnlyList<string> directories)
             case AgentClass.Rgmanager when IsFileName(invocation.Type):
                 return [.. directories.SelectMany(directory => new[] { Path.Combine(directory, $"{invocation.Type}.sh"), Path.Combine(directory, invocation.Type) })];
             case AgentClass.Systemd:
-                return [.. directories.Concat(SystemDirectories).Select(directory => Path.Combine(directory, SystemdUnit.Program))];
+                return [.. directories.Concat(SystemDirectories).Select(directory => Path.Combine(directory, Systemctl))];
             case AgentClass.Lsb:
                 return InitScript.Candidates(invocation.File);
             default:

@@ -95,7 +95,6 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
 
         string[] command = invocation switch
         {
-            { Class: AgentClass.Systemd } => [file, .. SystemdUnit.Arguments(invocation.Action, invocation.Type)],
             { Class: AgentClass.Lsb } => [.. InitScript.Command(invocation.File, file), invocation.Action],
             { Argument: { } argument } => [file, invocation.Action, argument],
             _ => [file, invocation.Action],
@@ -114,15 +113,6 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         ServiceName service, AgentInvocation invocation, string[] command, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
-        if (invocation.Class == AgentClass.Systemd && command is [_, "stop", ..] && Directory.Exists("/run/systemd/system"))
-        {
-            long asked = Stopwatch.GetTimestamp();
-            TimeSpan queryLimit = limit / 2;
-            command = await UnitStop.AdaptAsync(
-                command, async query => (await ExecuteAsync(service, invocation, query, queryLimit, killLimit, cancellation)).Output);
-            limit -= TimeSpan.FromTicks(Math.Min(Stopwatch.GetElapsedTime(asked).Ticks, queryLimit.Ticks));
-        }
-
         if (cancellation.IsCancellationRequested)
         {
             return new AgentResult { End = AgentEnd.Cancelled, Reason = "cancelled before it began" };

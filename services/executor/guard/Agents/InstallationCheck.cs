@@ -29,12 +29,6 @@ internal static class InstallationCheck
             case AgentClass.Ocf:
                 bool isOwn = file.StartsWith(Path.Combine(AppContext.BaseDirectory, "agents"), StringComparison.Ordinal);
                 return await runner.RunAsync(group, isOwn ? run : run with { Action = "validate-all" }, limit, cancellation);
-            case AgentClass.Systemd:
-                AgentResult unit = await runner.RunProgramAsync(
-                    group, run, [SystemdUnit.Program, "show", "--property=LoadState", "--", run.Type], limit, limit, cancellation);
-                return unit.End != AgentEnd.Exited || unit.Output.Contains("LoadState=loaded", StringComparison.Ordinal)
-                    ? unit
-                    : Missing($"systemd cannot load the unit {run.Type}: {(unit.Output + unit.Errors).Trim()}");
             default:
                 // A script may ignore its argument, so it is not run.
                 return Installed;

@@ -28,6 +28,7 @@ internal static class Greeting
             StateDirectory = parts.Disk.Location,
             ChecksInstallation = true,
             FindsStarters = true,
+            ReservesUnits = true,
             AgentDirectories = parts.Options.AgentDirectories,
             AttributeFile = parts.Agents.AttributeFile,
             IsFirst = isFirst,

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorate.Executor.Core.Agents;
-using Quorate.Executor.Guard.Verification;
+using Quorate.Executor.Core.Units;
+using Quorate.Executor.Guard.Units;
 
 namespace Quorate.Executor.Guard.Starters;
 
@@ -10,18 +11,18 @@ internal static class UnitStarters
     private static readonly string[] BusServices = ["/usr/share/dbus-1/system-services", "/usr/local/share/dbus-1/system-services"];
 
     /// <exception cref="IOException">systemd does not respond.</exception>
-    public static async Task<List<Starter>> FindAsync(CheckContext context, string name)
+    public static async Task<List<Starter>> FindAsync(SystemdClient systemd, string name)
     {
-        UnitGraph graph = new(context);
-        List<UnitProperties> members = await graph.MembersAsync(name);
-        List<UnitProperties> reached = await graph.WalkAsync(
-            members.Select(unit => unit.Name), unit => unit.IsBootTarget ? [] : [.. unit.Activators, .. unit.Requesters]);
+        UnitGraph graph = new(systemd);
+        List<UnitState> members = await graph.MembersAsync(name);
+        List<UnitState> reached = await graph.WalkAsync(members, unit => unit.IsBootTarget ? [] : [.. unit.Activators, .. unit.Requesters]);
         HashSet<string> boot = [.. reached.Skip(1).Where(unit => unit.IsBootTarget).Select(unit => unit.Name)];
         HashSet<string> activators = [.. reached.SelectMany(unit => unit.Activators)];
         List<Starter> found = [];
-        foreach (UnitProperties unit in reached.Where(unit => !boot.Contains(unit.Name)))
+        foreach (UnitState unit in reached.Where(unit => !boot.Contains(unit.Name)))
         {
-            string effect = unit.Name == name ? "" : members.Contains(unit) ? $" and belongs to {name}" : $" and can start {name}";
+            string effect =
+                unit.Name == members[0].Name ? "" : members.Contains(unit) ? $" and belongs to {name}" : $" and can start {name}";
 
             // systemd shows the link of an enabled unit as a dependency only after a reload.
             if (unit.Requesters.Concat(unit.Activators).Any(boot.Contains) || unit is { IsEnabled: true, Requesters: [] })
@@ -36,8 +37,8 @@ internal static class UnitStarters
             }
         }
 
-        string names = string.Join('|', members.SelectMany(unit => unit.Values("Names")).Append(name).Select(Regex.Escape));
-        found.AddRange(await FileStarters.FindAsync(context, new(
+        string names = string.Join('|', members.SelectMany(unit => unit.Names).Append(name).Select(Regex.Escape));
+        found.AddRange(await FileStarters.FindAsync(systemd.Context, new(
             BusServices, $@"^SystemdService\s*=\s*({names})\s*$", $"lets a D-Bus client start {name}",
             "Remove that file, or the unit's alias that it names.")));
         return found;

@@ -11,6 +11,7 @@ internal sealed class CheckContext(
 {
     private static readonly TimeSpan KillLimit = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan TimerResolution = TimeSpan.FromMilliseconds(10);
 
     private readonly long _started = Stopwatch.GetTimestamp();
 
@@ -18,6 +19,8 @@ internal sealed class CheckContext(
 
     /// <summary>The time left; zero or less once it is used up or the run is cancelled.</summary>
     public TimeSpan Left => cancellation.IsCancellationRequested ? TimeSpan.Zero : limit - Stopwatch.GetElapsedTime(_started);
+
+    public bool IsCancelled => cancellation.IsCancellationRequested;
 
     /// <summary>The agent's parameter; empty if it is not set.</summary>
     public string this[string parameter] => run.Environment.GetValueOrDefault($"OCF_RESKEY_{parameter}", "");
@@ -29,6 +32,23 @@ internal sealed class CheckContext(
     public CheckContext Half(TimeSpan longest) => new(runner, service, run, Left / 2 < longest ? Left / 2 : longest, cancellation);
 
     public static Task PauseAsync() => Task.Delay(Pause);
+
+    /// <summary>A source that is cancelled with the run, when the time is used up, or after <paramref name="longest"/>.</summary>
+    public CancellationTokenSource CreateLimit(TimeSpan longest)
+    {
+        CancellationTokenSource source = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+
+        // A timer can fire a little early, and the time must be over when it has.
+        source.CancelAfter(TimeSpan.FromTicks(Math.Clamp((Left + TimerResolution).Ticks, 0, longest.Ticks)));
+        return source;
+    }
+
+    /// <summary>Returns when the task has ended, or at the limit of <see cref="CreateLimit"/>.</summary>
+    public async Task WaitAsync(Task task, TimeSpan longest)
+    {
+        using CancellationTokenSource source = CreateLimit(longest);
+        await task.WaitAsync(source.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
 
     public bool IsInstalled(string program) => runner.FindProgram(program) is not null;
 

@@ -1,11 +1,13 @@
 using System.Net.NetworkInformation;
 using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Containers;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard.Agents;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Starters;
+using Quorate.Executor.Guard.Units;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Guard.Verification;
@@ -14,13 +16,13 @@ namespace Quorate.Executor.Guard.Verification;
 /// Runs agents and checks their stops and probes against the kernel, libvirt or systemd (rule S9). The check follows from the
 /// invocation alone, so it covers the executor's requests, the guard's own stops and journals of older versions alike.
 /// </summary>
-internal sealed class VerifyingRunner(AgentRunner runner, IContainment containment, Log log) : IResourceAgents
+internal sealed class VerifyingRunner(AgentRunner runner, IContainment containment, SystemdConnection systemd, UnitWatch watch, Log log)
+    : IResourceAgents
 {
     private readonly GuestNames _guests = new(runner.TemporaryDirectory);
     private readonly LostAgentCheck _lostAgents = new(runner, containment, log);
     private readonly ScriptCheck _scripts = new(runner);
-    private readonly UnitActivators _activators = new(runner.TemporaryDirectory);
-    private readonly ShutdownOrder _shutdown = new();
+    private readonly UnitRunner _units = new(systemd, watch, runner.TemporaryDirectory, log);
 
     public ServiceGroups Groups => runner.Groups;
 
@@ -69,7 +71,8 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         ServiceName service, JournalEntry? journal, AgentInvocation run, TimeSpan limit, TimeSpan? killLimit,
         CancellationToken cancellation)
     {
-        if (run.Action == InstallationRules.Action)
+        bool isUnit = run.Class == AgentClass.Systemd && IsInstalled(run);
+        if (run.Action == InstallationRules.Action && !isUnit)
         {
             return await InstallationCheck.RunAsync(runner, service, run, cancellation);
         }
@@ -82,7 +85,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         CheckContext context = new(runner, service, run, bound, cancellation);
         if (run.Action == Starter.Action)
         {
-            return await new StarterSearch(context).RunAsync();
+            return await new StarterSearch(new(systemd, context)).RunAsync();
         }
 
         if (isProbe && StopRules.IsTrusted(run) && cannotRun)
@@ -90,6 +93,11 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             Finding seen = run.Class == AgentClass.Systemd ? Finding.Absent : await InspectAsync(context, wasStarted);
             AgentResult trusted = new() { End = AgentEnd.Exited, ExitCode = (int)OcfExitCode.NotRunning };
             return Combine(trusted, seen);
+        }
+
+        if (isUnit)
+        {
+            return await _units.RunAsync(service, context, wasStarted, isStopping: journal?.Action == NodeAction.Stop);
         }
 
         await PrepareAsync(service, context);
@@ -102,7 +110,10 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
             return result;
         }
 
-        await FinishAsync(service, context, result, wasStarted);
+        if (run.Action == "stop")
+        {
+            await RemoveAsync(service, run, await InspectAsync(context, wasStarted));
+        }
 
         // No agent looks beyond its own mount namespace.
         if (wasStarted && (isProbe || run.Action == "stop") && run is { Provider: "heartbeat", Type: "Filesystem" }
@@ -124,6 +135,12 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
     public async Task ForceAsync(ServiceName service, AgentInvocation stop, TimeSpan limit)
     {
         CheckContext context = new(runner, service, stop, limit, CancellationToken.None);
+        if (stop.Class == AgentClass.Systemd)
+        {
+            await _units.ForceAsync(service, context);
+            return;
+        }
+
         Finding finding = ReplacementAgent.Of(stop) is null
             ? Finding.Inconclusive
             : await new GuestCheck(context, context["hypervisor"]).InspectAsync(context["name"]);
@@ -144,26 +161,8 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         { Action: "start" or "migrate_from" or "validate-all" } run when IsVirtualDomain(run) => TryAsync(
             service, $"cannot record the guest name of {run.Resource}",
             () => _guests.RecordAsync(context, IsOwnAgent(run) ? context["name"] : null)),
-        { Class: AgentClass.Systemd, Action: "start" } run =>
-            TryAsync(service, $"cannot restore the units that activate {run.Resource}", () => _activators.RestoreAsync(context)),
-        { Class: AgentClass.Systemd, Action: "stop" } run =>
-            TryAsync(service, $"cannot stop the units that activate {run.Resource}", () => _activators.StopAsync(context)),
         _ => Task.CompletedTask,
     };
-
-    private async Task FinishAsync(ServiceName service, CheckContext context, AgentResult result, bool wasStarted)
-    {
-        AgentInvocation run = context.Run;
-        if (run.Action == "stop")
-        {
-            await RemoveAsync(service, run, await InspectAsync(context, wasStarted));
-        }
-        else if (run.Class == AgentClass.Systemd && wasStarted && result.IsSuccess
-            && (run.Action == "start" || AgentMeaning.Judge(run.Class, result) == ResourceRunState.Running))
-        {
-            await TryAsync(service, $"cannot order {run.Resource} for shutdown", () => _shutdown.EnsureAsync(context));
-        }
-    }
 
     private static bool IsVirtualDomain(AgentInvocation run) => run is { Provider: "heartbeat", Type: "VirtualDomain" };
 
@@ -199,7 +198,6 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         {
             finding = context.Run switch
             {
-                { Class: AgentClass.Systemd } => await UnitCheck.InspectAsync(context, wasStarted || context.Run.Action == "stop"),
                 { Provider: not "heartbeat" } => Finding.Inconclusive,
                 { Type: "IPaddr2" or "IPaddr" } => AddressCheck.Inspect(context, "ip"),
                 { Type: "IPv6addr" } => AddressCheck.Inspect(context, "ipv6addr"),

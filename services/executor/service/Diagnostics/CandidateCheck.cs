@@ -17,7 +17,7 @@ internal static class CandidateCheck
     private const int TimeoutMilliseconds = 3_500;
 
     public static async Task<NodeInspection> AddAsync(
-        NodeInspection response, InspectNode query, GuardReport.Hello greeting,
+        NodeInspection response, InspectNode query, GuardReport.Hello greeting, Func<ServiceDefinition, string, bool> isManaged,
         Func<AgentInvocation, CancellationToken, Task<AgentResult>> run, CancellationToken cancellation)
     {
         if (!greeting.ChecksInstallation)
@@ -33,7 +33,19 @@ internal static class CandidateCheck
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(TimeoutMilliseconds);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read, query.Resources ?? [], greeting.Node)];
-        return await InstallationChecks.AddAsync(response, checks, ParallelChecksMax, run, timeout.Token, cancellation);
+
+        // The operator must confirm before the cluster stops the copies of a reserved unit.
+        ClusterConfiguration reserving = read with
+        {
+            Services =
+            [
+                .. read.Services.Where(service => ReservedUnits.In(service.Tree)
+                    .Any(unit => checks.Any(check => check.Service.Name == service.Name && check.Run.Resource == unit.Label))),
+            ],
+        };
+        Task<(StrayCopy[] Copies, int Unchecked)> search = new StrayCheck(greeting.Node, isManaged, run).RunAsync(reserving, timeout.Token);
+        response = await InstallationChecks.AddAsync(response, checks, ParallelChecksMax, run, timeout.Token, cancellation);
+        return response with { Strays = (await search).Copies };
     }
 
     /// <summary>The rules excuse a file missing below a mount point of the tree, so mounted storage is hidden from them.</summary>

@@ -11,7 +11,7 @@ namespace Quorate.Executor.Service.Diagnostics;
 /// <summary>Responds to <see cref="InspectNode"/> outside the consumer, which also receives operations and heartbeat responses.</summary>
 internal sealed class NodeInspector(
     SessionParts parts, GuardReport.Hello greeting, AgentReports reports, Action<NodeInspection, IReadOnlyList<AgentRun>?> respond,
-    Func<ServiceDefinition, string, bool> isManaged)
+    Func<ServiceDefinition, string, bool> isManaged, UnitReserver reserver)
 {
     private const int QueriesMax = 8;
     private const int ParallelChecksMax = 2;
@@ -61,7 +61,7 @@ internal sealed class NodeInspector(
             HasWatchdog = greeting.WatchdogMilliseconds > 0,
             Resources = query.Service is { } service ? reports.Of(service).States() : null,
             Output = query is { WantsOutput: true, Service: { } logged }
-                ? await reports.Of(logged).ReadContainersAsync(run => parts.Guard.RunAsync(CheckGroup, run, cancellation))
+                ? await reports.Of(logged).ReadOutputAsync(run => parts.Guard.RunAsync(CheckGroup, run, cancellation))
                 : null,
         };
         if (query.Agent is { } agent && greeting.AgentDirectories is { } paths)
@@ -72,7 +72,7 @@ internal sealed class NodeInspector(
         if (query.ConfigurationText is not null)
         {
             return await CandidateCheck.AddAsync(
-                response, query, greeting, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), cancellation);
+                response, query, greeting, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), cancellation);
         }
 
         return query.ConfigurationDigest is { } digest ? await CheckAsync(response, digest, cancellation) : response;
@@ -93,6 +93,8 @@ internal sealed class NodeInspector(
             return response with { Incomplete = "the node cannot load the configuration" };
         }
 
+        // A unit that was added just now must not be reported as one that starts at boot.
+        await parts.Clock.WaitAsync(reserver.ReserveAsync(read, isActive: false, cancellation), ChecksTimeout / 2, cancellation);
         StrayCheck search = new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
         Task<(StrayCopy[] Copies, int Unchecked)> strays = search.RunAsync(read, timeout.Token);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];

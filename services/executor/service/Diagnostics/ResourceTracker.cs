@@ -40,13 +40,13 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
     /// <summary>True if the last action or probe has left the resource stopped.</summary>
     public bool IsStopped(string resource) => States().Any(status => status.Resource == resource && status.State == Stopped);
 
-    /// <summary>The current output of the containers that run here.</summary>
-    public async Task<AgentRun[]> ReadContainersAsync(Func<AgentInvocation, Task<AgentResult>> execute)
+    /// <summary>The current output of the containers and units that run here.</summary>
+    public async Task<AgentRun[]> ReadOutputAsync(Func<AgentInvocation, Task<AgentResult>> execute)
     {
         AgentInvocation[] runs;
         lock (_gate)
         {
-            runs = [.. _resources.Values.Where(entry => entry.State != Stopped).Select(entry => entry.Container).OfType<AgentInvocation>()];
+            runs = [.. _resources.Values.Where(entry => entry.State != Stopped).Select(entry => entry.Logged).OfType<AgentInvocation>()];
         }
 
         AgentResult[] results = await Task.WhenAll(runs.Select(run =>
@@ -94,7 +94,7 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
             }
 
             Entry entry = EntryOf(run.Resource);
-            entry.Container = ContainerTarget.Of(run) is null ? null : run;
+            entry.Logged = run.Class == AgentClass.Systemd || ContainerTarget.Of(run) is not null ? run : null;
             bool isRoutine = isPeriodic && isGood && entry.FailuresInRow == 0;
             entry.Output = isRoutine ? AgentOutput.Empty : AgentOutput.Of(result, _secrets);
             if (result.End != AgentEnd.Cancelled)
@@ -217,8 +217,8 @@ internal sealed class ResourceTracker(ServiceName service, NodeName node, Func<l
 
         public AgentOutput Output { get; set; } = AgentOutput.Empty;
 
-        /// <summary>The last run, if the resource has containers.</summary>
-        public AgentInvocation? Container { get; set; }
+        /// <summary>The last run, if the resource has containers or is a unit.</summary>
+        public AgentInvocation? Logged { get; set; }
 
         public int FailuresInRow { get; set; }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
@@ -25,14 +24,13 @@ public sealed class GuardClient : IAsyncDisposable
     private readonly ConcurrentDictionary<long, TaskCompletionSource<GuardReport>> _pending = new();
     private readonly TaskCompletionSource<GuardHello> _firstHello = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _closing = new();
+    private readonly GreetingReader _greeting = new();
     private readonly Lock _gate = new();
     private Task _reading = Task.CompletedTask;
     private Task _writing = Task.CompletedTask;
     private TaskCompletionSource<GuardReport.Ended>? _ending;
     private GuardReport.Ended? _lastEnded;
     private volatile bool _isUnread;
-    private GuardReport.Hello? _greeting;
-    private ImmutableArray<JournalEntry>.Builder _journal = ImmutableArray.CreateBuilder<JournalEntry>();
     private Exception? _failure;
     private long _lastId;
 
@@ -46,6 +44,9 @@ public sealed class GuardClient : IAsyncDisposable
 
     /// <summary>Raised for each hello, the first included; a later one is a new incarnation of the same guard (serve mode). Raised on the reading task: return quickly.</summary>
     public event Action<GuardHello>? HelloReceived;
+
+    /// <inheritdoc cref="GuardReport.UnitChanged"/>
+    public event Action<string>? UnitChanged;
 
     /// <summary>The guard was told to stop, and the services may move to other nodes first; <see cref="Leave"/> ends that.</summary>
     public event Action<GuardReport.HandOver>? HandingOver;
@@ -65,7 +66,7 @@ public sealed class GuardClient : IAsyncDisposable
     /// <summary>The newest hello's incarnation; what requests are sent for.</summary>
     /// <exception cref="InvalidOperationException">Before the first hello.</exception>
     public Incarnation Incarnation =>
-        Volatile.Read(ref _greeting)?.Incarnation ?? throw new InvalidOperationException("the handshake with the guard is not complete");
+        _greeting.Newest?.Incarnation ?? throw new InvalidOperationException("the handshake with the guard is not complete");
 
     /// <summary>Begins to read and write, and waits for the first hello: as long as the guard needs to prove an earlier incarnation ended.</summary>
     /// <exception cref="IOException">The guard went away first.</exception>
@@ -187,7 +188,7 @@ public sealed class GuardClient : IAsyncDisposable
         async Task<bool> IsRefusedAsync() => await Task.WhenAny(ended.Task.RelayAsync(), refusal).WaitAsync(cancellation) == refusal;
     }
 
-    private async Task AskAsync(Func<long, GuardRequest> request, CancellationToken cancellation)
+    internal async Task AskAsync(Func<long, GuardRequest> request, CancellationToken cancellation)
     {
         long id = Interlocked.Increment(ref _lastId);
         Task<GuardReport> answer = Expect(id);
@@ -289,11 +290,10 @@ public sealed class GuardClient : IAsyncDisposable
         switch (report)
         {
             case GuardReport.Hello hello:
-                TakeHello(hello);
+                Greet(_greeting.Take(hello));
                 break;
             case GuardReport.Entry entry:
-                _journal.Add(entry.Journal);
-                CompleteHello();
+                Greet(_greeting.Take(entry));
                 break;
             case GuardReport.Done done:
                 Complete(done.Id, done);
@@ -305,6 +305,9 @@ public sealed class GuardClient : IAsyncDisposable
                 throw new InvalidDataException($"the guard could not parse a request: {refused.Reason}");
             case GuardReport.Refused refused:
                 Complete(refused.Id, refused);
+                break;
+            case GuardReport.UnitChanged changed:
+                UnitChanged?.Invoke(changed.Unit);
                 break;
             case GuardReport.HandOver handOver:
                 HandingOver?.Invoke(handOver);
@@ -323,28 +326,13 @@ public sealed class GuardClient : IAsyncDisposable
         }
     }
 
-    private void TakeHello(GuardReport.Hello hello)
+    private void Greet(GuardHello? hello)
     {
-        if (hello.Protocol != GuardLine.ProtocolVersion)
+        if (hello is not null)
         {
-            throw new InvalidDataException($"the guard speaks protocol {hello.Protocol}, this executor {GuardLine.ProtocolVersion}: install both from one release");
+            _firstHello.TrySetResult(hello);
+            HelloReceived?.Invoke(hello);
         }
-
-        Volatile.Write(ref _greeting, hello);
-        _journal = ImmutableArray.CreateBuilder<JournalEntry>();
-        CompleteHello();
-    }
-
-    private void CompleteHello()
-    {
-        if (_greeting is not { } greeting || _journal.Count != greeting.Entries)
-        {
-            return;
-        }
-
-        GuardHello hello = new(greeting, _journal.ToImmutable());
-        _firstHello.TrySetResult(hello);
-        HelloReceived?.Invoke(hello);
     }
 
     private void TakeEnded(GuardReport.Ended ended)

@@ -34,6 +34,18 @@ internal sealed class CopyFinder(ServiceName service, ActorContext context)
         };
     }
 
+    /// <summary>Stops the reserved units of a copy. The probe that follows shows what is left.</summary>
+    public async Task StopUnitsAsync(ResourceNode tree, CancellationToken cancellation)
+    {
+        HashSet<string> reserved = [.. ReservedUnits.In(tree).Select(unit => unit.Label)];
+        ImmutableArray<AgentInvocation> Own(IEnumerable<AgentInvocation> runs) =>
+            [.. runs.Where(run => reserved.Contains(run.Resource) && !IsShared(tree, run)).Select(run => OnNode.Named(run, context.Node))];
+        if (await context.Runner.StopStrayAsync(service, Own(StopPlan.Of(tree)), Own(ProbePlan.Of(tree)), cancellation) is { } problem)
+        {
+            context.Logger.StrayNotStopped(service.Value, context.Node.Value, problem);
+        }
+    }
+
     /// <summary>Remembers what still reports "running" after the stop of a stray.</summary>
     public async Task NoteSurvivorsAsync(ResourceNode tree, CancellationToken cancellation) =>
         _survivors = [.. (await ProbeAsync(tree, cancellation)).Running.Select(found => found.Resource)];

@@ -23,8 +23,5 @@ internal sealed class Degradations
         return isNew;
     }
 
-    public void NoteRestartLoop(StatusCheck check) =>
-        _reasons = _reasons.SetItem(check, $"systemd restarts {check.Resource} repeatedly; see its journal");
-
     public void Remove(StatusCheck check) => _reasons = _reasons.Remove(check);
 }

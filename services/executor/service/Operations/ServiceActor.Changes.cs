@@ -18,6 +18,17 @@ internal sealed partial class ServiceActor
     /// <inheritdoc cref="InventoryEntry.CheckResult"/>
     public string? CheckResult => _checks?.Result;
 
+    private ChangedUnits Changes { get; } = new();
+
+    /// <summary>Checks a unit at once if it belongs to this service. A check that is in progress ends first.</summary>
+    public void NoteChange(string unit)
+    {
+        if (_checks?.Units.Contains(unit) == true)
+        {
+            Changes.Add(unit);
+        }
+    }
+
     private async Task<OperationResult> CondstopAsync(OperateService order, CancellationToken cancellation)
     {
         (ChangeLookup change, LocalTree? local) = await ChangeAsync(order, cancellation);

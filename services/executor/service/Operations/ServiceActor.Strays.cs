@@ -16,13 +16,15 @@ internal sealed partial class ServiceActor
 
     /// <summary>Probes for a copy that the cluster has not started. Takes its turn among the service's operations.</summary>
     /// <param name="tree">The service as it is configured.</param>
-    public Task<CopyProbe> FindCopyAsync(ResourceNode tree)
+    /// <param name="stopsUnits">True to stop its reserved units first, unless the cluster has started it here.</param>
+    public Task<CopyProbe> FindCopyAsync(ResourceNode tree, bool stopsUnits)
     {
         TaskCompletionSource<CopyProbe> found = new(TaskCreationOptions.RunContinuationsAsynchronously);
         bool isAdded = TryAdd(context.Looks, async cancellation =>
         {
             try
             {
+                await (stopsUnits && !MayRun ? Copies.StopUnitsAsync(tree, cancellation) : Task.CompletedTask);
                 found.TrySetResult(await Copies.ProbeAsync(tree, cancellation) with { IsJournaled = MayRun });
             }
             finally

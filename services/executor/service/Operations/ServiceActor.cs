@@ -21,10 +21,11 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     /// <summary>Orders that may wait for one service; a scheduler has one under way at a time.</summary>
     private const int OrdersMax = 8;
 
-    private readonly Channel<Work> _work = Channel.CreateBounded<Work>(new BoundedChannelOptions(OrdersMax) { SingleReader = true });
+    private readonly Channel<ActorWork> _work =
+        Channel.CreateBounded<ActorWork>(new BoundedChannelOptions(OrdersMax) { SingleReader = true });
 
     private readonly Lock _gate = new();
-    private Task<Work>? _nextWork;
+    private Task<ActorWork>? _nextWork;
     private CancellationTokenSource? _checking;
     private LocalTree? _local = journal is null ? null : LocalTree.Of(journal);
     private bool _mayRun = journal is { StartEpoch: > 0, IsStopProven: false };
@@ -83,7 +84,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         {
             if (await NextAsync(cancellation) is { } work)
             {
-                using Activity? span = SpanOf(work);
+                using Activity? span = work.BeginSpan();
                 SlotPool? slow = work.Limit == context.Migrations ? null : context.Slow;
                 try
                 {
@@ -106,12 +107,6 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             }
         }
     }
-
-    /// <summary>From here to its answer, with the time it waits for its turn; below its own order, whatever order made this actor.</summary>
-    private static Activity? SpanOf(Work work) => work.Order is not { } order ? null
-        : Traces.Begin($"{order.Action.ToString().ToLowerInvariant()} {order.Service}", work.Trace)
-            ?.SetTag("quorate.service", order.Service.Value).SetTag("quorate.node", order.Node.Value)
-            .SetTag("quorate.incarnation", order.Incarnation.Value).SetTag("quorate.epoch", order.Epoch);
 
     /// <summary>Without its guard, an IOException, this process is of no use to anybody.</summary>
     private static bool IsOfThisServiceAlone(Exception failure, CancellationToken cancellation) =>
@@ -142,7 +137,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
     private bool TryAdd(SlotPool limit, Func<CancellationToken, Task> run, OperateService? order = null, string? trace = null)
     {
-        bool isAdded = _work.Writer.TryWrite(new Work(limit, run, order, trace));
+        bool isAdded = _work.Writer.TryWrite(new ActorWork(limit, run, order, trace));
         lock (_gate)
         {
             _checking?.Cancel();
@@ -152,16 +147,18 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
     }
 
     /// <summary>The next operation; null when it is time to look for due checks.</summary>
-    private async Task<Work?> NextAsync(CancellationToken cancellation)
+    private async Task<ActorWork?> NextAsync(CancellationToken cancellation)
     {
         // The read outlives a timeout: cancelling it would cost an exception per check.
         Task next = _nextWork ??= _work.Reader.ReadAsync(cancellation).RelayAsync();
-        if (!await context.Clock.WaitAsync(next, _checks?.Pause ?? Timeout.InfiniteTimeSpan, CancellationToken.None))
+        Task wake = _checks is { Units.Length: > 0 } ? Changes.OrAsync(next) : next;
+        await context.Clock.WaitAsync(wake, _checks?.Pause ?? Timeout.InfiniteTimeSpan, CancellationToken.None);
+        if (!next.IsCompleted)
         {
             return null;
         }
 
-        Work work = await _nextWork;
+        ActorWork work = await _nextWork;
         _nextWork = null;
         return work;
     }
@@ -339,6 +336,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
         context.Exports.Note(service, _startEpoch, tree);
         _checks = new ServiceChecks(service, context, tree, _startEpoch) { Poll = context.Trees.PollIntervalOf(local.ConfigurationDigest) };
+        Array.ForEach(_checks.Units, Changes.Add);
         NotStarted = context.Trees.NotStarted(service, local.ConfigurationDigest, tree);
     }
 
@@ -353,7 +351,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
 
         try
         {
-            await (_checks?.RunDueAsync(checking.Token) ?? Task.CompletedTask);
+            await (_checks?.RunDueAsync(Changes.Take(), checking.Token) ?? Task.CompletedTask);
         }
         catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
         {
@@ -393,7 +391,4 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
             ? (LocalTree.Of(tree, order), "")
             : (null, lookup.Problem);
     }
-
-    /// <summary>An operation, what it takes a place of while it runs, the order that waits for its answer, and where the trace stands that it came with.</summary>
-    private sealed record Work(SlotPool Limit, Func<CancellationToken, Task> RunAsync, OperateService? Order, string? Trace);
 }

@@ -23,7 +23,6 @@ internal sealed class ServiceChecks
     private readonly Degradations _degraded = new();
     private readonly bool _isPunctual;
     private readonly Dictionary<int, RequestFailures> _requests = [];
-    private readonly UnitRestarts _units = new();
     private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
     private InlineRecovery _recovery;
@@ -42,11 +41,15 @@ internal sealed class ServiceChecks
             _isPunctual = true;
         }
 
+        Units = [.. _runs.Values.Where(run => run.Class == AgentClass.Systemd).Select(run => run.Type).Distinct()];
         _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
         AwaitFirstChecks([.. _runs.Keys]);
     }
 
     public TimeSpan Poll { get; init; } = StatusPoll.Default;
+
+    /// <summary>The systemd units that have checks.</summary>
+    public string[] Units { get; }
 
     /// <inheritdoc cref="FirstChecks.Result"/>
     public string Result => _first.Result;
@@ -76,8 +79,11 @@ internal sealed class ServiceChecks
     public ImmutableHashSet<string> Unproven { get; set; } = [];
 
     /// <summary>Runs what is due; a failure that is not repaired here ends the round and is told each time it is seen again.</summary>
-    public async Task RunDueAsync(CancellationToken cancellation)
+    /// <param name="changedUnits">Their checks are due now.</param>
+    /// <param name="cancellation">An operation has arrived.</param>
+    public async Task RunDueAsync(IReadOnlySet<string> changedUnits, CancellationToken cancellation)
     {
+        MakeDue(_runs.Keys.Where(check => _runs[check].Class == AgentClass.Systemd && changedUnits.Contains(_runs[check].Type)));
         (string, string?) reported = (Result, Degradation);
         bool continues = true;
         foreach (StatusCheck check in _schedule.Due(_context.Clock.Now).Where(check => !_recovery.IsQuiesced(check.Step)))
@@ -137,7 +143,7 @@ internal sealed class ServiceChecks
         string? failure = await RestartAsync(part, cancellation);
         if (failure is not null)
         {
-            MakeAllDue();
+            MakeDue(_runs.Keys);
         }
 
         return new()
@@ -154,13 +160,13 @@ internal sealed class ServiceChecks
             && _recovery.Failed(check.Step, _context.Clock.Now).Step is not InlineStep.Fail);
         if (isLocal)
         {
-            MakeAllDue();
+            MakeDue(_runs.Keys);
         }
 
         return isLocal;
     }
 
-    private void MakeAllDue() => _schedule = _runs.Keys.Aggregate(
+    private void MakeDue(IEnumerable<StatusCheck> checks) => _schedule = checks.Aggregate(
         _schedule, (schedule, check) => schedule.Ended(check, _context.Clock.Now - (long)check.Interval.TotalMilliseconds));
 
     private bool HasPassed(StatusCheck check, AgentResult result) =>
@@ -180,15 +186,9 @@ internal sealed class ServiceChecks
             return result is { End: AgentEnd.Cancelled } ? null : result;
         }
 
-        RestartCount restarts = _units.NoteRunning(_steps[check.Step], result, _context.Clock.Now);
-        _first = restarts.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
+        _first = result.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
         (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
-        if (restarts.IsLoop)
-        {
-            // It is not stopped, because some daemons exit regularly in order to be restarted.
-            _degraded.NoteRestartLoop(check);
-        }
-        else if (!AgentMeaning.IsDegraded(run.Class, result))
+        if (!AgentMeaning.IsDegraded(run.Class, result))
         {
             _degraded.Remove(check);
         }
@@ -214,14 +214,13 @@ internal sealed class ServiceChecks
             _requests[check.Step] = request = request.After(HasPassed(check, result), began);
         }
 
-        bool isExcused = _units.Excuses(_steps[check.Step], result, began, _first.Awaits(check));
         if (HasPassed(check, result))
         {
             return true;
         }
 
         _degraded.Note(check, _runs[check], result);
-        return isExcused || request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
+        return request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
     }
 
     private async Task<bool> RecoverAsync(StatusCheck check, AgentResult result, CancellationToken cancellation)

@@ -7,12 +7,12 @@ namespace Quorate.Executor.Service.Sessions;
 
 /// <summary>Responds to searches outside the consumer, which also receives operations and heartbeat responses.</summary>
 /// <param name="load">Finds a configuration by its digest; null if this node cannot get or read it.</param>
-/// <param name="probe">Probes one service.</param>
+/// <param name="probe">Probes one service; with true, after stopping its reserved units.</param>
 /// <param name="respond">Sends findings.</param>
 /// <param name="clock">Limits the wait for a batch.</param>
 internal sealed class CopySearches(
     Func<string, CancellationToken, Task<ClusterConfiguration?>> load,
-    Func<ServiceDefinition, Task<CopyProbe>> probe,
+    Func<ServiceDefinition, bool, Task<CopyProbe>> probe,
     Action<IReadOnlyList<CopyFinding>> respond,
     BootClock clock)
 {
@@ -48,7 +48,8 @@ internal sealed class CopySearches(
                 if (done.Count > 0)
                 {
                     CopyFinding[] findings = await Task.WhenAll(done);
-                    Forget(findings.Select(finding => new SearchedService { Service = finding.Service, Epoch = finding.Epoch }));
+                    Forget(services.IntersectBy(
+                        findings.Select(finding => (finding.Service, finding.Epoch)), searched => (searched.Service, searched.Epoch)));
                     respond(findings);
                 }
             }
@@ -62,7 +63,7 @@ internal sealed class CopySearches(
     private async Task<CopyFinding> FindAsync(ClusterConfiguration? configuration, SearchedService searched)
     {
         CopyProbe found = configuration?.FindService(searched.Service) is { } service
-            ? await probe(service)
+            ? await probe(service, searched.StopsUnits)
             : CopyProbe.Failed("the node cannot load the service's configuration");
         return found.ToFinding(searched);
     }

@@ -47,6 +47,7 @@ internal sealed class ExecutorLoop(SessionParts parts, IHostApplicationLifetime 
     {
         parts.Guard.HelloReceived += TakeHello;
         parts.Guard.HandingOver += TakeHandOver;
+        parts.Guard.UnitChanged += unit => Current?.NoteChange(unit);
         parts.Guard.Ending += TakeEnding;
         parts.Guard.Ended += TakeEnded;
         parts.Guard.Unproven += TakeUnproven;

@@ -32,6 +32,11 @@ internal sealed partial class ExecutorSession
     public Task TakeAsync(ConfigurationPublished configuration, CancellationToken cancellation)
     {
         _parts.Configurations.Take(configuration);
+        if (_greeting.ReservesUnits && _parts.Configurations.Find(configuration.Digest)?.Configuration is { } read)
+        {
+            _ = _reserver.ReserveAsync(read, isActive: false, _work.Token);
+        }
+
         return Task.CompletedTask;
     }
 
@@ -75,6 +80,15 @@ internal sealed partial class ExecutorSession
         }
 
         return Task.CompletedTask;
+    }
+
+    /// <summary>The guard has reported a change of a unit.</summary>
+    public void NoteChange(string unit)
+    {
+        foreach ((_, Operations.ServiceActor actor) in _actors)
+        {
+            actor.NoteChange(unit);
+        }
     }
 
     private void SetFrozen(IReadOnlyList<ServiceName> services, bool isFrozen)

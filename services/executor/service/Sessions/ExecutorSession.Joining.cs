@@ -30,6 +30,8 @@ internal sealed partial class ExecutorSession
     /// <summary>Requests to stop unmanaged copies. The scheduler repeats one that is dropped.</summary>
     private readonly Channel<IReadOnlyList<ServiceName>> _strays = Channel.CreateBounded<IReadOnlyList<ServiceName>>(StrayRequestsMax);
 
+    private readonly UnitReserver _reserver;
+
     /// <summary>True where an operator works on the cluster, and may have started something himself: then the look comes after that.</summary>
     private bool _owesLook;
 
@@ -52,6 +54,7 @@ internal sealed partial class ExecutorSession
         _running.Add(_context.Agents.Clones?.RunAsync(Incarnation, cancellation).SettleAsync() ?? Task.CompletedTask);
         _running.Add(_parts.Disk.WatchAsync(_parts.Health, _greeting.StateDirectory, cancellation).SettleAsync());
         _running.Add(new HeuristicsCheck(_parts, _greeting, _lease).RunAsync(cancellation).SettleAsync());
+        _running.Add(_reserver.RunAsync(_lease, LoadActiveAsync, _work.Token).SettleAsync());
         _parts.Adoption.Resume();
         if (_parts.Adoption.IsOpen)
         {
@@ -143,10 +146,10 @@ internal sealed partial class ExecutorSession
     }
 
     private async Task<bool> IsUnmanagedAsync(ServiceDefinition service) => ActorUnlessEnding(service.Name) is { MayRun: false }
-        && (await FindCopyAsync(service)).Running.Any(found => !(found.MayBeHook && found.SurvivedStop));
+        && (await FindCopyAsync(service, stopsUnits: false)).Running.Any(found => !(found.MayBeHook && found.SurvivedStop));
 
-    private Task<CopyProbe> FindCopyAsync(ServiceDefinition service) => ActorUnlessEnding(service.Name) is { } actor
-        ? actor.FindCopyAsync(service.Tree).WaitAsync(_work.Token)
+    private Task<CopyProbe> FindCopyAsync(ServiceDefinition service, bool stopsUnits) => ActorUnlessEnding(service.Name) is { } actor
+        ? actor.FindCopyAsync(service.Tree, stopsUnits).WaitAsync(_work.Token)
         : Task.FromException<CopyProbe>(new OperationCanceledException());
 
     private IEnumerable<ServiceDefinition> ConfiguredServices() =>

@@ -86,7 +86,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
         _heartbeats = new HeartbeatLoop(
             parts, _greeting, _lease, Inventory, _firstLease, reason => EndIncarnation(reason, isQuorumLost: false), _reports);
         _heartbeats.Attributes = agents.Clones?.Exchange;
-        _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond, IsManaged);
+        _inspector = new NodeInspector(parts, _greeting, _reports, _heartbeats.Respond, IsManaged, _reserver = new(parts, _greeting));
         Restore(hello.Journal);
     }
 

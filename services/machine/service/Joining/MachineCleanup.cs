@@ -28,6 +28,8 @@ internal static class MachineCleanup
         machine.Host.Delete([.. Units.Select(MachineFiles.DropInOf), MachineFiles.SocketDropIn, HostCompose.WitnessDropIn]);
         machine.Host.Delete([BootFiles.Directory, .. machine.RemovablePartsOf(PairStatus.Directory)]);
 
+        // The guard has reserved these units, and no longer runs to release them.
+        await machine.RunAsync(["find", "/etc/systemd/system", "-name", "quorate-reserved.conf", "-delete"]);
         await HostsFile.ClearAsync(machine);
         string[] configuration = machine.State.HadClusterConf ? [] : [MachinePaths.ClusterConf];
         PairMachine.Forget(machine);

@@ -14,6 +14,7 @@ public sealed class EditCheck
 {
     private readonly ClusterConfiguration _offered;
     private readonly Dictionary<ServiceName, SimulatedServiceView> _outcomes;
+    private readonly HashSet<ServiceName> _existing;
     private readonly ILookup<ServiceName, ResourceNode> _changed;
 
     /// <summary>Finds the resources that an edit adds to a service or changes.</summary>
@@ -23,6 +24,7 @@ public sealed class EditCheck
     public EditCheck(ClusterConfiguration current, ClusterConfiguration offered, IEnumerable<SimulatedServiceView> outcomes)
     {
         (_offered, _outcomes) = (offered, outcomes.ToDictionary(outcome => outcome.Name));
+        _existing = [.. current.Services.Select(service => service.Name)];
         _changed = (
             from service in offered.Services
             where !service.IsPlaceholder
@@ -63,16 +65,59 @@ public sealed class EditCheck
             group asked.Node by reason into same
             select new ConfigProblem(ConfigSeverity.Warning, ProblemCode.ResourceNotChecked, 0,
                 $"the new resources were not checked on {string.Join(", ", same)}: {same.Key}");
-        return problems.Concat(gaps);
+        return problems.Concat(gaps).Concat(Copies(responses));
     }
 
-    /// <summary>Why the edit needs force: it is certain to fail in a service that is running. Otherwise null.</summary>
+    /// <summary>Why the edit needs force: it is certain to fail, or would stop a daemon. Otherwise null.</summary>
     /// <param name="responses">As for <see cref="Findings"/>.</param>
     public string? Objection(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         ProblemsIn(responses).Where(found => found.Problem.IsCertain && WouldFail(found.Node, found.Problem))
             .Select(found => $"{found.Problem.Resource} cannot start on {found.Node}, where {found.Problem.Service} would run: "
                 + found.Problem.Reason.TrimEnd('.'))
+            .Concat(UnusableUnits(responses)).Concat(Copies(responses).Select(copies => copies.Text))
             .FirstOrDefault();
+
+    /// <summary>
+    /// No earlier resource provides a unit, so one that every node rejects is a mistake even in a service that stays stopped.
+    /// </summary>
+    private IEnumerable<string> UnusableUnits(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        from found in ProblemsIn(responses)
+        where found.Problem.IsCertain && Find(found.Problem)?.Type.Agent is { Class: AgentClass.Systemd }
+        group found.Problem by (found.Problem.Service, found.Problem.Resource) into same
+        where same.Count() == responses.Count(asked =>
+            asked.Response?.Problems is not null && For(asked.Node).Any(check => check.Service == same.Key.Service))
+        select $"{same.Key.Resource} cannot start on any node: {same.First().Reason.TrimEnd('.')}";
+
+    private IEnumerable<ConfigProblem> Copies(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses)
+    {
+        foreach (ServiceDefinition service in _offered.Services.Where(service => _changed.Contains(service.Name)))
+        {
+            ExtraCopies extras = new(_offered, service);
+            FoundCopies.Copy[] copies =
+            [
+                .. from asked in responses
+                   from copy in asked.Response?.Strays ?? []
+                   where copy.Service == service.Name
+                   orderby asked.Node
+                   select new FoundCopies.Copy(asked.Node, default, [.. copy.Resources], extras.IsComplete(copy.Resources)),
+            ];
+
+            // The owner of a running service reports no copy, so all that are reported are extra.
+            NodeName? owner = _outcomes.GetValueOrDefault(service.Name)?.Owner;
+            NodeName[] stopped = _existing.Contains(service.Name) && owner is not null && copies.All(copy => copy.Node != owner)
+                ? [.. copies.Where(copy => extras.CanStop(copy.Node, copy.Resources)).Select(copy => copy.Node)]
+                : extras.Among(copies, owner);
+            ResourceNode[] units = [.. ReservedUnits.In(service.Tree)
+                .Where(unit =>
+                    copies.Any(copy => stopped.Contains(copy.Node) && copy.Resources.Any(found => found.Resource == unit.Label)))];
+            if (units.Length > 0)
+            {
+                yield return new(ConfigSeverity.Warning, ProblemCode.UnitHasCopies, units[0].Line,
+                    $"{string.Join(" and ", units.Select(ReservedUnits.UnitOf))} of {service.Name} already runs on "
+                    + $"{string.Join(", ", copies.Select(copy => copy.Node))}, and would be stopped on {string.Join(", ", stopped)}");
+            }
+        }
+    }
 
     private static ImmutableArray<ResourceNode> ResourcesOf(ClusterConfiguration configuration, ServiceName service) =>
         configuration.FindService(service) is { } found ? ResourceOrder.Start(found.Tree) : [];

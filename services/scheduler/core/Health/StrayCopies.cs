@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.Catalogue;
+using Quorate.Contracts.V1;
 
 namespace Quorate.Scheduler.Core.Health;
 
@@ -31,6 +32,7 @@ internal static class StrayCopies
         if (survey.Running is [_, ..] && WhyIrrelevant(draft, survey.Node) is null)
         {
             Add(draft, strays, survey.Node, string.Join(", ", survey.Running.Select(found => found.Resource)));
+            StopUnits(draft, survey.Node, survey.Incarnation, survey.Running);
         }
 
         if (!strays.SequenceEqual(service.Strays ?? []))
@@ -45,6 +47,17 @@ internal static class StrayCopies
     public static string? Describe(ServiceRecord service) =>
         service.Strays?.Where(stray => !IsHost(service, stray.Node)).Select(stray => $"{stray.Node} ({stray.Resources})").ToArray()
             is [_, ..] copies ? $"a copy runs outside cluster control on {string.Join(" and ", copies)}" : null;
+
+    /// <summary>The copy predates the unit's reservation, or its node was offline then.</summary>
+    private static void StopUnits(Draft draft, NodeName node, Incarnation incarnation, IReadOnlyList<FoundResource> running)
+    {
+        if (draft.Next is { State: ServiceState.Started, IsFrozen: false } && !draft.Situation.Membership.IsMaintenance
+            && draft.Situation.Definition is { } definition
+            && new ExtraCopies(draft.Situation.Configuration, definition).CanStop(node, running))
+        {
+            draft.StopUnitsOn(node, incarnation);
+        }
+    }
 
     private static void Add(Draft draft, List<KnownStray> strays, NodeName node, string resources)
     {

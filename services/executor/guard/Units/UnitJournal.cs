@@ -1,0 +1,34 @@
+using Quorate.Executor.Core.Agents;
+using Quorate.Executor.Core.Units;
+using Quorate.Executor.Guard.Verification;
+using Quorate.Model;
+
+namespace Quorate.Executor.Guard.Units;
+
+/// <summary>Reads the last lines that units have logged on this node.</summary>
+internal static class UnitJournal
+{
+    private const int UnitsMax = 16;
+
+    /// <summary>The lines, without the secrets of the units' environment; empty if the journal cannot be read in time.</summary>
+    public static async Task<string> ReadAsync(CheckContext context, IEnumerable<UnitState> members)
+    {
+        UnitState[] units = [.. members.OrderBy(unit => unit.ActiveState != "failed").Take(UnitsMax)];
+        AgentResult read = await context.TryAsync(
+        [
+            "journalctl", "--quiet", "--no-pager", "--no-hostname", "--boot", $"--lines={AgentOutput.LinesMax}",
+            .. units.Select(unit => $"--unit={unit.Name}"),
+        ]);
+        IEnumerable<string> secrets = units.SelectMany(unit => unit.Environment).Select(assignment => assignment.Split('=', 2))
+            .SelectMany(pair => SecretText.Of(pair[0], pair[^1]));
+        return read.IsSuccess ? SecretText.Mask(read.Output, secrets) : "";
+    }
+
+    /// <summary>The last message of the daemon itself since systemd last started it; null if it has written none.</summary>
+    /// <remarks>A line has the form <c>MONTH DAY TIME PROGRAM[PID]: MESSAGE</c>.</remarks>
+    public static string? LastMessage(string lines) => lines.Split('\n').Select(line => line.Split(": ", 2)).Reverse()
+        .TakeWhile(line => !(IsOfSystemd(line[0]) && line[^1].StartsWith("Starting ", StringComparison.Ordinal)))
+        .FirstOrDefault(line => line is [var source, [_, ..]] && source.EndsWith(']') && !IsOfSystemd(source))?[1].Trim();
+
+    private static bool IsOfSystemd(string source) => source.Contains(" systemd[", StringComparison.Ordinal);
+}

@@ -9,6 +9,6 @@ public static class CheckResult
     /// <summary>Every resource has passed a check.</summary>
     public const string Passed = "passed";
 
-    /// <summary>A failure has caused a recovery, and the service has not passed its checks since.</summary>
+    /// <summary>A check has caused a recovery or keeps failing, and the service has not passed its checks since.</summary>
     public const string Failed = "failed";
 }

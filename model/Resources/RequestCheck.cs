@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 
 namespace Quorate.Model.Resources;
 
@@ -8,7 +10,23 @@ internal sealed class RequestCheck(Func<string, string?> attribute)
 {
     public const string Type = "check";
 
+    /// <summary>The fact that holds the <see cref="Digest"/> with which the check last passed.</summary>
+    public const string PassedFact = "passed";
+
+    /// <summary>The fact that exists from a failure that needs a recovery until the check passes or is edited.</summary>
+    public const string FailingFact = "failing";
+
+    /// <summary>The exit code of a request that timed out or could not connect. A wrong response gives 1.</summary>
+    public const int NoResponseExitCode = 124;
+
+    private const int DigestBytes = 8;
+    private const int StartExtensionFactor = 5;
+
     private static readonly TimeSpan LengthMax = TimeSpan.FromDays(1);
+    private static readonly TimeSpan StartExtensionMax = TimeSpan.FromMinutes(5);
+
+    private static readonly string[] Settings =
+        ["http", "tcp", "command", "host", "status", "contains", "interval", "timeout", "start_period", "failures"];
 
     public Uri? Http => Address(Text("http")) is { Scheme: "http" or "https" } url ? url : null;
 
@@ -25,6 +43,13 @@ internal sealed class RequestCheck(Func<string, string?> attribute)
     public TimeSpan Timeout => Length("timeout") ?? default;
 
     public TimeSpan StartPeriod => Length("start_period") ?? default;
+
+    /// <summary>The time after which a daemon that has not passed the check no longer counts as starting.</summary>
+    public TimeSpan StartLimit => StartPeriod + new[] { StartPeriod * StartExtensionFactor, StartExtensionMax }.Min();
+
+    /// <summary>Changes with every edit of the settings.</summary>
+    public string Digest => field ??=
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', Settings.Select(Text)))), 0, DigestBytes);
 
     public int Failures => Number("failures") ?? 0;
 
@@ -48,6 +73,9 @@ internal sealed class RequestCheck(Func<string, string?> attribute)
 
     /// <summary>For a resource as <c>type:name</c>.</summary>
     public static bool IsLabel(string label) => label.StartsWith($"{Type}:", StringComparison.Ordinal);
+
+    /// <summary>True if the daemon responded, or the command ended in time.</summary>
+    public static bool IsResponse(int? exitCode) => exitCode is not (null or NoResponseExitCode);
 
     public static RequestCheck? Of(ResourceNode node) => Is(node) ? new(node.Attributes.GetValueOrDefault) : null;
 

@@ -121,6 +121,9 @@ internal sealed class SimulatedCluster
     /// <summary>Per thousand starts that fail.</summary>
     public int StartFailures { get; set; }
 
+    /// <summary>The exit code of a request check on a machine; null if it times out.</summary>
+    public Func<NodeMachine, string, int?> Request { get; init; } = static (_, _) => 0;
+
     public IEnumerable<ServiceName> Services => Configuration.Services.Select(service => service.Name);
 
     public IEnumerable<QuorumReplica> QuorumReplicas => _quorum.OfType<QuorumReplica>();

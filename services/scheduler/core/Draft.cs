@@ -42,6 +42,7 @@ internal sealed class Draft(ServiceSituation situation)
         {
             State = state,
             ShortRuns = state == ServiceState.Disabled ? 0 : Next.ShortRuns,
+            FailingCheck = state == ServiceState.Disabled ? null : Next.FailingCheck,
             FailedResource = state == Next.State ? Next.FailedResource : null,
             Degradation = state == Next.State ? Next.Degradation : null,
             DisabledFor = state is ServiceState.Starting or ServiceState.Started or ServiceState.Stopped ? null : Next.DisabledFor,

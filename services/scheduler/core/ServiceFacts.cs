@@ -1,5 +1,7 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Resources;
+using Quorate.Scheduler.Core.Workflows;
 
 namespace Quorate.Scheduler.Core;
 
@@ -12,9 +14,15 @@ internal static class ServiceFacts
 
     public static void Note(Draft draft, Incarnation reporter, long epoch, IReadOnlyList<ResourceFact>? reported)
     {
-        if (IsNews(draft.Next, reporter, epoch, reported))
+        if (reported is null || !IsNews(draft.Next, reporter, epoch, reported))
         {
-            draft.Next = draft.Next with { Facts = reported is [] ? null : reported };
+            return;
+        }
+
+        draft.Next = draft.Next with { Facts = reported is [] ? null : reported };
+        if (!reported.Any(fact => RequestCheck.IsLabel(fact.Resource) && fact.Name == RequestCheck.FailingFact))
+        {
+            FailingCheckWorkflow.End(draft);
         }
     }
 

@@ -200,6 +200,10 @@ public sealed record ServiceRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal IReadOnlyList<ResourceFact>? Facts { get; init; }
 
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal FailingCheck? FailingCheck { get; init; }
+
     /// <summary>True until it has passed its checks after a start or a failure.</summary>
     internal bool AwaitsCheck => Checks?.Result is CheckResult.Pending or CheckResult.Failed;
 

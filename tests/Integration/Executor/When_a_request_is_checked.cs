@@ -1,5 +1,8 @@
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Status;
@@ -44,6 +47,40 @@ public sealed class When_a_request_is_checked
         Assert.Equal("check:c passed", await RunAsync(attributes));
     }
 
+    [Fact]
+    public async Task A_wrong_response_and_a_missing_one_have_different_exit_codes()
+    {
+        using TcpListener server = new(IPAddress.Loopback, 0);
+        server.Start();
+        AgentInvocation run = RunOf($"http='http://{server.LocalEndpoint}/'");
+        Task<AgentResult> busy = RequestProbe.RunAsync(run, CancellationToken.None);
+        using Socket client = await server.AcceptSocketAsync(CancellationToken.None);
+        client.Receive(new byte[1000]);
+        client.Send("HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n"u8);
+        server.Stop();
+
+        Assert.Equal((1, 124), ((await busy).ExitCode, (await RequestProbe.RunAsync(run, CancellationToken.None)).ExitCode));
+    }
+
+    [Fact]
+    public async Task No_address_in_a_certificate_is_contacted()
+    {
+        using TcpListener server = new(IPAddress.Loopback, 0), authority = new(IPAddress.Loopback, 0);
+        server.Start();
+        authority.Start();
+        using X509Certificate2 certificate = IssuedByUnknownAuthority($"http://{authority.LocalEndpoint}/");
+
+        Task<string> check = RunAsync($"http='https://{server.LocalEndpoint}/'");
+        await using SslStream client = new(new NetworkStream(await server.AcceptSocketAsync(CancellationToken.None), ownsSocket: true));
+        SslStreamCertificateContext context = SslStreamCertificateContext.Create(certificate, null, offline: true);
+        await client.AuthenticateAsServerAsync(new() { ServerCertificateContext = context }, CancellationToken.None);
+        await client.ReadAtLeastAsync(new byte[1000], 1, throwOnEndOfStream: false, CancellationToken.None);
+        await client.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray(), CancellationToken.None);
+
+        Assert.Equal("check:c passed", await check);
+        Assert.False(authority.Pending());
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("tcp='127.0.0.1'")]
@@ -59,9 +96,24 @@ public sealed class When_a_request_is_checked
         $"<cluster name='c' config_version='1'><rm><service name='s'><check name='c' {attributes}/></service></rm></cluster>",
         ResourceTypeCatalog.BuiltIn);
 
+    private static X509Certificate2 IssuedByUnknownAuthority(string url)
+    {
+        using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256), issuer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        CertificateRequest request = new("CN=web", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension([$"{url}ocsp"], [$"{url}issuer"]));
+        request.CertificateExtensions.Add(CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([$"{url}crl"]));
+        using X509Certificate2 issued = request.Create(
+            new X500DistinguishedName("CN=authority"), X509SignatureGenerator.CreateForECDsa(issuer),
+            DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1), [1]);
+        return issued.CopyWithPrivateKey(key);
+    }
+
+    private static AgentInvocation RunOf(string attributes) =>
+        Assert.Single(StatusPlan.Of(Read(attributes).Configuration!.Services[0].Tree)).Run;
+
     private static async Task<string> RunAsync(string attributes)
     {
-        AgentInvocation run = Assert.Single(StatusPlan.Of(Read(attributes).Configuration!.Services[0].Tree)).Run;
+        AgentInvocation run = RunOf(attributes);
         return AgentMeaning.Describe(run, await RequestProbe.RunAsync(run, CancellationToken.None));
     }
 }

@@ -48,6 +48,7 @@ public sealed class When_our_own_code_fails
         Node = new NodeName("n1"),
         Clock = BootClock.Kernel,
         Agents = null!,
+        Facts = null!,
         Runner = null!,
         Trees = null!,
         Exports = null!,

@@ -110,6 +110,8 @@ internal sealed class SimulatedAgents(NodeMachine machine, Life guard, BootClock
                 return machine.StartFails() ? Error : Success;
             case "stop":
                 return Stop(service, resource) ? Success : _world.Chance.OneOf<int?>([Error, Success, null]);
+            case "monitor" when run.Type == "check":
+                return machine.Cluster.Request(machine, run.Resource);
             case "monitor" when !isStarted && machine.Cluster.StartFails():
                 return Error;
             case "monitor":

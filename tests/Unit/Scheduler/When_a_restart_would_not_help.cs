@@ -37,22 +37,67 @@ public sealed class When_a_restart_would_not_help
         Assert.Equal(ServiceState.Disabled, cluster["s"].State);
     }
 
-    private static Decision Fail(Cluster cluster, string resource) => cluster.Decide("s", new ServiceEvent.StatusFailed(new()
+    [Fact]
+    public void A_request_check_moves_it_to_each_node_once_without_flapping()
     {
-        Service = cluster["s"].Name, Epoch = cluster["s"].Epoch, Resource = resource, NeedsAnotherNode = true,
-        Node = cluster["s"].Owner.GetValueOrDefault(), Incarnation = cluster["s"].OwnerIncarnation.GetValueOrDefault(),
-    }));
+        Cluster cluster = new Cluster("a", "b", "c", "d", "e", "f", "g").Service("s").Running("s", "a");
+
+        string owners = string.Concat(Enumerable.Range(0, 6).Select(_ => Recover(cluster, "check:x")));
+
+        Assert.Equal("bcdefg", owners);
+        Assert.Null(Fail(cluster, "check:x").Ordered());
+        Assert.False(Fail(cluster, "check:x").IsChanged);
+        Assert.True(cluster["s"] is { State: ServiceState.Started, IsFlapping: false, FailingCheck.IsExhausted: true });
+    }
+
+    [Fact]
+    public void A_node_that_returns_is_tried_too()
+    {
+        Cluster cluster = new Cluster("a", "b").Node("b", NodeState.Left).Service("s").Running("s", "a");
+        Recover(cluster, "check:x");
+        Assert.Null(Fail(cluster, "check:x").Ordered());
+
+        cluster.Node("b", NodeState.Online, life: 2);
+
+        Assert.Equal("b", Recover(cluster, "check:x"));
+    }
+
+    [Fact]
+    public void The_instance_of_a_clone_is_restarted_once()
+    {
+        const string Instance = "clone:s@a";
+        Cluster cluster = new Cluster("a", "b").InForce(1, "<clone name='s'><script name='x' file='/x'/></clone>").Running(Instance, "a");
+
+        Assert.Equal("a", Recover(cluster, "check:x", Instance));
+        Assert.Null(Fail(cluster, "check:x", Instance).Ordered());
+    }
+
+    [Fact]
+    public void A_report_that_a_success_has_overtaken_is_ignored()
+    {
+        Cluster cluster = new Cluster("a", "b").Service("s").Running("s", "a")
+            .With("s", record => record with { Checks = new() { Result = CheckResult.Passed } });
+
+        Assert.False(Fail(cluster, "check:x").IsChanged);
+    }
+
+    private static Decision Fail(Cluster cluster, string resource, string name = "s") =>
+        cluster.Decide(name, new ServiceEvent.StatusFailed(new()
+        {
+            Service = cluster[name].Name, Epoch = cluster[name].Epoch, Resource = resource, NeedsAnotherNode = true,
+            Node = cluster[name].Owner.GetValueOrDefault(), Incarnation = cluster[name].OwnerIncarnation.GetValueOrDefault(),
+        }));
 
     /// <summary>Returns the node that runs the service afterwards.</summary>
-    private static string? Recover(Cluster cluster, string resource = "systemd:x")
+    private static string? Recover(Cluster cluster, string resource = "systemd:x", string name = "s")
     {
-        Fail(cluster, resource);
-        if (cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false).Ordered() is null)
+        Fail(cluster, resource, name);
+        if (cluster.Ends(name, OperationOutcome.Succeeded, isRunning: false).Ordered() is null)
         {
-            cluster.Place("s");
+            cluster.Place(name);
         }
 
-        cluster.Ends("s", OperationOutcome.Succeeded);
-        return cluster["s"].Owner?.Value;
+        cluster.Ends(name, OperationOutcome.Succeeded);
+        return cluster[name].Owner?.Value;
     }
 }

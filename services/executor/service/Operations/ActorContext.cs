@@ -17,6 +17,8 @@ internal sealed record ActorContext
 
     public required AgentRuns Agents { get; init; }
 
+    public required FactStore Facts { get; init; }
+
     public required TreeRunner Runner { get; init; }
 
     /// <summary>The NFS clients of what services export.</summary>

@@ -23,5 +23,7 @@ internal sealed class Degradations
         return isNew;
     }
 
+    public void Replace(StatusCheck check, string reason) => _reasons = _reasons.SetItem(check, reason);
+
     public void Remove(StatusCheck check) => _reasons = _reasons.Remove(check);
 }

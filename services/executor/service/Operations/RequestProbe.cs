@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Quorate.Executor.Core.Agents;
 using Quorate.Model;
@@ -24,7 +25,7 @@ internal static class RequestProbe
         (RequestCheck check, long began) = (CheckOf(run), Stopwatch.GetTimestamp());
         using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(check.Timeout);
-        string? fault = null;
+        (string? fault, bool hasResponse) = (null, false);
         try
         {
             if (check.Tcp is { } address)
@@ -34,7 +35,10 @@ internal static class RequestProbe
             }
             else
             {
-                fault = await GetAsync(check, limit.Token);
+                using HttpRequestMessage request = RequestOf(check);
+                using HttpResponseMessage response = await Client.Value.SendAsync(request, limit.Token);
+                hasResponse = true;
+                fault = await FaultOfAsync(check, response, limit.Token);
             }
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
@@ -51,7 +55,8 @@ internal static class RequestProbe
         return new()
         {
             End = AgentEnd.Exited,
-            ExitCode = (int)(fault is null ? OcfExitCode.Success : OcfExitCode.GenericError),
+            ExitCode = fault is null ? (int)OcfExitCode.Success
+                : hasResponse ? (int)OcfExitCode.GenericError : RequestCheck.NoResponseExitCode,
             Reason = fault is null ? "" : $"{target} {fault}",
             DurationMilliseconds = (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds,
         };
@@ -59,16 +64,20 @@ internal static class RequestProbe
 
     private static RequestCheck CheckOf(AgentInvocation run) => new(name => run.Environment.GetValueOrDefault($"OCF_RESKEY_{name}"));
 
-    private static async Task<string?> GetAsync(RequestCheck check, CancellationToken limit)
+    private static HttpRequestMessage RequestOf(RequestCheck check)
     {
-        using HttpRequestMessage request = new(HttpMethod.Get, check.Http) { Headers = { ConnectionClose = true } };
+        HttpRequestMessage request = new(HttpMethod.Get, check.Http) { Headers = { ConnectionClose = true } };
         request.Headers.UserAgent.ParseAdd("quorate-check");
         if (check.Host is { } host)
         {
             request.Headers.TryAddWithoutValidation("Host", host);
         }
 
-        using HttpResponseMessage response = await Client.Value.SendAsync(request, limit);
+        return request;
+    }
+
+    private static async Task<string?> FaultOfAsync(RequestCheck check, HttpResponseMessage response, CancellationToken limit)
+    {
         int status = (int)response.StatusCode;
         bool isExpected = check.Status is { } expected ? status == expected : status is >= 200 and < 400;
         if (isExpected && check.ExpectedText is null)
@@ -91,6 +100,18 @@ internal static class RequestProbe
         UseCookies = false,
         AllowAutoRedirect = false,
         PooledConnectionLifetime = TimeSpan.Zero,
-        SslOptions = { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
+        SslOptions =
+        {
+            RemoteCertificateValidationCallback = static (_, _, _, _) => true,
+
+            // The chain is built even though its result is ignored. By default, that downloads issuers and revocation lists.
+            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            CertificateChainPolicy = new()
+            {
+                DisableCertificateDownloads = true,
+                RevocationMode = X509RevocationMode.NoCheck,
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+            },
+        },
     });
 }

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Operations;
-using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
@@ -87,7 +86,7 @@ internal sealed partial class ServiceActor
         if (result.Outcome == OperationOutcome.Succeeded && !isRename)
         {
             context.LeftStopped(service, [.. result.LeftStopped ?? []]);
-            unproven = unproven.Union(additions.Dispensable).Union(delta.Up.Select(step => step.Node.Label).Where(RequestCheck.IsLabel));
+            unproven = unproven.Union(additions.Dispensable);
         }
 
         BeginChecks();

@@ -22,10 +22,10 @@ internal sealed class ServiceChecks
     private readonly ImmutableDictionary<StatusCheck, AgentInvocation> _runs;
     private readonly Degradations _degraded = new();
     private readonly bool _isPunctual;
-    private readonly Dictionary<int, RequestFailures> _requests = [];
+    private readonly RequestChecks _requests;
+    private readonly InlineRepairs _repairs;
     private volatile FirstChecks _first = FirstChecks.None;
     private StatusSchedule _schedule;
-    private InlineRecovery _recovery;
     private volatile ImmutableHashSet<StatusCheck> _failing = [];
 
     public ServiceChecks(ServiceName service, ActorContext context, ResourceNode tree, long startEpoch)
@@ -42,7 +42,7 @@ internal sealed class ServiceChecks
         }
 
         Units = [.. _runs.Values.Where(run => run.Class == AgentClass.Systemd).Select(run => run.Type).Distinct()];
-        _recovery = InlineRecovery.Of(tree).LeavingOut(context.WasLeftStopped(service));
+        (_requests, _repairs) = (new(service, context.Facts), new(service, context, tree, BeginAnew));
         AwaitFirstChecks([.. _runs.Keys]);
     }
 
@@ -63,20 +63,22 @@ internal sealed class ServiceChecks
         + (!_isPunctual ? Poll : due > _context.Clock.Now ? _context.Clock.Until(due) : StatusPoll.Least);
 
     /// <summary>True while something non-critical of it is left stopped.</summary>
-    public bool IsPartial => _recovery.IsPartial;
+    public bool IsPartial => Recovery.IsPartial;
 
     /// <summary>A resource whose check failed the service and has not passed since; null for none.</summary>
     public string? FailedResource =>
-        _failing.Where(check => !_recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
+        _failing.Where(check => !Recovery.IsQuiesced(check.Step)).Select(check => check.Resource).Min(StringComparer.Ordinal);
 
     /// <summary>The report of an agent whose resource is degraded; null for none.</summary>
-    public string? Degradation => _degraded.Reported(_recovery.IsQuiesced);
+    public string? Degradation => _degraded.Reported(Recovery.IsQuiesced);
 
     /// <summary>What is not expected to run, as <c>type:name</c>.</summary>
-    public ImmutableHashSet<string> NotExpected => _recovery.NotExpected;
+    public ImmutableHashSet<string> NotExpected => Recovery.NotExpected;
 
-    /// <summary>The added resources that have not passed a check yet. One that fails is left stopped, and fails nothing else.</summary>
-    public ImmutableHashSet<string> Unproven { get; set; } = [];
+    /// <inheritdoc cref="InlineRepairs.Unproven"/>
+    public ImmutableHashSet<string> Unproven { get => _repairs.Unproven; set => _repairs.Unproven = value; }
+
+    private InlineRecovery Recovery => _repairs.Recovery;
 
     /// <summary>Runs what is due; a failure that is not repaired here ends the round and is told each time it is seen again.</summary>
     /// <param name="changedUnits">Their checks are due now.</param>
@@ -86,12 +88,12 @@ internal sealed class ServiceChecks
         MakeDue(_runs.Keys.Where(check => _runs[check].Class == AgentClass.Systemd && changedUnits.Contains(_runs[check].Type)));
         (string, string?) reported = (Result, Degradation);
         bool continues = true;
-        foreach (StatusCheck check in _schedule.Due(_context.Clock.Now).Where(check => !_recovery.IsQuiesced(check.Step)))
+        foreach (StatusCheck check in _schedule.Due(_context.Clock.Now).Where(check => !Recovery.IsQuiesced(check.Step)))
         {
             continues = continues && !cancellation.IsCancellationRequested && await CheckAsync(check, cancellation);
         }
 
-        _first = _first.Without(_recovery.IsQuiesced);
+        _first = _first.Without(Recovery.IsQuiesced);
         foreach (StatusCheck check in _first.Due(_context.Clock.Now).Where(_ => continues && !cancellation.IsCancellationRequested))
         {
             // A daemon may need its whole interval to come up, so this additional check fails only a unit that has ended.
@@ -108,39 +110,20 @@ internal sealed class ServiceChecks
         }
     }
 
-    /// <summary>Starts again what was left stopped, one subtree after the other; each that runs is checked from then on.</summary>
-    /// <returns>What could not be started, and is left stopped with those after it; null when all runs.</returns>
-    public async Task<string?> ConvalesceAsync(CancellationToken cancellation)
-    {
-        foreach ((ResourceNode subtree, InlineRecovery next) in _recovery.Convalesce())
-        {
-            if (await _context.Runner.StartSubtreeAsync(_service, subtree, _context.Node, cancellation) is { } failure)
-            {
-                await LeaveStoppedAsync(subtree, cancellation);
-                return failure;
-            }
-
-            _recovery = next;
-            Unproven = Unproven.Union(ResourceOrder.Start(subtree).Select(node => node.Label));
-            _context.LeftStopped(_service, _recovery.LeftStopped);
-            BeginAnew(subtree);
-            await _context.Exports.RecoverReleasedLocksAsync(_service, cancellation);
-        }
-
-        return null;
-    }
+    /// <inheritdoc cref="InlineRepairs.ConvalesceAsync"/>
+    public Task<string?> ConvalesceAsync(CancellationToken cancellation) => _repairs.ConvalesceAsync(cancellation);
 
     /// <summary>Restarts a resource for an operator. After a failure, all checks are due at once.</summary>
     public async Task<OperationResult> RestartAsync(string resource, CancellationToken cancellation)
     {
         int step = _steps.Select(each => each.Label).ToList().IndexOf(resource);
-        if (step < 0 || _recovery.IsQuiesced(step))
+        if (step < 0 || Recovery.IsQuiesced(step))
         {
             return new() { Outcome = OperationOutcome.Refused, Detail = "it does not run here; see quorate convalesce" };
         }
 
-        ResourceNode part = _recovery.RestartedWith(step);
-        string? failure = await RestartAsync(part, cancellation);
+        ResourceNode part = Recovery.RestartedWith(step);
+        string? failure = await _repairs.RestartAsync(part, cancellation);
         if (failure is not null)
         {
             MakeDue(_runs.Keys);
@@ -157,7 +140,7 @@ internal sealed class ServiceChecks
     public bool TryScheduleRepair(string resource)
     {
         bool isLocal = _runs.Keys.Any(check => check.Resource == resource && check.Interval > TimeSpan.Zero
-            && _recovery.Failed(check.Step, _context.Clock.Now).Step is not InlineStep.Fail);
+            && Recovery.Failed(check.Step, _context.Clock.Now).Step is not InlineStep.Fail);
         if (isLocal)
         {
             MakeDue(_runs.Keys);
@@ -188,6 +171,7 @@ internal sealed class ServiceChecks
 
         _first = result.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
         (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
+        _requests.Pass(check);
         if (!AgentMeaning.IsDegraded(run.Class, result))
         {
             _degraded.Remove(check);
@@ -202,38 +186,73 @@ internal sealed class ServiceChecks
 
     private async Task<bool> CheckAsync(StatusCheck check, CancellationToken cancellation)
     {
-        (RequestFailures? request, long began) = (_requests.GetValueOrDefault(check.Step), _context.Clock.Now);
-        if (await ObserveAsync(check, isCounted: !(began < request?.CountsFrom), cancellation) is not { } result)
+        long began = _context.Clock.Now;
+        if (await ObserveAsync(check, isCounted: _requests.Counts(check, began), cancellation) is not { } result)
         {
             return false;
         }
 
         _schedule = _schedule.Ended(check, _context.Clock.Now);
-        if (request is not null)
-        {
-            _requests[check.Step] = request = request.After(HasPassed(check, result), began);
-        }
-
         if (HasPassed(check, result))
         {
             return true;
         }
 
+        if (RequestCheck.Is(_steps[check.Step]))
+        {
+            // The round continues, so that a request that keeps failing does not hide a crash.
+            await OnRequestFailedAsync(check, result, began, cancellation);
+            return true;
+        }
+
         _degraded.Note(check, _runs[check], result);
-        return request?.Count < request?.Max || await RecoverAsync(check, result, cancellation);
+        return await RecoverAsync(check, result, cancellation);
+    }
+
+    private async Task OnRequestFailedAsync(StatusCheck check, AgentResult result, long began, CancellationToken cancellation)
+    {
+        bool isFirstSilence = !_requests.IsFailing(check) && !RequestCheck.IsResponse(result.ExitCode);
+        (RequestVerdict verdict, string detail, bool isNew) = _requests.Fail(check, _runs[check], result, began);
+        if (isNew)
+        {
+            _degraded.Replace(check, detail);
+        }
+
+        if (verdict is RequestVerdict.Starting or RequestVerdict.Tolerated)
+        {
+            return;
+        }
+
+        RequestAction action = RequestActions.Decide(verdict, isFirstSilence, Recovery, check.Step, _context.Clock.Now);
+        if (action == RequestAction.Recover)
+        {
+            await RecoverAsync(check, result, cancellation);
+            return;
+        }
+
+        _first = _first.Fail(check, _context.Clock.Now);
+        if (isNew)
+        {
+            _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
+        }
+
+        if (action == RequestAction.AskForAnotherNode)
+        {
+            _context.Failed(_service, _startEpoch, check.Resource, result.ExitCode, detail, needsAnotherNode: true);
+        }
     }
 
     private async Task<bool> RecoverAsync(StatusCheck check, AgentResult result, CancellationToken cancellation)
     {
         string detail = AgentMeaning.Describe(_runs[check], result);
         _context.Logger.StatusFailed(_service.Value, _startEpoch, detail);
-        (InlineStep step, InlineRecovery next) = _recovery.Failed(check.Step, _context.Clock.Now, result.NeedsAnotherNode);
+        (InlineStep step, InlineRecovery next) = Recovery.Failed(check.Step, _context.Clock.Now, result.NeedsAnotherNode);
         bool isRepair = step is InlineStep.Fail ? Unproven.Contains(check.Resource) : step is not InlineStep.Tolerate;
         if (isRepair && _context.IsRepairSuspended(_service))
         {
             // Only the inventory reports it. A scheduler that resumes before this node would otherwise recover the whole service.
             _first = _first.Fail(check, _context.Clock.Now);
-            _failing = step is InlineStep.Fail || !_recovery.IsCritical(check.Step) ? _failing : _failing.Add(check);
+            _failing = step is InlineStep.Fail || !Recovery.IsCritical(check.Step) ? _failing : _failing.Add(check);
             return true;
         }
 
@@ -245,18 +264,18 @@ internal sealed class ServiceChecks
                 return true;
             }
 
-            (step, next) = _recovery.FailedAfterRecover(check.Step, _context.Clock.Now);
+            (step, next) = Recovery.FailedAfterRecover(check.Step, _context.Clock.Now);
         }
 
         _first = step is InlineStep.Tolerate ? _first : _first.Fail(check, _context.Clock.Now);
         try
         {
             // What an operation cut short has not failed.
-            string? why = await RepairAsync(check.Step, step, next, cancellation);
+            string? why = await _repairs.RepairAsync(check.Step, step, next, cancellation);
             if (why is not null && !cancellation.IsCancellationRequested && Unproven.Contains(check.Resource))
             {
                 InlineStep.Quiesce leaveOut = new(_steps[check.Step]);
-                why = await RepairAsync(check.Step, leaveOut, _recovery.LeavingOut([check.Resource]), cancellation);
+                why = await _repairs.RepairAsync(check.Step, leaveOut, Recovery.LeavingOut([check.Resource]), cancellation);
             }
 
             return why is null || (!cancellation.IsCancellationRequested && Fail(check, result, $"{detail}; {why}"));
@@ -266,62 +285,6 @@ internal sealed class ServiceChecks
             // An operation came in between: it stops, or looks at, the whole tree.
             return false;
         }
-    }
-
-    /// <returns>Why the whole service has failed; null where it has not.</returns>
-    private async Task<string?> RepairAsync(int failed, InlineStep step, InlineRecovery next, CancellationToken cancellation)
-    {
-        if (step is InlineStep.Quiesce quiesce)
-        {
-            _context.Logger.SubtreeLeftStopped(_service.Value, quiesce.Subtree.Label);
-            await LeaveStoppedAsync(quiesce.Subtree, cancellation);
-            // Not before: an operation that comes in between leaves it as it was, and a later check finds it again.
-            _recovery = next;
-            _context.LeftStopped(_service, _recovery.LeftStopped);
-            return null;
-        }
-
-        _recovery = next;
-        switch (step)
-        {
-            case InlineStep.Tolerate tolerate:
-                _context.Logger.FailureTolerated(_service.Value, tolerate.Count, tolerate.Max);
-                return null;
-            case InlineStep.Restart restart:
-                _context.Logger.SubtreeRestarted(_service.Value, restart.Subtree.Label, restart.Count, restart.Max);
-                string? failure = await RestartAsync(restart.Subtree, cancellation);
-                // What is not critical fails nothing: it is left out then.
-                return failure is not null && _recovery.NotStartedAgain(failed, restart.Subtree) is { } without
-                    ? await RepairAsync(failed, new InlineStep.Quiesce(restart.Subtree), without, cancellation)
-                    : failure;
-            case InlineStep.Fail fail:
-                return fail.Why;
-            default:
-                throw new InvariantViolation($"unknown inline step {step.GetType().Name}");
-        }
-    }
-
-    /// <summary>What is not critical fails nothing, not even by its stop: the stop of the whole service has to prove it anyway.</summary>
-    private async Task LeaveStoppedAsync(ResourceNode subtree, CancellationToken cancellation)
-    {
-        if (await _context.Runner.StopSubtreeAsync(_service, subtree, _context.Node, cancellation) is { } failure)
-        {
-            _context.Logger.SubtreeNotStopped(_service.Value, subtree.Label, failure);
-        }
-    }
-
-    private async Task<string?> RestartAsync(ResourceNode subtree, CancellationToken cancellation)
-    {
-        string? failure = await _context.Runner.StopSubtreeAsync(_service, subtree, _context.Node, cancellation)
-            ?? await _context.Runner.StartSubtreeAsync(_service, _recovery.Remaining(subtree), _context.Node, cancellation);
-        if (failure is null)
-        {
-            BeginAnew(subtree);
-            await _context.Exports.RecoverReleasedLocksAsync(_service, cancellation);
-            return null;
-        }
-
-        return $"inline recovery of {subtree.Label} failed: {failure}";
     }
 
     /// <summary>What was started just now is checked one interval later.</summary>
@@ -342,12 +305,12 @@ internal sealed class ServiceChecks
         {
             if (RequestCheck.Of(_steps[check.Step]) is { } request)
             {
-                _requests[check.Step] = RequestFailures.AtStart(request, _context.Clock.Now);
+                _requests.Begin(check, request, _context.Clock.Now);
                 started = [.. started, check];
             }
         }
 
-        _first = _first.Begin(started, _context.Clock.Now).Without(_recovery.IsQuiesced);
+        _first = _first.Begin(started, _context.Clock.Now).Without(Recovery.IsQuiesced);
     }
 
     /// <summary>No OCF agent knows <c>recover</c>. One that is started while part of it is gone brings that back.</summary>

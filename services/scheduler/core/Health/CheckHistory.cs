@@ -50,6 +50,11 @@ internal sealed record CheckHistory
             Checks = new() { Result = reported, IsDisplaced = reported == CheckResult.Pending && service.Checks is { IsDisplaced: true } },
             RanOn = hasPassed ? service.RanOn?.PassedOn(service.Owner) : service.RanOn,
         };
+        if (hasPassed)
+        {
+            Workflows.FailingCheckWorkflow.End(draft);
+        }
+
         if (hasPassed && draft.Situation.Definition is { InClone: not null } or { Hosts.IsEmpty: false })
         {
             // The next instance of a rolling edit may be waiting.

@@ -115,6 +115,9 @@ internal static class HealthRules
         { Pending.Action: NodeAction.Condstop or NodeAction.Condstart } or { PrunedFor: not null } =>
             Degraded($"a configuration change is in progress on {record.Owner}"),
         _ when IncompleteServices.FlagReason(record) is { } missing => Degraded(missing),
+        { FailingCheck: { IsExhausted: true } failing, Degradation: { } report } => Degraded(
+            $"its check fails on every node that can run it ({string.Join(", ", failing.Nodes)}), "
+            + $"so it stays on {record.Owner} until the check passes: {report}"),
         { IsFlapping: true } => Degraded($"it runs on {record.Owner}, but failed {record.ShortRuns} times in a row soon after starting"),
         { Hold: { } hold } => Degraded($"it runs on {record.Owner}, but its stop on {hold.Node} is not verified"),
         { NoSuccessor: { } why } => Degraded(why),

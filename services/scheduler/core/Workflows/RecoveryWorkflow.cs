@@ -34,8 +34,13 @@ internal static class RecoveryWorkflow
                 + "the node is shutting down, so the service moves or stops with it");
         }
 
-        Recover(draft, $"{report.Resource} failed on {report.Node}{Because(report.Detail)}",
-            prefersAnotherNode: report.NeedsAnotherNode && Placement.Foresight.OtherNode(draft.Situation) is not null);
+        string failure = $"{report.Resource} failed on {report.Node}{Because(report.Detail)}";
+        if (FailingCheckWorkflow.OnStatusFailed(draft, report, failure) is { } decision)
+        {
+            return decision;
+        }
+
+        Recover(draft, failure, prefersAnotherNode: report.NeedsAnotherNode && Placement.Foresight.OtherNode(draft.Situation) is not null);
         return draft.Done(draft.Next.Reason);
     }
 
@@ -43,12 +48,7 @@ internal static class RecoveryWorkflow
     {
         NodeName owner = draft.Next.Owner ?? throw new InvariantViolation($"{draft.Next.Name}: recovery without an owner");
         ImmutableArray<string> reasons = [failure];
-        if (draft.Next.Journey is { RequestIds.IsEmpty: false })
-        {
-            // A requested migration that waits for the planner fails.
-            draft.EndJourney(ResultCode.Fail, $"{failure}; the service is being recovered");
-        }
-
+        FailWaitingMigration(draft, failure);
         ServiceDefinition? definition = draft.Situation.Definition;
         (Journey journey, ImmutableArray<DateTimeOffset> times, string reason) = definition?.Recovery switch
         {
@@ -76,6 +76,15 @@ internal static class RecoveryWorkflow
         }
 
         draft.BeginStop(ServiceState.Recoverable, $"{failure}; {reason}");
+    }
+
+    /// <summary>A requested migration that waits for the planner fails when a recovery begins.</summary>
+    public static void FailWaitingMigration(Draft draft, string failure)
+    {
+        if (draft.Next.Journey is { RequestIds.IsEmpty: false })
+        {
+            draft.EndJourney(ResultCode.Fail, $"{failure}; the service is being recovered");
+        }
     }
 
     private static Journey Elsewhere(NodeName owner) => new(Intent.Recover) { Tried = [owner] };

@@ -24,11 +24,16 @@ internal static class UnitJournal
         return read.IsSuccess ? SecretText.Mask(read.Output, secrets) : "";
     }
 
-    /// <summary>The last message of the daemon itself since systemd last started it; null if it has written none.</summary>
-    /// <remarks>A line has the form <c>MONTH DAY TIME PROGRAM[PID]: MESSAGE</c>.</remarks>
-    public static string? LastMessage(string lines) => lines.Split('\n').Select(line => line.Split(": ", 2)).Reverse()
-        .TakeWhile(line => !(IsOfSystemd(line[0]) && line[^1].StartsWith("Starting ", StringComparison.Ordinal)))
-        .FirstOrDefault(line => line is [var source, [_, ..]] && source.EndsWith(']') && !IsOfSystemd(source))?[1].Trim();
+    /// <summary>The last message of the daemon itself in the run that failed last; null if it has written none.</summary>
+    /// <remarks>A line has the form <c>MONTH DAY TIME PROGRAM[PID]: MESSAGE</c>. A later run may have begun already.</remarks>
+    public static string? LastMessage(string lines)
+    {
+        string[][] newestFirst = [.. lines.Split('\n').Select(line => line.Split(": ", 2)).Where(line => line is [_, [_, ..]]).Reverse()];
+        int failure = Array.FindIndex(newestFirst, line => IsOfSystemd(line[0]) && line[1].Contains("Failed with result"));
+        return failure < 0 ? null : newestFirst.Skip(failure)
+            .TakeWhile(line => !(IsOfSystemd(line[0]) && line[1].StartsWith("Starting ", StringComparison.Ordinal)))
+            .FirstOrDefault(line => line[0].EndsWith(']') && !IsOfSystemd(line[0]))?[1].Trim();
+    }
 
     private static bool IsOfSystemd(string source) => source.Contains(" systemd[", StringComparison.Ordinal);
 }

@@ -41,6 +41,9 @@ internal sealed class UnitStop(SystemdClient systemd)
         // At shutdown, a unit that is ordered before the node already has a stop job, which waits for the node to exit.
         string mode = (await systemd.GetAsync("SystemState")).GetString() == "stopping"
             ? SystemdClient.IgnoreDependencies : SystemdClient.Replace;
+
+        // A suspended process would use up the timeout of ExecStop=, or that of a master which waits for its workers.
+        await SignalAsync(await new UnitGraph(systemd).MembersAsync(Name), [Continue], TimeSpan.Zero);
         List<UnitState> members = await UnitWait.UntilSettledAsync(
             systemd, await systemd.StopAsync(UnitName.Complete(Name), mode), graph => graph.MembersAsync(Name));
         List<Task> jobs = [];

@@ -1,4 +1,6 @@
 using Quorate.Contracts.V1;
+using Quorate.Executor.Guard.Units;
+using Quorate.Tests.Integration.Executor;
 using Quorate.Tests.Integration.Guard;
 
 namespace Quorate.Tests.Integration.Agents;
@@ -126,6 +128,19 @@ public sealed class When_a_unit_runs : UnitTest
         Assert.Equal((OperationOutcome.Failed, null), (stop.Outcome, stop.IsRunning));
         Assert.Contains("app.service is deactivating", stop.Detail, StringComparison.Ordinal);
         await service.SucceedAsync(NodeAction.Stop);
+    }
+
+    [SystemctlFact]
+    public async Task Every_new_connection_gets_a_reply_however_fast_it_asks()
+    {
+        await Systemd.StartAsync();
+        using CancellationTokenSource limit = new(ExecutingNode.Patience);
+        SystemdConnection.MethodCall call = new(SystemdConnection.ManagerPath, SystemdConnection.Manager, "ListJobs");
+
+        string?[] replies = await Task.WhenAll(Enumerable.Range(0, 30).Select(_ =>
+            new SystemdConnection($"{Node.Root}/run/systemd/private").CallAsync(call, (reply, _) => reply.SignatureAsString, limit.Token)));
+
+        Assert.All(replies, signature => Assert.Equal("a(usssoo)", signature));
     }
 
     [SystemctlFact]

@@ -48,6 +48,9 @@ internal sealed record UnitState(string Name)
 
     public bool AllowsIsolate { get; init; }
 
+    /// <summary>True if systemd starts or stops the unit only as a dependency of another.</summary>
+    public bool RefusesRequests { get; init; }
+
     /// <summary>The units that belong to this one and stop with it.</summary>
     public ImmutableArray<string> Parts { get; init; } = [];
 

@@ -5,13 +5,12 @@ namespace Quorate.Executor.Guard.Units;
 
 /// <summary>The connection to systemd's private socket, which needs no D-Bus daemon and therefore also works during a shutdown.</summary>
 /// <remarks>It is opened on demand, and again after systemd has executed itself anew. systemd sends all signals to this socket.</remarks>
-internal sealed class SystemdConnection
+internal sealed class SystemdConnection(string socket = "/run/systemd/private")
 {
     public const string ManagerPath = "/org/freedesktop/systemd1";
     public const string Manager = "org.freedesktop.systemd1.Manager";
     public const string Properties = "org.freedesktop.DBus.Properties";
 
-    private const string Socket = "/run/systemd/private";
     private const int AttemptsMax = 40;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
@@ -56,7 +55,7 @@ internal sealed class SystemdConnection
                 Forget(connecting);
                 if (attempt == AttemptsMax || !IsBooted)
                 {
-                    throw new IOException($"cannot reach systemd at {Socket}: {failure.GetBaseException().Message}", failure);
+                    throw new IOException($"cannot reach systemd at {socket}: {failure.GetBaseException().Message}", failure);
                 }
             }
 
@@ -92,7 +91,7 @@ internal sealed class SystemdConnection
 
     private async Task<DBusConnection> OpenAsync()
     {
-        DBusConnection connection = new($"unix:path={Socket}");
+        DBusConnection connection = new(new SystemdSocket(socket));
         await connection.ConnectAsync();
         await connection.AddMatchAsync(
             new MatchRule { Type = MessageType.Signal }, (signal, _) => Dispatch(signal),

@@ -14,6 +14,7 @@ internal static class UnitObstacles
         { IsJob: true } => $"{unit.Name} is a job, which ends when its work is done. Name its timer instead"
             + (unit.Activators.FirstOrDefault(name => UnitName.TypeOf(name) == "timer") is { } timer ? $", {timer}" : "")
             + ", or give it RemainAfterExit=yes",
+        { RefusesRequests: true } => $"{unit.Name} has RefuseManualStart= or RefuseManualStop=, so the cluster cannot move it",
         _ when IsProtected(unit) => $"{unit.Name} is a part of the boot or of Quorate itself, so the cluster cannot stop it",
         _ => null,
     };

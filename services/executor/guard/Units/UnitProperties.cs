@@ -57,6 +57,7 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
         Environment = Words("Environment"),
         Accepts = Flag("Accept"),
         AllowsIsolate = Flag("AllowIsolate"),
+        RefusesRequests = Flag("RefuseManualStart") || Flag("RefuseManualStop"),
         Parts = Words("ConsistsOf", "BoundBy", "PropagatesStopTo"),
         Dependencies = Words("Wants", "Requires", "BindsTo", "Upholds"),
         Dependents = Words("RequiredBy"),

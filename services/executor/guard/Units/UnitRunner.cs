@@ -166,10 +166,10 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
         AgentInvocation run = systemd.Context.Run;
         watch.Arm(run.Type);
         await PermitAsync(service, run);
-        List<UnitState> units = await new UnitGraph(systemd).RequiredAsync(run.Type);
-        bool isInstalling = units.Exists(unit => unit.IsInactive) && DpkgLock.IsHeld();
-        (UnitVerdict verdict, UnitHistory history) = Judge(run, units, judgement =>
-            (judgement with { StartTimeout = UnitTimeouts.ConfiguredStart(run), IsPackageManagerRunning = isInstalling }).Decide());
+        (List<UnitState> units, UnitVerdict verdict, UnitHistory history) = await ObserveAsync(systemd);
+
+        // The states are read one after another, so the beginning of a restart can look like an end.
+        (units, verdict, history) = verdict is UnitVerdict.Ended ? await ObserveAsync(systemd) : (units, verdict, history);
         if (verdict is UnitVerdict.Ended ended)
         {
             AgentResult failure = await ExplainAsync(systemd, units, OcfExitCode.NotRunning, ended.Reason);
@@ -188,6 +188,16 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
             Facts = history.Daemons.IsEmpty ? null
                 : ImmutableSortedDictionary<string, string>.Empty.Add(DaemonsFact, ListOf(history.Daemons)),
         };
+    }
+
+    private async Task<(List<UnitState> Units, UnitVerdict Verdict, UnitHistory History)> ObserveAsync(SystemdClient systemd)
+    {
+        AgentInvocation run = systemd.Context.Run;
+        List<UnitState> units = await new UnitGraph(systemd).RequiredAsync(run.Type);
+        bool isInstalling = units.Exists(unit => unit.IsInactive) && DpkgLock.IsHeld();
+        (UnitVerdict verdict, UnitHistory history) = Judge(run, units, judgement =>
+            (judgement with { StartTimeout = UnitTimeouts.ConfiguredStart(run), IsPackageManagerRunning = isInstalling }).Decide());
+        return (units, verdict, history);
     }
 
     private (UnitVerdict Verdict, UnitHistory History) Judge(

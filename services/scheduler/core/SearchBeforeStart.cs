@@ -234,8 +234,9 @@ internal static class SearchBeforeStart
         }
         else
         {
-            draft.Next = starting with { OwedSearch = null };
-            Send(draft, start with { Search = null }, attempt: 1, starting.Reason);
+            string reason = search.Stopping is null ? starting.Reason : $"starting on {start.Node}, after the extra copies have stopped";
+            draft.Next = starting with { OwedSearch = null, Reason = reason };
+            Send(draft, start with { Search = null }, attempt: 1, reason);
         }
 
         return true;

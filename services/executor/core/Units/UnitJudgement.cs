@@ -55,7 +55,8 @@ internal sealed record UnitJudgement(IReadOnlyList<UnitState> Units, UnitHistory
 
         // A script that only configures something can leave a helper for a moment, and does so after every start.
         bool isDoubtful = Root.IsActive && unit.ActiveState != "failed" && History.Daemons.IsEmpty;
-        bool cannotStart = unit.Result.Name == "start-limit-hit" || (unit.Result.Name == "exit-code" && History.IsYoung(Now));
+        bool cannotStart =
+            unit.Result.Name == "start-limit-hit" || (unit.Result is { Name: "exit-code", Signal: 0 } && History.IsYoung(Now));
         return isDoubtful && History.FollowsShortRun ? new UnitVerdict.Impaired(reason) : new UnitVerdict.Ended(reason, cannotStart);
     }
 

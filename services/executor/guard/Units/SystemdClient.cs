@@ -31,7 +31,8 @@ internal sealed class SystemdClient(SystemdConnection connection, Verification.C
         {
             UnitProperties properties = await ReadPropertiesAsync(name);
             UnitState unit = properties.ToState();
-            return unit with { HasProcesses = properties.HasMainProcess || (properties.HasGroup && await HasProcessesAsync(unit.Name)) };
+            bool hasProcesses = properties.HasMainProcess || (properties.HasGroup && await ListProcessesAsync(unit.Name) is [_, ..]);
+            return unit with { HasProcesses = hasProcesses };
         }
         catch (SystemdException error) when (error.IsUnknownUnit)
         {
@@ -55,6 +56,24 @@ internal sealed class SystemdClient(SystemdConnection connection, Verification.C
             writer.WriteArray((string[])[pattern]);
         }),
         static (reply, _) => ReadNames(reply));
+
+    /// <summary>The ids of the processes in a unit's control group.</summary>
+    public Task<List<int>> ListProcessesAsync(string unit) => UnlessUnknownAsync(
+        CallAsync(Call("GetUnitProcesses", unit), static (reply, _) =>
+        {
+            List<int> ids = [];
+            Reader body = reply.GetBodyReader();
+            for (ArrayEnd end = body.ReadArrayStart(DBusType.Struct); body.HasNext(end);)
+            {
+                // The id stands between the group and the command line.
+                body.ReadStringAsSpan();
+                ids.Add((int)body.ReadUInt32());
+                body.ReadStringAsSpan();
+            }
+
+            return ids;
+        }),
+        []);
 
     /// <summary>Queues a start. The inner task has the job's result.</summary>
     public Task<Task<string>> StartAsync(string unit) =>
@@ -114,14 +133,6 @@ internal sealed class SystemdClient(SystemdConnection connection, Verification.C
             return otherwise;
         }
     }
-
-    private Task<bool> HasProcessesAsync(string unit) => UnlessUnknownAsync(
-        CallAsync(Call("GetUnitProcesses", unit), static (reply, _) =>
-        {
-            Reader body = reply.GetBodyReader();
-            return body.HasNext(body.ReadArrayStart(DBusType.Struct));
-        }),
-        false);
 
     private Task<bool> SendAsync(MethodCall call) => CallAsync(call, static (_, _) => true);
 

@@ -15,7 +15,7 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
     public bool HasJob => values.TryGetValue("Job", out VariantValue job) && job.GetItem(0).GetUInt32() != 0;
 
     /// <summary>Null if these properties do not include the result.</summary>
-    public UnitResult? Result => Text("Result") is [_, ..] name ? new(name, (int)Number("ExecMainStatus")) : null;
+    public UnitResult? Result => Text("Result") is [_, ..] name ? ResultOf(name, (int)Number("ExecMainStatus")) : null;
 
     public string Text(string name) => values.TryGetValue(name, out VariantValue value) ? value.GetString() : "";
 
@@ -71,6 +71,9 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
     /// <summary>The fields are the type, whether it is triggering, whether it is negated, and the parameter.</summary>
     private static UnitCondition ToCondition(VariantValue line) => new(
         $"{line.GetItem(0).GetString()}={(line.GetItem(2).GetBool() ? "!" : "")}{line.GetItem(3).GetString()}", line.GetItem(1).GetBool());
+
+    /// <summary>The codes are <c>CLD_KILLED</c> and <c>CLD_DUMPED</c>.</summary>
+    private UnitResult ResultOf(string name, int status) => Number("ExecMainCode") is 2 or 3 ? new(name, Signal: status) : new(name, status);
 
     private ImmutableArray<string> Words(params string[] names) =>
         [.. names.SelectMany(Items).Select(word => word.GetString()).Distinct().Order(StringComparer.Ordinal)];

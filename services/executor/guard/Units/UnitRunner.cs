@@ -110,7 +110,7 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
         string lines = await UnitJournal.ReadAsync(systemd.Context.Half(JournalTimeMax), units);
 
         // A daemon that was killed has not said why.
-        string? message = units.Exists(unit => unit.Result.Name is "signal" or "oom-kill") ? null : UnitJournal.LastMessage(lines);
+        string? message = units.Exists(unit => unit.Result.Signal > 0) ? null : UnitJournal.LastMessage(lines);
         return Exit(code, message is null ? reason : $"{reason}: {PlainText.Shorten(message, AgentOutput.LineLengthMax)}") with
         {
             Output = lines,

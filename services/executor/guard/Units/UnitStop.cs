@@ -1,5 +1,6 @@
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Units;
+using Quorate.Executor.Guard.Native;
 using Quorate.Executor.Guard.Verification;
 
 namespace Quorate.Executor.Guard.Units;
@@ -41,9 +42,7 @@ internal sealed class UnitStop(SystemdClient systemd)
         // At shutdown, a unit that is ordered before the node already has a stop job, which waits for the node to exit.
         string mode = (await systemd.GetAsync("SystemState")).GetString() == "stopping"
             ? SystemdClient.IgnoreDependencies : SystemdClient.Replace;
-
-        // A suspended process would use up the timeout of ExecStop=, or that of a master which waits for its workers.
-        await SignalAsync(await new UnitGraph(systemd).MembersAsync(Name), [Continue], TimeSpan.Zero);
+        await ResumeAsync();
         List<UnitState> members = await UnitWait.UntilSettledAsync(
             systemd, await systemd.StopAsync(UnitName.Complete(Name), mode), graph => graph.MembersAsync(Name));
         List<Task> jobs = [];
@@ -72,6 +71,15 @@ internal sealed class UnitStop(SystemdClient systemd)
         return left.Length == 0 ? null : string.Join(", ", left.Select(unit => unit.Description));
     }
 
+    /// <summary>A suspended process would use up the timeout of <c>ExecStop=</c>. systemd would log a line for each signal.</summary>
+    private async Task ResumeAsync()
+    {
+        foreach (UnitState unit in (await new UnitGraph(systemd).MembersAsync(Name)).Where(unit => unit.HasProcesses))
+        {
+            (await systemd.ListProcessesAsync(unit.Name)).FindAll(id => id > 1).ForEach(id => _ = Libc.Kill(id, Continue));
+        }
+    }
+
     private async Task<List<UnitState>> RemainingAsync(UnitGraph graph) => await graph.RemainingAsync(await graph.MembersAsync(Name));
 
     /// <summary>
@@ -82,14 +90,14 @@ internal sealed class UnitStop(SystemdClient systemd)
         TimeSpan grace = units.Where(unit => unit is { HasProcesses: true, IsInactive: true })
             .Select(unit => unit.StopTimeout < UnitTimeouts.Idle ? unit.StopTimeout.Value : UnitTimeouts.Idle).DefaultIfEmpty().Max();
         TimeSpan usable = systemd.Context.Left - KillTime;
-        await SignalAsync(await SignalAsync(units, [Terminate, Continue], grace < usable ? grace : usable), [Kill], KillTime);
+        await SignalAsync(await SignalAsync(units, Terminate, grace < usable ? grace : usable), Kill, KillTime);
     }
 
     /// <summary>Returns the units that still have processes after the wait.</summary>
-    private async Task<List<UnitState>> SignalAsync(List<UnitState> units, int[] signals, TimeSpan wait)
+    private async Task<List<UnitState>> SignalAsync(List<UnitState> units, int signal, TimeSpan wait)
     {
         units = units.FindAll(unit => unit.HasProcesses);
-        await Task.WhenAll(from signal in signals from unit in units select systemd.KillAsync(unit.Name, signal));
+        await Task.WhenAll(units.Select(unit => systemd.KillAsync(unit.Name, signal)));
         for (long end = Environment.TickCount64 + (long)wait.TotalMilliseconds; units.Count > 0 && Environment.TickCount64 < end;)
         {
             await Task.Delay(Pause);

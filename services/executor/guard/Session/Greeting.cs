@@ -28,7 +28,7 @@ internal static class Greeting
             StateDirectory = parts.Disk.Location,
             ChecksInstallation = true,
             FindsStarters = true,
-            ReservesUnits = true,
+            ReservesUnits = parts.Reservations is not null,
             AgentDirectories = parts.Options.AgentDirectories,
             AttributeFile = parts.Agents.AttributeFile,
             IsFirst = isFirst,

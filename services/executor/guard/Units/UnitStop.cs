@@ -43,8 +43,8 @@ internal sealed class UnitStop(SystemdClient systemd)
         string mode = (await systemd.GetAsync("SystemState")).GetString() == "stopping"
             ? SystemdClient.IgnoreDependencies : SystemdClient.Replace;
         await ResumeAsync();
-        List<UnitState> members = await UnitWait.UntilSettledAsync(
-            systemd, await systemd.StopAsync(UnitName.Complete(Name), mode), graph => graph.MembersAsync(Name));
+        await UnitWait.UntilSettledAsync(systemd, await systemd.StopAsync(UnitName.Complete(Name), mode), StoppingAsync);
+        List<UnitState> members = await new UnitGraph(systemd).MembersAsync(Name);
         List<Task> jobs = [];
         foreach (UnitState unit in (await new UnitGraph(systemd).RemainingAsync(members)).Where(unit => !unit.IsInactive || unit.HasJob))
         {
@@ -79,6 +79,10 @@ internal sealed class UnitStop(SystemdClient systemd)
             (await systemd.ListProcessesAsync(unit.Name)).FindAll(id => id > 1).ForEach(id => _ = Libc.Kill(id, Continue));
         }
     }
+
+    /// <summary>The job of a timer is activating for as long as it runs, and needs a stop of its own.</summary>
+    private async Task<List<UnitState>> StoppingAsync(UnitGraph graph) =>
+        [.. (await graph.MembersAsync(Name)).Where((unit, index) => index == 0 || unit.ActiveState != "activating")];
 
     private async Task<List<UnitState>> RemainingAsync(UnitGraph graph) => await graph.RemainingAsync(await graph.MembersAsync(Name));
 

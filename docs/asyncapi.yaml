@@ -1210,6 +1210,7 @@ components:
             cloneRole: cloneRole in words
             checkResult: checkResult in words
             isDisplaced: true
+            interruptedRunAt: 2026-01-31T12:00:00+00:00
           warnings:
           - kind: kind in words
             subject: subject in words
@@ -1321,6 +1322,7 @@ components:
             cloneRole: cloneRole in words
             checkResult: checkResult in words
             isDisplaced: true
+            interruptedRunAt: 2026-01-31T12:00:00+00:00
           action: action in words
           node: n2
           reason: started on n2 (best)
@@ -1396,6 +1398,7 @@ components:
             cloneRole: cloneRole in words
             checkResult: checkResult in words
             isDisplaced: true
+            interruptedRunAt: 2026-01-31T12:00:00+00:00
           untriedNodes:
           - n2
     ServiceHistory:
@@ -1469,6 +1472,7 @@ components:
             cloneRole: cloneRole in words
             checkResult: checkResult in words
             isDisplaced: true
+            interruptedRunAt: 2026-01-31T12:00:00+00:00
           resources:
           - resource: ip:10.0.0.1
             depth: 3
@@ -1513,6 +1517,7 @@ components:
             cloneRole: cloneRole in words
             checkResult: checkResult in words
             isDisplaced: true
+            interruptedRunAt: 2026-01-31T12:00:00+00:00
     ServiceView:
       name: ServiceView
       summary: The status of a service.
@@ -1538,6 +1543,7 @@ components:
           cloneRole: cloneRole in words
           checkResult: checkResult in words
           isDisplaced: true
+          interruptedRunAt: 2026-01-31T12:00:00+00:00
     CommandAnsweredEvent:
       name: CommandAnswered
       summary: The result of a command. It is published once per request id and stored for queries.
@@ -2858,6 +2864,12 @@ components:
               isDisplaced:
                 type: boolean
                 description: True from a planned stop during the drain of a node until the service passes its checks again.
+              interruptedRunAt:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
             required:
             - name
             - state
@@ -3085,7 +3097,7 @@ components:
                 description: critical, warning, note or ok.
               check:
                 type: string
-                description: cluster, service, installation, fencing or node-loss.
+                description: cluster, service, timer, installation, fencing or node-loss.
               node:
                 type:
                 - string
@@ -3146,7 +3158,7 @@ components:
                 description: critical, warning, note or ok.
               check:
                 type: string
-                description: cluster, service, installation, fencing or node-loss.
+                description: cluster, service, timer, installation, fencing or node-loss.
               node:
                 type:
                 - string
@@ -3303,6 +3315,12 @@ components:
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
+            interruptedRunAt:
+              type:
+              - string
+              - "null"
+              format: date-time
+              description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
           required:
           - name
           - state
@@ -3623,6 +3641,12 @@ components:
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
+            interruptedRunAt:
+              type:
+              - string
+              - "null"
+              format: date-time
+              description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
           required:
           - name
           - state
@@ -3876,6 +3900,12 @@ components:
             isDisplaced:
               type: boolean
               description: True from a planned stop during the drain of a node until the service passes its checks again.
+            interruptedRunAt:
+              type:
+              - string
+              - "null"
+              format: date-time
+              description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
           required:
           - name
           - state
@@ -4073,6 +4103,12 @@ components:
               isDisplaced:
                 type: boolean
                 description: True from a planned stop during the drain of a node until the service passes its checks again.
+              interruptedRunAt:
+                type:
+                - string
+                - "null"
+                format: date-time
+                description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
             required:
             - name
             - state
@@ -4168,6 +4204,12 @@ components:
         isDisplaced:
           type: boolean
           description: True from a planned stop during the drain of a node until the service passes its checks again.
+        interruptedRunAt:
+          type:
+          - string
+          - "null"
+          format: date-time
+          description: When an interrupted run of a timer's job began; null for none, and once a later run has ended.
       required:
       - name
       - state

@@ -6,7 +6,7 @@ public sealed record FindingView
     /// <summary><c>critical</c>, <c>warning</c>, <c>note</c> or <c>ok</c>.</summary>
     public required string Severity { get; init; }
 
-    /// <summary><c>cluster</c>, <c>service</c>, <c>installation</c>, <c>fencing</c> or <c>node-loss</c>.</summary>
+    /// <summary><c>cluster</c>, <c>service</c>, <c>timer</c>, <c>installation</c>, <c>fencing</c> or <c>node-loss</c>.</summary>
     public required string Check { get; init; }
 
     public NodeName? Node { get; init; }

@@ -42,4 +42,7 @@ public sealed record ServiceView
 
     /// <summary>True from a planned stop during the drain of a node until the service passes its checks again.</summary>
     public bool IsDisplaced { get; init; }
+
+    /// <summary>When an interrupted run of a timer's job began; null for none, and once a later run has ended.</summary>
+    public DateTimeOffset? InterruptedRunAt { get; init; }
 }

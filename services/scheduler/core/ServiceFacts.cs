@@ -1,3 +1,4 @@
+using System.Globalization;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Model.Resources;
@@ -28,4 +29,8 @@ internal static class ServiceFacts
 
     /// <summary>A service that was removed and is configured again begins without facts.</summary>
     public static IReadOnlyList<ResourceFact>? Kept(ServiceRecord record) => record.IsRemoved ? null : record.Facts;
+
+    /// <inheritdoc cref="Contracts.Views.ServiceView.InterruptedRunAt"/>
+    public static DateTimeOffset? InterruptedRunAt(ServiceRecord record) => Kept(record)?.Where(fact => fact.Name == JobFacts.Interrupted)
+        .Max(fact => DateTimeOffset.TryParse(fact.Value, CultureInfo.InvariantCulture, out DateTimeOffset at) ? at : (DateTimeOffset?)null);
 }

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
+using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Diagnostics;
 using Quorate.Scheduler.Core.Findings;
 
@@ -28,6 +29,19 @@ public sealed class When_problems_are_listed
             Views.Service("c"), Views.Service("d", ServiceHealth.Off) with { State = ServiceState.Disabled });
 
         Assert.Equal(["service-down", "service-degraded"], CodesOf(cluster));
+    }
+
+    [Fact]
+    public void An_interrupted_job_is_a_problem_of_a_healthy_service()
+    {
+        ServiceRecord record = ServiceRecord.New(ServiceName.Parse("a"), DateTimeOffset.UnixEpoch) with
+        {
+            Facts = [new() { Resource = "systemd:a", Name = JobFacts.Interrupted, Value = $"{DateTimeOffset.UnixEpoch:O}" }],
+        };
+
+        ClusterView cluster = Views.Cluster(Views.Service("a") with { InterruptedRunAt = ServiceFacts.InterruptedRunAt(record) });
+
+        Assert.Equal(["job-interrupted"], CodesOf(cluster));
     }
 
     [Theory]

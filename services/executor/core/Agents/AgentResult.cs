@@ -53,6 +53,9 @@ public sealed record AgentResult
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUnsettled { get; init; }
 
+    /// <summary>On the check of a unit: a number that grows when systemd has restarted the unit or one of its parts.</summary>
+    public long? ActiveSince { get; init; }
+
     /// <summary>True when the agent said that the action succeeded (exit code 0).</summary>
     public bool IsSuccess => End == AgentEnd.Exited && ExitCode == (int)OcfExitCode.Success;
 }

@@ -16,6 +16,9 @@ internal sealed record UnitState(string Name)
 
     public string SubState { get; init; } = "dead";
 
+    /// <summary>When the unit last became active, in microseconds of CLOCK_MONOTONIC; 0 if it never did.</summary>
+    public long ActiveSince { get; init; }
+
     public bool HasJob { get; init; }
 
     public bool HasProcesses { get; init; }

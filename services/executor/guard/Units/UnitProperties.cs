@@ -44,6 +44,7 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
         },
         ActiveState = Text("ActiveState"),
         SubState = Text("SubState"),
+        ActiveSince = (long)Number("ActiveEnterTimestampMonotonic"),
         HasJob = HasJob,
         Type = UnitName.TypeOf(Text("Id")) == "service" ? Text("Type") : "",
         RemainsAfterExit = Flag("RemainAfterExit"),

@@ -126,6 +126,7 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
             return Exit(OcfExitCode.NotInstalled, obstacle);
         }
 
+        ImmutableSortedDictionary<string, string>? runs = await new TimerRunner(systemd).PrepareAsync();
         await PermitAsync(service, run);
         await TryAsync(service, $"cannot restore the units that activate {run.Resource}", () => _activators.RestoreAsync(systemd));
         await Task.WhenAll(units.Select(unit => systemd.ResetAsync(unit.Name)));
@@ -147,7 +148,7 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
 
         _shutdown.Forget(run.Type);
         await OrderAsync(service, systemd);
-        return Exit(OcfExitCode.Success);
+        return Exit(OcfExitCode.Success) with { Facts = runs };
     }
 
     private async Task<AgentResult> StopAsync(ServiceName service, SystemdClient systemd)
@@ -155,9 +156,11 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
         AgentInvocation run = systemd.Context.Run;
         watch.End(run.Type);
         await TryAsync(service, $"cannot block {run.Resource}", () => Task.Run(() => UnitPermits.Revoke(run.Type)));
+        ImmutableSortedDictionary<string, string>? runs = null;
+        await TryAsync(service, $"cannot record the runs of {run.Resource}", async () => runs = await new TimerRunner(systemd).EndAsync());
         await TryAsync(service, $"cannot stop the units that activate {run.Resource}", () => _activators.StopAsync(systemd));
         await new UnitStop(systemd).RunAsync();
-        return Exit(OcfExitCode.Success);
+        return Exit(OcfExitCode.Success) with { Facts = runs };
     }
 
     /// <summary>The first check follows a start or an adoption at once.</summary>
@@ -185,7 +188,8 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
         return Exit(verdict is UnitVerdict.Working ? OcfExitCode.Success : OcfExitCode.Degraded, verdict.Reason) with
         {
             IsUnsettled = verdict is UnitVerdict.Unsettled,
-            Facts = history.Daemons.IsEmpty ? null
+            ActiveSince = units.Max(unit => unit.ActiveSince),
+            Facts = history.Daemons.IsEmpty ? await new TimerRunner(systemd).CheckAsync()
                 : ImmutableSortedDictionary<string, string>.Empty.Add(DaemonsFact, ListOf(history.Daemons)),
         };
     }

@@ -6,14 +6,31 @@ using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
-/// <summary>Follows the request checks of one running service, and keeps their facts. Any other check is ignored.</summary>
+/// <summary>Follows the request checks of one running service, and keeps their facts.</summary>
 internal sealed class RequestChecks(ServiceName service, FactStore facts)
 {
     private readonly Dictionary<StatusCheck, RequestFailures> _states = [];
     private readonly Dictionary<StatusCheck, (RequestVerdict, int?)> _lastFailures = [];
+    private readonly Dictionary<StatusCheck, long> _activeSince = [];
 
     /// <summary>Begins the start period.</summary>
     public void Begin(StatusCheck check, RequestCheck settings, long now) => _states[check] = new(settings, now);
+
+    /// <summary>Begins the start periods again if the check of a unit shows that systemd restarts it, as after an upgrade.</summary>
+    public void NoteRestart(StatusCheck unit, AgentResult result, long now)
+    {
+        if (result.ActiveSince is not { } since)
+        {
+            return;
+        }
+
+        if (result.IsUnsettled || since > _activeSince.GetValueOrDefault(unit, since))
+        {
+            _states.ToList().ForEach(request => Begin(request.Key, request.Value.Settings, now));
+        }
+
+        _activeSince[unit] = since;
+    }
 
     /// <inheritdoc cref="RequestFailures.Counts"/>
     public bool Counts(StatusCheck check, long beganAt) => _states.GetValueOrDefault(check)?.Counts(beganAt) != false;

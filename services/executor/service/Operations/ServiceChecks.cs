@@ -172,6 +172,7 @@ internal sealed class ServiceChecks
         _first = result.IsUnsettled ? _first.Postpone(check, _context.Clock.Now) : _first.Pass(check, began);
         (_failing, Unproven) = (_failing.Remove(check), Unproven.Remove(check.Resource));
         _requests.Pass(check);
+        _requests.NoteRestart(check, result, _context.Clock.Now);
         if (!AgentMeaning.IsDegraded(run.Class, result))
         {
             _degraded.Remove(check);

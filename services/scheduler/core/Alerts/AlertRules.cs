@@ -73,7 +73,7 @@ public sealed class AlertRules(string cluster, EventView source)
     {
         string kind = change.Finding switch
         {
-            { Check: "service" } => "service",
+            { Check: "service" or "timer" } => "service",
             { Check: "fencing" or "fence-proof" } or { Code: "fence-device" or "fence-failed" or "fence-waits" } => "fencing",
             _ => change.Finding.Node is null ? "cluster" : "node",
         };

@@ -27,6 +27,7 @@ internal static class ClusterFindings
                 .Where(one => !valid.Any(same => (same.Code, same.Subject) == (one.Code, one.Subject) && IsProblem(same))),
             .. OfReplicas(cluster),
             .. ServiceFindings.Of(configuration, cluster),
+            .. ServiceFindings.OfJobs(cluster),
             .. valid,
             .. FenceFindings.Of(configuration, cluster.Nodes),
         ];

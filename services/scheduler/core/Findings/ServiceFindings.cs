@@ -8,7 +8,7 @@ using static Quorate.Scheduler.Core.Findings.Severity;
 
 namespace Quorate.Scheduler.Core.Findings;
 
-/// <summary>Turns the health of each service into at most one finding.</summary>
+/// <summary>The findings about services. The health of each gives at most one.</summary>
 internal static class ServiceFindings
 {
     /// <summary>A start or stop is only a note until it has taken this long.</summary>
@@ -33,6 +33,18 @@ internal static class ServiceFindings
         return findings.OrderBy(pair => configuration.FindService(pair.Key) is { } service
             && service.Needs.Concat(service.Hosts.SelectMany(host => host.Hosts)).Any(findings.ContainsKey)).Select(pair => pair.Value);
     }
+
+    /// <summary>An interrupted job does not lower the health of its service, whose timer still works.</summary>
+    public static IEnumerable<FindingView> OfJobs(ClusterView cluster) =>
+        from service in cluster.Services
+        where service is { InterruptedRunAt: not null, Health: not ServiceHealth.Off }
+        select new FindingView
+        {
+            Code = "job-interrupted", Severity = Warning, Check = "timer", Service = service.Name, Subject = service.Name.Value,
+            Text = $"The timer's job of {service.Name} that began at {service.InterruptedRunAt?.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC "
+                + "was interrupted by a stop or by the loss of its node, and is not repeated.",
+            Remedy = "Check its result. To repeat it before the next run is due, start the job's unit on the owner with systemctl.",
+        };
 
     private static (string Code, string Severity, string Text)? Judge(
         ServiceView service, ServiceDefinition? definition, ClusterView cluster)

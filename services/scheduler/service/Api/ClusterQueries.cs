@@ -213,6 +213,7 @@ internal sealed class ClusterQueries(
             Reason = SchedulerJson.Storable(stored.Parked ?? IncompleteServices.StatusReason(record)),
             CheckResult = CheckHistory.ShownFor(record),
             IsDisplaced = record.Checks is { IsDisplaced: true },
+            InterruptedRunAt = ServiceFacts.InterruptedRunAt(record),
             Health = verdict.Health,
             HealthReason = SchedulerJson.Storable(verdict.Reason),
         };

@@ -12,10 +12,12 @@ internal static class NodeFailures
     public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(10);
 
     /// <summary>The service has failed on its owner.</summary>
-    public static void Note(Draft draft)
+    /// <param name="draft">The decision.</param>
+    /// <param name="isNeeded">True to remember that even if no rule moves this service.</param>
+    public static void Note(Draft draft, bool isNeeded = false)
     {
         ImmutableList<NodeFailure> known = draft.Next.FailedOn ?? [];
-        if ((draft.Situation.Definition is not (null or { Hosts.IsEmpty: true, MoveWhere: null })
+        if ((isNeeded || draft.Situation.Definition is not (null or { Hosts.IsEmpty: true, MoveWhere: null })
                 || draft is { Next.Journey.Intent: Intent.Failback, Situation.Configuration.HasCompetition: true })
             && draft.Next is { Owner: { } node, OwnerIncarnation: { } incarnation }
             && !(draft.Next.StartFailures > 0 && known is [.., var last] && (last.Node, last.Incarnation) == (node, incarnation)))

@@ -141,6 +141,25 @@ public sealed class When_a_unit_is_judged
     [InlineData("report.timer", "report.timer")]
     public void A_name_without_a_type_is_a_service(string name, string expected) => Assert.Equal(expected, UnitName.Complete(name));
 
+    [Fact]
+    public void The_journal_yields_the_first_complaint_of_the_run_that_failed()
+    {
+        JournalExcerpt journal = new("""
+            Jan 05 10:00:00 app[1]: error of an earlier run
+            Jan 05 10:00:01 systemd[1]: Starting app.service - App...
+            Jan 05 10:00:01 app[2]: version 1
+            Jan 05 10:00:01 app[2]: unknown option in line 7
+            Jan 05 10:00:01 app[2]: start failed
+            Jan 05 10:00:01 systemd[1]: app.service: Main process exited, code=exited, status=1/FAILURE
+            Jan 05 10:00:01 systemd[1]: app.service: Failed with result 'exit-code'.
+            Jan 05 10:00:02 systemd[1]: Started app.service - App.
+            Jan 05 10:00:02 app[3]: version 1
+            """);
+
+        Assert.Equal("unknown option in line 7", journal.Complaint);
+        Assert.Contains("status=1/FAILURE", Assert.Single(journal.Relevant.Split('\n'), line => line.Contains("systemd[")));
+    }
+
     private UnitVerdict At(int seconds, params UnitState[] units) => Judgement(seconds, units).Decide();
 
     private UnitJudgement Judgement(int seconds, params UnitState[] units) =>

@@ -18,6 +18,14 @@ public sealed class When_a_restart_would_not_help
     }
 
     [Fact]
+    public void It_reaches_every_node_before_it_returns_to_one()
+    {
+        Cluster cluster = new Cluster("a", "b", "c", "d").Service("s").Running("s", "a");
+
+        Assert.Equal("bcda", string.Concat(Enumerable.Range(0, 4).Select(_ => Recover(cluster))));
+    }
+
+    [Fact]
     public void It_restarts_in_place_if_no_other_node_can_take_it()
     {
         Cluster cluster = new Cluster("a", "b").Service("s").Service("big", exclusive: 1).Running("s", "a").Running("big", "b");

@@ -40,7 +40,8 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
             "loaded" => null,
             "not-found" => $"the unit {Text("Id")} is not installed",
             "masked" => $"the unit {Text("Id")} is masked",
-            _ => $"systemd cannot load {Text("Id")}: {Items("LoadError").Select(part => part.GetString()).LastOrDefault()}",
+            var state => $"systemd cannot load {Text("Id")} ({state}): "
+                + Items("LoadError").Select(part => part.GetString()).LastOrDefault(),
         },
         ActiveState = Text("ActiveState"),
         SubState = Text("SubState"),
@@ -74,7 +75,8 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
         $"{line.GetItem(0).GetString()}={(line.GetItem(2).GetBool() ? "!" : "")}{line.GetItem(3).GetString()}", line.GetItem(1).GetBool());
 
     /// <summary>The codes are <c>CLD_KILLED</c> and <c>CLD_DUMPED</c>.</summary>
-    private UnitResult ResultOf(string name, int status) => Number("ExecMainCode") is 2 or 3 ? new(name, Signal: status) : new(name, status);
+    private UnitResult ResultOf(string name, int status) =>
+        Number("ExecMainCode") is 2 or 3 ? new(name, Signal: status) : new(name, status);
 
     private ImmutableArray<string> Words(params string[] names) =>
         [.. names.SelectMany(Items).Select(word => word.GetString()).Distinct().Order(StringComparer.Ordinal)];

@@ -21,7 +21,7 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
     private const string DaemonsFact = "daemons";
 
     /// <summary>A recovery waits for the journal's lines no longer than this.</summary>
-    private static readonly TimeSpan JournalTimeMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan JournalTimeMax = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RecheckPause = TimeSpan.FromSeconds(1);
 
     private readonly UnitActivators _activators = new(directory);
@@ -107,13 +107,15 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
 
     private static async Task<AgentResult> ExplainAsync(SystemdClient systemd, List<UnitState> units, OcfExitCode code, string reason)
     {
-        string lines = await UnitJournal.ReadAsync(systemd.Context.Half(JournalTimeMax), units);
+        JournalExcerpt journal = new(await UnitJournal.ReadAsync(systemd.Context.Half(JournalTimeMax), units));
 
-        // A daemon that was killed has not said why.
-        string? message = units.Exists(unit => unit.Result.Signal > 0) ? null : UnitJournal.LastMessage(lines);
+        // A daemon that was killed has not said why, and a unit that is inactive has not failed this time.
+        bool hasFailed =
+            units.Exists(unit => unit.Result is { IsFailure: true, Signal: 0 } || unit is { Restarts: > 0, IsInactive: false });
+        string? message = hasFailed ? journal.Complaint : null;
         return Exit(code, message is null ? reason : $"{reason}: {PlainText.Shorten(message, AgentOutput.LineLengthMax)}") with
         {
-            Output = lines,
+            Output = journal.Relevant,
         };
     }
 
@@ -123,7 +125,7 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
         List<UnitState> units = await new UnitGraph(systemd).RequiredAsync(run.Type);
         if (UnitObstacles.Of(units[0]) is { } obstacle)
         {
-            return Exit(OcfExitCode.NotInstalled, obstacle);
+            return await ExplainAsync(systemd, units, OcfExitCode.NotInstalled, obstacle);
         }
 
         ImmutableSortedDictionary<string, string>? runs = await new TimerRunner(systemd).PrepareAsync();

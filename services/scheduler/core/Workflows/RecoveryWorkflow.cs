@@ -62,17 +62,21 @@ internal static class RecoveryWorkflow
         {
             // With restart-disable, the move counts as a restart, so that a service that fails everywhere is still disabled.
             times = definition?.Recovery == RecoveryPolicy.RestartDisable ? times : [];
-            (journey, reason) = (Elsewhere(owner), "attempting to relocate");
+
+            // Otherwise it could alternate between the two nodes that it prefers, and never reach one on which it works.
+            NodeName[] failed = [.. (draft.Next.FailedOn ?? []).Select(known => known.Node)];
+            journey = Elsewhere(owner) with { Target = failed is [] ? null : Placement.Foresight.OtherNode(draft.Situation, [.. failed]) };
+            reason = "attempting to relocate";
         }
 
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
         CheckHistory.NoteFailure(draft, failure);
         Flapping.CountFailure(draft);
-        draft.Next = draft.Next.IsFlapping ? draft.Next : draft.Next with { FailedOn = null };
+        draft.Next = draft.Next.IsFlapping || prefersAnotherNode ? draft.Next : draft.Next with { FailedOn = null };
         if (journey.HasTried(owner))
         {
-            NodeFailures.Note(draft);
+            NodeFailures.Note(draft, prefersAnotherNode);
         }
 
         draft.BeginStop(ServiceState.Recoverable, $"{failure}; {reason}");

@@ -40,7 +40,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         return plan.Count > 0 ? [.. plan] : throw new DrillException($"found no healthy {only?.Value ?? "service"} that can move");
     }
 
-    /// <summary>Also covers followers and drained services, which move without a step. What an operator has moved stays.</summary>
+    /// <summary>Also covers followers and drained services, which move without a step. What has moved for another reason stays.</summary>
     public async Task<DrillStep[]> RestorationAsync()
     {
         MoveWait settling = new(api, new(before), _moved);
@@ -56,10 +56,14 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
                select (old, old.Owner.GetValueOrDefault()),
         ];
         HashSet<ServiceName> kept = [];
-        foreach ((ServiceView old, _) in away)
+        HashSet<ServiceName> drilled = [.. _moved, .. settling.Configuration is { } known ? ServiceUsers.With(known, [.. _moved]) : []];
+        foreach ((ServiceView old, NodeName home) in away)
         {
             IReadOnlyList<OperationView>? commands = (await api.GetOperationsAsync([new("service", old.Name.Value)], default)).Operations;
-            if (commands?.Any(command => ForeignMoves.Includes(command, old, before.ConfirmedAt)) == true)
+            IReadOnlyList<TransitionView>? history =
+                drilled.Contains(old.Name) ? null : await api.GetHistoryAsync(old.Name, TransitionsMax, null, default);
+            if (commands?.Any(command => ForeignMoves.Includes(command, old, before.ConfirmedAt)) == true
+                || history?.Any(step => ForeignMoves.IsFailure(step, home, before.ConfirmedAt)) == true)
             {
                 kept.UnionWith(settling.Configuration is { } active ? ServiceUsers.With(active, [old.Name]).Except(_moved) : []);
                 kept.Add(old.Name);

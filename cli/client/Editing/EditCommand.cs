@@ -11,8 +11,8 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
     private readonly Argument<string[]> _values = new("NAME=VALUE") { Description = "Attributes; see `quorate agents describe TYPE`." };
     private readonly Option<string[]> _unset = new("--unset") { Description = "Remove an attribute. Can be repeated.", HelpName = "NAME" };
 
-    /// <summary>Runs after an edit of the text has been applied.</summary>
-    public Func<ParseResult, ClusterApi, CancellationToken, Task>? AfterApply { get; set; }
+    /// <summary>Runs after an edit of the text has been applied. The session has the text from before it.</summary>
+    public Func<ParseResult, EditSession, CancellationToken, Task>? AfterApply { get; set; }
 
     /// <summary>Adds the attribute arguments, after the command's own.</summary>
     public EditCommand WithAttributes(bool canUnset, string? help = null)
@@ -49,7 +49,7 @@ internal sealed class EditCommand(string name, string description, bool acceptsW
             int code = result.Refusal is { } refusal ? session.Refuse(refusal) : await session.SubmitAsync(result.Text, cancellation);
             if (code == ExitCode.Done && !session.IsDryRun && AfterApply is not null)
             {
-                await AfterApply(parsed, session.Api, cancellation);
+                await AfterApply(parsed, session, cancellation);
             }
 
             return code;

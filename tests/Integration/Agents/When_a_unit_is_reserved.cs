@@ -15,6 +15,7 @@ public sealed class When_a_unit_is_reserved : UnitTest
     {
         Systemd.Unit("db.service", Daemon, "[Install]", "WantedBy=multi-user.target", "Alias=sql.service", "Also=db-log.service");
         Systemd.Unit("db-log.service", "PartOf=db.service", Daemon, "[Install]", "WantedBy=db.service");
+        Systemd.Unit("db.socket", "[Socket]", $"ListenStream={Node.Root}/db.sock");
         Systemd.Unit("multi-user.target");
     }
 
@@ -25,7 +26,7 @@ public sealed class When_a_unit_is_reserved : UnitTest
         Systemd.Run("enable db");
 
         NodeInspection inspection = await service.InspectAsync();
-        Systemd.Run("start multi-user.target db db-log");
+        Systemd.Run("start multi-user.target db db-log db.socket");
         Assert.Equal(("", 0), (Systemd.Active("db*"), inspection.Starters?.Count));
         Assert.False(Path.Exists($"{Systemd.Units}/multi-user.target.wants/db.service"));
 
@@ -42,6 +43,30 @@ public sealed class When_a_unit_is_reserved : UnitTest
         Systemd.Run("start db");
         Assert.Equal("db-log.service db.service", Systemd.Active("db*"));
         Assert.Empty(Directory.GetDirectories(Systemd.Units, "*.d"));
+    }
+
+    [SystemctlFact]
+    public async Task A_preview_rejects_another_name_for_the_daemon_an_empty_umbrella_and_a_unit_of_the_machine()
+    {
+        Systemd.Unit("vpn.service", "[Service]", "Type=oneshot", "RemainAfterExit=yes", "ExecStart=/bin/true", "ExecReload=/bin/true");
+        Systemd.Unit("dbus.service", Daemon);
+        Systemd.Unit("mail.service", Daemon);
+        await PrepareAsync("");
+        Systemd.Run("enable db");
+        string[] units = ["sql", "db.socket", "db-log", "vpn", "dbus", "mail"];
+        string text = $"""
+            <cluster name="test" config_version="2"><clusternodes><clusternode name="n1" nodeid="1"/></clusternodes><rm>
+            <service name="old"><systemd name="old" unit="db"/></service>
+            <service name="web">{string.Concat(units.Select(unit => $"<systemd name='{unit}' unit='{unit}'/>"))}</service></rm></cluster>
+            """;
+        ResourceCheck[] checks =
+            [.. units.Select(unit => new ResourceCheck { Service = new("service:web"), Resource = $"systemd:{unit}" })];
+
+        await Node.SendAsync(new InspectNode { Id = "p", ConfigurationText = text, Resources = checks });
+        await Node.UntilAsync(() => Node.Inventories.Any(sent => sent.Inspection?.Id == "p"), "the node responds");
+
+        NodeInspection preview = Node.Inventories.First(sent => sent.Inspection?.Id == "p").Inspection!;
+        Assert.Equal(checks[..^1].Select(check => check.Resource).Order(), preview.Problems!.Select(problem => problem.Resource).Order());
     }
 
     [SystemctlFact]

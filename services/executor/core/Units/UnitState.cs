@@ -57,6 +57,12 @@ internal sealed record UnitState(string Name)
     /// <summary>The units that belong to this one and stop with it.</summary>
     public ImmutableArray<string> Parts { get; init; } = [];
 
+    /// <summary>The units of which this one is a part.</summary>
+    public ImmutableArray<string> Wholes { get; init; } = [];
+
+    /// <summary>True if its start and its reload both only run <c>true</c>, because its parts do the work.</summary>
+    public bool IsUmbrella { get; init; }
+
     /// <summary>The units that start with this one.</summary>
     public ImmutableArray<string> Dependencies { get; init; } = [];
 

@@ -15,7 +15,7 @@ internal static class UnitObstacles
             + (unit.Activators.FirstOrDefault(name => UnitName.TypeOf(name) == "timer") is { } timer ? $", {timer}" : "")
             + ", or give it RemainAfterExit=yes",
         { RefusesRequests: true } => $"{unit.Name} has RefuseManualStart= or RefuseManualStop=, so the cluster cannot move it",
-        _ when IsProtected(unit) => $"{unit.Name} is a part of the boot or of Quorate itself, so the cluster cannot stop it",
+        _ when IsProtected(unit) => $"{unit.Name} is needed on every node, by the machine or by Quorate itself",
         _ => null,
     };
 
@@ -41,8 +41,8 @@ internal static class UnitObstacles
     }
 
     /// <summary>True for a unit without which the node would not work.</summary>
-    public static bool IsProtected(UnitState unit) =>
-        unit.IsBootTarget || (UnitName.WithoutType(unit.Name).Split('-') is ["quorate", var part]
-        && part is "node" or "quorum" or "scheduler" or "rmtab" or "postgresql" or "etcd" or "rabbitmq" or "amqp" or "control" or "repair"
-            or "pair" or "setup" or "check");
+    public static bool IsProtected(UnitState unit) => unit.IsBootTarget || UnitName.WithoutType(unit.Name).Split('-', 2) is
+        ["dbus", ..] or ["networking" or "NetworkManager"] or ["systemd", "journald" or "networkd" or "resolved" or "udevd" or "logind"]
+        or ["quorate", "node" or "quorum" or "scheduler" or "rmtab" or "postgresql" or "etcd" or "rabbitmq" or "amqp" or "control"
+            or "repair" or "pair" or "setup" or "check"];
 }

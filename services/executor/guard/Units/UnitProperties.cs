@@ -61,6 +61,8 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
         AllowsIsolate = Flag("AllowIsolate"),
         RefusesRequests = Flag("RefuseManualStart") || Flag("RefuseManualStop"),
         Parts = Words("ConsistsOf", "BoundBy", "PropagatesStopTo"),
+        Wholes = Words("PartOf"),
+        IsUmbrella = DoesNothing("ExecStart") && DoesNothing("ExecReload"),
         Dependencies = Words("Wants", "Requires", "BindsTo", "Upholds"),
         Dependents = Words("RequiredBy"),
         Activators = Words("TriggeredBy", "UpheldBy"),
@@ -77,6 +79,9 @@ internal sealed class UnitProperties(Dictionary<string, VariantValue> values)
     /// <summary>The codes are <c>CLD_KILLED</c> and <c>CLD_DUMPED</c>.</summary>
     private UnitResult ResultOf(string name, int status) =>
         Number("ExecMainCode") is 2 or 3 ? new(name, Signal: status) : new(name, status);
+
+    private bool DoesNothing(string commands) =>
+        Items(commands).Select(command => command.GetItem(0).GetString()).ToArray() is ["/bin/true" or "/usr/bin/true"];
 
     private ImmutableArray<string> Words(params string[] names) =>
         [.. names.SelectMany(Items).Select(word => word.GetString()).Distinct().Order(StringComparer.Ordinal)];

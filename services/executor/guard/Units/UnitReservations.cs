@@ -112,14 +112,17 @@ internal sealed class UnitReservations : IDisposable
         List<(string Name, List<UnitState> Members)> enabled = [];
         foreach (string name in wanted)
         {
-            List<UnitState> members = await new UnitGraph(systemd).MembersAsync(name);
+            UnitGraph graph = new(systemd);
+            List<UnitState> members = await graph.MembersAsync(name);
             if (UnitObstacles.IsProtected(members[0]))
             {
                 continue;
             }
 
-            // A part that is a resource itself has its own permit.
-            foreach (UnitState part in members.Where(part => !UnitObstacles.IsProtected(part)))
+            // A socket of a standby would accept clients and then fail. A unit that is a resource itself has its own permit.
+            List<UnitState> reached = await graph.WalkAsync([members[0]], unit => unit.IsTrigger ? [] : unit.Activators);
+            foreach (UnitState part in members.Concat(reached.Where(unit => unit.IsTrigger))
+                .Where(part => !UnitObstacles.IsProtected(part)))
             {
                 files.TryAdd(PathOf(part), TextFor(name));
             }

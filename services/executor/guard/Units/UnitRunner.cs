@@ -83,12 +83,16 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
     private static string ListOf(IEnumerable<string> names) => names.Aggregate(
         "", (list, name) => list.Length + name.Length < ResourceFacts.ValueLengthMax ? $"{list} {name}".TrimStart() : list);
 
+    /// <summary>The output is for <see cref="UnitOverlap"/>.</summary>
     private static async Task<AgentResult> ValidateAsync(SystemdClient systemd)
     {
-        UnitState unit = await systemd.ReadAsync(systemd.Context.Run.Type);
+        List<UnitState> members = await new UnitGraph(systemd).MembersAsync(systemd.Context.Run.Type);
+        UnitState unit = members[0];
+        string[] related = [.. members.SelectMany(member => member.Names), .. unit.Activators, .. unit.Wholes];
         return UnitObstacles.Of(unit) is { } obstacle ? Exit(OcfExitCode.NotInstalled, obstacle)
+            : unit is { IsUmbrella: true, Parts: [] } ? Exit(OcfExitCode.NotConfigured, $"{unit.Name} only starts instances, and has none")
             : await UnitObstacles.FindUnmetAsync(systemd.Context, unit) is { } unmet ? Exit(OcfExitCode.NotConfigured, unmet)
-            : Exit(OcfExitCode.Success);
+            : Exit(OcfExitCode.Success) with { Output = string.Join('\n', related) };
     }
 
     /// <summary>Says whether anything of the unit is here. Whether it works is the question of the checks.</summary>
@@ -156,6 +160,11 @@ internal sealed class UnitRunner(SystemdConnection connection, UnitWatch watch, 
     private async Task<AgentResult> StopAsync(ServiceName service, SystemdClient systemd)
     {
         AgentInvocation run = systemd.Context.Run;
+        if (await systemd.ReadAsync(run.Type) is var unit && UnitObstacles.IsProtected(unit))
+        {
+            return Exit(OcfExitCode.NotInstalled, UnitObstacles.Of(unit) ?? "");
+        }
+
         watch.End(run.Type);
         await TryAsync(service, $"cannot block {run.Resource}", () => Task.Run(() => UnitPermits.Revoke(run.Type)));
         ImmutableSortedDictionary<string, string>? runs = null;

@@ -2,6 +2,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Units;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -44,7 +45,9 @@ internal static class CandidateCheck
             ],
         };
         Task<(StrayCopy[] Copies, int Unchecked)> search = new StrayCheck(greeting.Node, isManaged, run).RunAsync(reserving, timeout.Token);
-        response = await InstallationChecks.AddAsync(response, checks, ParallelChecksMax, run, timeout.Token, cancellation);
+        response = await InstallationChecks.AddAsync(
+            response, checks, ParallelChecksMax, async (check, token) => UnitOverlap.Review(read, check, await run(check, token)),
+            timeout.Token, cancellation);
         return response with { Strays = (await search).Copies };
     }
 

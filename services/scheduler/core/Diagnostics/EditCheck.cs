@@ -78,11 +78,11 @@ public sealed class EditCheck
             .FirstOrDefault();
 
     /// <summary>
-    /// No earlier resource provides a unit, so one that every node rejects is a mistake even in a service that stays stopped.
+    /// A unit that every node rejects is a mistake, even in a service that stays stopped.
     /// </summary>
     private IEnumerable<string> UnusableUnits(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         from found in ProblemsIn(responses)
-        where found.Problem.IsCertain && Find(found.Problem)?.Type.Agent is { Class: AgentClass.Systemd }
+        where Find(found.Problem)?.Type.Agent is { Class: AgentClass.Systemd }
         group found.Problem by (found.Problem.Service, found.Problem.Resource) into same
         where same.Count() == responses.Count(asked =>
             asked.Response?.Problems is not null && For(asked.Node).Any(check => check.Service == same.Key.Service))

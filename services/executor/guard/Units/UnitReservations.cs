@@ -58,6 +58,11 @@ internal sealed class UnitReservations : IDisposable
     private static bool StartsAtBoot(UnitState unit) => unit.IsEnabled
         || (unit.UnitFileState == "generated" && unit.Requesters.Any(name => UnitName.TypeOf(name) == "target"));
 
+    /// <summary>A standby's socket would accept clients and then fail. systemd lists only the triggers that it has loaded.</summary>
+    private static async Task<IEnumerable<UnitState>> TriggersAsync(UnitGraph graph, UnitState root) =>
+        (await graph.WalkAsync([root], unit => unit == root ? [.. root.Activators, $"{UnitName.WithoutType(root.Name)}.socket"] : []))
+            .Where(unit => unit.IsTrigger && unit.Triggers.Contains(root.Name));
+
     private void Repeat()
     {
         if (_wanted.Count > 0 && Interlocked.Exchange(ref _isRepeatDue, 1) == 0)
@@ -119,10 +124,9 @@ internal sealed class UnitReservations : IDisposable
                 continue;
             }
 
-            // A socket of a standby would accept clients and then fail. A unit that is a resource itself has its own permit.
-            List<UnitState> reached = await graph.WalkAsync([members[0]], unit => unit.IsTrigger ? [] : unit.Activators);
-            foreach (UnitState part in members.Concat(reached.Where(unit => unit.IsTrigger))
-                .Where(part => !UnitObstacles.IsProtected(part)))
+            // A unit that is a resource itself has its own permit.
+            UnitState[] blocked = [.. members, .. await TriggersAsync(graph, members[0])];
+            foreach (UnitState part in blocked.Where(part => !UnitObstacles.IsProtected(part)))
             {
                 files.TryAdd(PathOf(part), TextFor(name));
             }

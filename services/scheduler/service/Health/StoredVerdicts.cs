@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
+using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Health;
 using Quorate.Scheduler.Service.Store;
 
@@ -56,7 +57,8 @@ internal static class StoredVerdicts
         HealthVerdict verdict = HealthRules.OfRecord(service.Record, service.Parked is not null);
         return Json(new RowVerdict(
             verdict.Health, SchedulerJson.Storable(verdict.Reason), HealthRules.HostsOf(service.Record).Select(SchedulerJson.Storable),
-            CheckHistory.ShownFor(service.Record), service.Record.Checks is { IsDisplaced: true }));
+            CheckHistory.ShownFor(service.Record), service.Record.Checks is { IsDisplaced: true },
+            ServiceFacts.InterruptedRunAt(service.Record)));
     }
 
     /// <summary>The value of <c>scheduler_membership.verdicts</c>.</summary>
@@ -150,5 +152,6 @@ internal static class StoredVerdicts
     private static string Literal(HealthVerdict verdict) => $"'{Json(verdict)}'::jsonb";
 
     private sealed record RowVerdict(
-        ServiceHealth Health, string Reason, IEnumerable<string> Hosts, string? CheckResult, bool IsDisplaced);
+        ServiceHealth Health, string Reason, IEnumerable<string> Hosts, string? CheckResult, bool IsDisplaced,
+        DateTimeOffset? InterruptedRunAt);
 }

@@ -52,6 +52,9 @@ internal static class SqlViews
 
     private const string Freshness = $", {CurrentFreshness} AS freshness";
 
+    private const string Checks = ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
+        + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced";
+
     /// <summary>In the order they are applied.</summary>
     public static readonly IReadOnlyList<string> Migrations =
     [
@@ -138,9 +141,7 @@ internal static class SqlViews
             + ", COALESCE((member ->> 'isFlapping')::boolean, FALSE) AS is_flapping, member ->> 'boot' AS boot"
             + ", (member ->> 'ridesThroughUntil')::timestamptz AS rides_through_until"
             + ", NULLIF(member -> 'fenceDevices', 'null'::jsonb) AS fence_devices"),
-        ServicesWithClones(
-            more: ", scheduler_service.verdict::jsonb ->> 'checkResult' AS check_result"
-                + ", COALESCE((scheduler_service.verdict::jsonb ->> 'isDisplaced')::boolean, FALSE) AS is_displaced"),
+        ServicesWithClones(more: Checks),
         // Without a scheduler nobody stores that the state is unconfirmed, and the list must not look empty then.
         $"""
         CREATE OR REPLACE VIEW quorate.findings AS
@@ -153,6 +154,8 @@ internal static class SqlViews
         SELECT 'unconfirmed', 'critical', NULL, NULL, NULL, 'No quorum replica confirms this state.', 'Run: quorate status'
         WHERE {CurrentFreshness} <> 'fresh'
         """,
+        ServicesWithClones(
+            more: Checks + ", (scheduler_service.verdict::jsonb ->> 'interruptedRunAt')::timestamptz AS interrupted_run_at"),
     ];
 
     private static string ServicesWithClones(string more) =>

@@ -14,8 +14,8 @@
   <attribute name="recovery" is="reconfigurable" default="restart" />
   <attribute name="depend" />
   <attribute name="depend_mode" default="hard" />
-  <attribute name="max_restarts" default="0" />
-  <attribute name="restart_expire_time" default="0" />
+  <attribute name="max_restarts" is="reconfigurable" default="0" />
+  <attribute name="restart_expire_time" is="reconfigurable" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />
   <attribute name="priority" is="reconfigurable" default="0" />
   <attribute name="uses" is="reconfigurable" />

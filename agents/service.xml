@@ -6,12 +6,12 @@
   <attribute name="autostart" is="reconfigurable" default="1" />
   <attribute name="exclusive" is="reconfigurable" default="0" />
   <attribute name="nfslock" default="0" />
-  <attribute name="nfs_client_cache" default="0" no-effect="status checks always read the current export table" />
+  <attribute name="nfs_client_cache" is="reconfigurable" default="0" no-effect="status checks always read the current export table" />
   <attribute name="recovery" is="reconfigurable" default="restart" />
-  <attribute name="depend" />
-  <attribute name="depend_mode" default="hard" />
-  <attribute name="max_restarts" default="0" />
-  <attribute name="restart_expire_time" default="0" />
+  <attribute name="depend" is="reconfigurable" />
+  <attribute name="depend_mode" is="reconfigurable" default="hard" />
+  <attribute name="max_restarts" is="reconfigurable" default="0" />
+  <attribute name="restart_expire_time" is="reconfigurable" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />
   <attribute name="priority" is="reconfigurable" default="0" />
   <attribute name="where" is="reconfigurable" />

@@ -28,8 +28,8 @@
   <attribute name="migrate" default="live" />
   <attribute name="path" />
   <attribute name="snapshot" default="" />
-  <attribute name="depend" />
-  <attribute name="depend_mode" default="hard" />
+  <attribute name="depend" is="reconfigurable" />
+  <attribute name="depend_mode" is="reconfigurable" default="hard" />
   <attribute name="max_restarts" is="reconfigurable" default="0" />
   <attribute name="restart_expire_time" is="reconfigurable" default="0" />
   <attribute name="on_stop_failure" is="reconfigurable" default="hold" />

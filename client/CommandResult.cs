@@ -32,6 +32,6 @@ public sealed record CommandResult
     /// <summary>For a configuration: the version that was active before.</summary>
     public int? OldVersion { get; init; }
 
-    /// <summary>True for success, for a service that was already running, and for success with a warning.</summary>
-    public bool IsSuccess => Code is ResultCode.Success or ResultCode.AlreadyRunning or ResultCode.Warning;
+    /// <summary>True for success, and for a service that was already running. A warning means that a stop is not verified.</summary>
+    public bool IsSuccess => Code is ResultCode.Success or ResultCode.AlreadyRunning;
 }

@@ -95,7 +95,7 @@ write_configuration() { # NODE...
     done
     echo '      </failoverdomain>'
   }
-  domain in-order 'ordered="1" restricted="0" nofailback="0"' "$@"
+  domain in-order 'ordered="1" restricted="0" nofailback="0" failback_delay="0"' "$@"
   domain stays 'ordered="1" restricted="0" nofailback="1"' "$@"
   domain last-two 'ordered="0" restricted="1" nofailback="0"' "${last_two[@]}"
   echo '    </failoverdomains>'

@@ -80,8 +80,7 @@ internal static class DaemonMessages
         new(CatalogueMessage.StopFailed, Critical, Scheduler,
             "RG <name> failed to stop; intervention required", ["Service"],
             "A resource failed to stop on the owner, or its stop could not be verified. The service is now failed.",
-            "Find the resource in `quorate history SERVICE` and stop it manually on that node. "
-            + "Then run `quorate disable SERVICE` and `quorate enable SERVICE`."),
+            "Find the resource with `quorate why SERVICE`, and remove the cause on that node. The stop is repeated until it succeeds."),
 
         new(CatalogueMessage.CleanupAfterStartFailed, Critical, Scheduler,
             "Service <name> failed to stop cleanly", ["Service"],

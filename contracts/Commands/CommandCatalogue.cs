@@ -14,7 +14,7 @@ internal static class CommandCatalogue
         Service<DisableService>("disable", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }),
         Service<StopService>("stop", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }),
         Service<StopService>("stop-hold", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node, Hold = true })
-            with { CommandLine = "stop --hold", IsSelectedBy = message => message is StopService { Hold: true } },
+            with { CommandLine = "stop", IsSelectedBy = message => message is StopService { Hold: true } },
         Service<RestartService>("restart", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node }),
         Service<RestartService>(
             "restart-rolling", [], its => new() { RequestId = its.Id, Service = its.Service, Node = its.Node, IsRolling = true }) with

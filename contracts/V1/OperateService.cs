@@ -71,4 +71,8 @@ public sealed record OperateService
     /// <summary>The stored facts of the service; null for none. A node on which the service may run keeps its own instead.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ResourceFact>? Facts { get; init; }
+
+    /// <summary>On a start: the subtrees, as <c>type:name</c>, that the service last ran without. They may fail again.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? RanWithout { get; init; }
 }

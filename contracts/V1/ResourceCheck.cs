@@ -10,4 +10,7 @@ public sealed record ResourceCheck
 
     /// <summary>True if the service's file systems are mounted on this node, so that a file missing from them is a problem.</summary>
     public bool IsStorageMounted { get; init; }
+
+    /// <summary>True if it would start in a service that runs elsewhere. The node reports it if it is active here.</summary>
+    public bool IsSearched { get; init; }
 }

@@ -45,4 +45,7 @@ public sealed record ServiceView
 
     /// <summary>When an interrupted run of a timer's job began; null for none, and once a later run has ended.</summary>
     public DateTimeOffset? InterruptedRunAt { get; init; }
+
+    /// <summary>Whether it should get traffic, by the last state that the scheduler knows; null if it is off. Not serialized.</summary>
+    internal bool? IsServing { get; init; }
 }

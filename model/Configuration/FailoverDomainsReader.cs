@@ -90,7 +90,7 @@ internal static class FailoverDomainsReader
             element.Boolean("nofailback", ifAbsent: false, problems),
             listed.ToImmutable())
         {
-            FailbackDelay = element.Length("failback_delay", "failback is not delayed", problems) ?? TimeSpan.Zero,
+            FailbackDelay = element.Length("failback_delay", "the default is used", problems),
         };
     }
 

@@ -27,7 +27,7 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
     public ResourceDefinition? Read(XElement element, ResourceType type, bool isShared)
     {
         ImmutableSortedDictionary<string, string>.Builder attributes = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        List<string> missing = [];
+        List<string> missing = [], defaulted = [];
         foreach (ResourceParameter parameter in type.Parameters)
         {
             bool isNeeded = parameter.IsPrimary || parameter.IsRequired;
@@ -36,9 +36,14 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
             {
                 missing.Add(parameter.Name);
             }
-            else if ((own ?? Default(parameter, type)) is { } value)
+            else if ((own ?? ConfiguredDefault(parameter, type)) is { } value)
             {
                 attributes[parameter.Name] = value;
+            }
+            else if (parameter is { Inherit: null, Default: { } standard })
+            {
+                attributes[parameter.Name] = standard;
+                defaulted.Add(parameter.Name);
             }
         }
 
@@ -60,13 +65,14 @@ internal sealed class ResourceDefinitionReader(ProblemList problems)
         AddOthers(element, type, attributes);
         return HasUsableAgentName(element, type, attributes)
             ? new(type, attributes[type.Primary.Name], attributes.ToImmutable(), Overridden(element, type), isShared, ProblemList.LineOf(element))
+            {
+                Defaulted = [.. defaulted],
+            }
             : null;
     }
 
-    private string? Default(ResourceParameter parameter, ResourceType type) =>
-        !parameter.IsPrimary && !parameter.IsUnique && _defaults.TryGetValue(type.Name, out XElement? defaults) && (string?)defaults.Attribute(parameter.Name) is { } given
-            ? given
-            : parameter.Inherit is null ? parameter.Default : null;
+    private string? ConfiguredDefault(ResourceParameter parameter, ResourceType type) =>
+        parameter.IsPrimary || parameter.IsUnique ? null : (string?)_defaults.GetValueOrDefault(type.Name)?.Attribute(parameter.Name);
 
     private static void AddOthers(XElement element, ResourceType type, ImmutableSortedDictionary<string, string>.Builder attributes)
     {

@@ -9,6 +9,8 @@ namespace Quorate.Model.Configuration;
 /// <remarks>Source: rgmanager.md 1.4, with the booleans of DESIGN 9 (1, yes, true and on are all true).</remarks>
 public sealed record ServiceDefinition
 {
+    internal const int DefaultPriority = 1;
+
     public required ServiceName Name { get; init; }
 
     /// <summary>The failover domain's name as written; null where none is given. It may name a domain that does not exist (#66).</summary>
@@ -32,6 +34,12 @@ public sealed record ServiceDefinition
 
     /// <summary>From 0: lower ones are placed and started first, and win where not all can run.</summary>
     public int Priority { get; init; }
+
+    /// <summary>True if the file sets no priority. The service then asks for room with <see cref="DefaultPriority"/>.</summary>
+    internal bool HasDefaultPriority { get; init; }
+
+    /// <summary>The priority with which it keeps its node. A service without a priority is never displaced.</summary>
+    internal int HeldPriority => HasDefaultPriority ? 0 : Priority;
 
     /// <summary>What it asks of other services, in document order: <c>@depend</c> first, then <c>dependencies</c>.</summary>
     public ImmutableArray<ServiceDependency> Dependencies { get; init; } = [];

@@ -37,10 +37,12 @@ internal static class ServicesReader
                     if (trees.ReadRoot(element) is { } tree && IsFirst(tree, lines, problems))
                     {
                         RootAttributes root = new(tree, element, problems);
+                        bool isClone = tree.Type.Name == CloneMember.CloneType;
+                        tree = tree with { HasDefaultRestartLimit = !isClone && !root.IsSet("max_restarts") };
                         ServiceDefinition service =
                             Service(element, tree, root, domains, problems) with { Uses = amounts.UsesOf(element, root.Text("uses")) };
                         ReportIneffectivePolicies(element, service, problems);
-                        services.AddRange(tree.Type.Name == CloneMember.CloneType
+                        services.AddRange(isClone
                             ? clones.Declare(
                                 service, root.Domain("primary_domain", domains), root.Rule("primary_where"),
                                 root.Rule("primary_move_where", NodeRanking.Parse))
@@ -89,7 +91,8 @@ internal static class ServicesReader
             MaxRestarts = root.Number("max_restarts"),
             RestartExpireTime = root.Length("restart_expire_time"),
             OnStopFailure = root.OnStopFailure(),
-            Priority = root.Number("priority"),
+            Priority = root.IsSet("priority") ? root.Number("priority") : ServiceDefinition.DefaultPriority,
+            HasDefaultPriority = !root.IsSet("priority"),
             Dependencies = depend is { } other && !CloneExpansion.IsClonal(other) ? [new(other, root.DependMode(), Colocation.None)] : [],
             Hosts = depend is { } host && CloneExpansion.IsClonal(host) ? [new(host, root.DependMode() == Requirement.Always)] : [],
             Tree = tree,
@@ -146,6 +149,10 @@ internal static class ServicesReader
     private sealed class RootAttributes(ResourceNode tree, XElement element, ProblemList problems)
     {
         public string? Text(string attribute) => tree.Attributes.TryGetValue(attribute, out string? text) && text.Length > 0 ? text : null;
+
+        /// <summary>False if the value is the default of the rule file.</summary>
+        public bool IsSet(string attribute) =>
+            Text(attribute) is not null && element.Annotation<ResourceDefinition>()?.Defaulted.Contains(attribute) != true;
 
         public string? Domain(string attribute, ImmutableSortedDictionary<string, FailoverDomain> domains)
         {

@@ -15,6 +15,7 @@ public static class TreeLikeness
         || (left.Type.Name == right.Type.Name && left.Name == right.Name && left.TrustsStop == right.TrustsStop
             && left.EnforceTimeouts == right.EnforceTimeouts && left.Independence == right.Independence
             && left.InlineRestarts == right.InlineRestarts && left.ToleratedFailures == right.ToleratedFailures
+            && left.HasDefaultRestartLimit == right.HasDefaultRestartLimit
             && left.Attributes.SequenceEqual(right.Attributes) && left.Actions.SequenceEqual(right.Actions)
             && left.Children.Length == right.Children.Length
             && left.Children.Zip(right.Children).All(pair => AreAlike(pair.First, pair.Second)));

@@ -12,6 +12,6 @@ namespace Quorate.Model.Domains;
 public sealed record FailoverDomain(
     string Name, bool IsOrdered, bool IsRestricted, bool IsNoFailback, ImmutableArray<FailoverDomainMember> Members)
 {
-    /// <summary>How long a better node must have been stable before a running service moves to it; zero by default.</summary>
-    public TimeSpan FailbackDelay { get; init; }
+    /// <summary>How long a better node must have been stable before a running service moves to it; null if that is not set.</summary>
+    public TimeSpan? FailbackDelay { get; init; }
 }

@@ -20,4 +20,7 @@ public sealed record ResourceDefinition(
 {
     /// <summary><c>__trust_stop</c> on the definition; a reference may override it.</summary>
     public bool TrustsStop { get; init; }
+
+    /// <summary>The attributes that neither the element nor <c>resource-defaults</c> sets.</summary>
+    internal ImmutableArray<string> Defaulted { get; init; } = [];
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Quorate.Model.Clones;
 
 namespace Quorate.Model.Resources;
@@ -38,6 +39,10 @@ public sealed record ResourceNode
 
     /// <summary>Failed checks of this resource that count as passed; null for none.</summary>
     public FailureWindow? ToleratedFailures { get; init; }
+
+    /// <summary>True at the root of a service that sets no <c>max_restarts</c>. An explicit 0 means no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasDefaultRestartLimit { get; init; }
 
     /// <summary>Set for an <c>ocf</c> resource in a clone.</summary>
     public CloneContext? InClone { get; init; }

@@ -30,6 +30,9 @@ class When_a_service_has_a_goal(unittest.TestCase):
     def test_only_the_goal_disabled_clears_a_failure(self) -> None:
         self.assertEqual(["disabled"], [state for state in STATES if Goal(state).command(Service("failed", "a")) == ["disable"]])
 
+    def test_a_service_that_may_still_run_is_disabled_again(self) -> None:
+        self.assertEqual(["disable"], Goal("disabled").command(Service("disabled", None, is_held=True)))
+
     def test_a_frozen_service_that_is_stopped_gets_no_command(self) -> None:
         self.assertEqual([], Goal("stopped").command(Service("stopped", None, is_frozen=True)))
 

@@ -5,6 +5,7 @@ using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Model;
+using Quorate.Scheduler.Core.Diagnostics;
 
 namespace Quorate.Cli.Commands;
 
@@ -22,12 +23,12 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
     /// <param name="wait">How long the outcome was waited for; null if it was not wanted.</param>
     /// <param name="target">The node that the command named, if any.</param>
     /// <remarks>
-    /// "Already running" counts as done, as clusvcadm(8) had it: what was wanted is so. "Done with a warning" does too.
+    /// "Already running" counts as done, as clusvcadm(8) had it: what was wanted is so.
     /// </remarks>
     public static Outcome Of(string what, CommandReply reply, TimeSpan? wait, string? target = null)
     {
-        Outcome outcome = OfResult(what, reply, wait) with { Reply = reply };
-        if (outcome.ExitCode == Cli.ExitCode.Done && reply.Result is not null && EffectNotes.Of(what, reply, target) is { } note)
+        Outcome outcome = (Shortfall(what, reply, target) ?? OfResult(what, reply, wait)) with { Reply = reply };
+        if (outcome.ExitCode == Cli.ExitCode.Done && reply.Result is not null && EffectNotes.Of(what) is { } note)
         {
             outcome = outcome with { Lines = [.. outcome.Lines, $"  note: {note}"] };
         }
@@ -49,6 +50,22 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
         return ExitCode;
     }
 
+    /// <summary>The failure of a command that rgmanager's result code calls done, although what was asked for is not so.</summary>
+    private static Outcome? Shortfall(string what, CommandReply reply, string? target)
+    {
+        string[] words = what.Split(' ', 2);
+        string? headline = (words[0], reply) switch
+        {
+            (_, { Result: ResultCode.Warning }) => "the service may still be running (-19)",
+            ("enable" or "relocate" or "migrate", { Result: ResultCode.Success or ResultCode.AlreadyRunning, Owner: { } owner })
+                when target is not null && owner.Value != target => $"it runs on {owner}, not on {target}",
+            _ => null,
+        };
+        return headline is null ? null : new(Cli.ExitCode.Refused,
+            [$"{what}: {headline}", .. (reply.Reasons ?? []).Select(reason => $"  {reason}"),
+                $"  see: quorate why {ShellWord.Of(new ServiceName(words[^1]))}"]);
+    }
+
     private static Outcome OfResult(string what, CommandReply reply, TimeSpan? wait)
     {
         if (reply.Result is not { } result)
@@ -59,7 +76,7 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
                 : new Outcome(Cli.ExitCode.Done, [$"{what}: accepted as operation {reply.Operation ?? "unknown"}"]);
         }
 
-        bool isDone = result is ResultCode.Success or ResultCode.AlreadyRunning or ResultCode.Warning;
+        bool isDone = result is ResultCode.Success or ResultCode.AlreadyRunning;
         string ending = isDone && reply.Owner is { } owner ? $"; runs on {owner}" : string.Empty;
         string number = result == ResultCode.Success ? string.Empty : string.Create(CultureInfo.InvariantCulture, $" ({reply.Code ?? (int)result})");
         List<string> lines = [$"{what}: {ResultHeadline.Of(result)}{number}{ending}"];

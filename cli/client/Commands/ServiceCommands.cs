@@ -21,8 +21,7 @@ internal static class ServiceCommands
 
     public static Command Stop()
     {
-        Command command = Create("stop",
-            "Stop a service until a node joins or leaves. To keep it stopped, use disable.", takesNode: false);
+        Command command = Create("stop", "Stop a service until it is enabled.", takesNode: false);
         command.Options.Add(Hold);
         return command;
     }
@@ -74,10 +73,7 @@ internal static class ServiceCommands
         Description = "For a clone: restart each instance when the previous one works, and switch over before that of the primary.",
     };
 
-    private static readonly Option<bool> Hold = new("--hold")
-    {
-        Description = "Keep the service stopped across membership changes, until it is enabled.",
-    };
+    private static readonly Option<bool> Hold = new("--hold") { Description = "The default." };
 
     /// <summary>Rule S11: the only word that frees a service whose stop was never proven, beside a proof.</summary>
     private static readonly Option<string?> ConfirmStoppedOn = new("--confirm-stopped")
@@ -104,7 +100,7 @@ internal static class ServiceCommands
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
             string? confirmed = verb == "disable" ? parsed.GetValue(ConfirmStoppedOn) : null;
-            string? flag = ((Option<bool>[])[Hold, Rolling]).Where(command.Options.Contains).FirstOrDefault(parsed.GetValue)?.Name;
+            string? flag = verb == "restart" && parsed.GetValue(Rolling) ? Rolling.Name : null;
             string? resource = verb == "restart" ? parsed.GetValue(Resource) : null;
             string asked = confirmed is not null ? "confirm-stopped" : resource is not null ? "restart-resource" : verb + flag?[1..];
             CommandRequest request = new()
@@ -116,7 +112,8 @@ internal static class ServiceCommands
             };
             TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: flag == Rolling.Name);
             using ClusterApi api = ClusterApi.FromEnvironment();
-            CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, asked, request, wait, cancellation), api, name);
+            string route = verb == "stop" ? "stop-hold" : asked;
+            CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, route, request, wait, cancellation), api, name);
             return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait, request.Node)
                 .Print(waiting.IsJson(parsed));
         });

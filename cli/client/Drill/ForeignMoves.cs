@@ -11,7 +11,7 @@ internal static class ForeignMoves
     /// <param name="before">The service before the drill.</param>
     /// <param name="began">The start of the drill on the cluster's clock, if known.</param>
     public static bool Includes(OperationView command, ServiceView before, DateTimeOffset? began) =>
-        command is { IsRefused: false, Command: "relocate" or "migrate" or "ban" or "disable" or "stop" }
+        command is { IsRefused: false, Command: "relocate" or "migrate" or "ban" or "disable" or "stop" or "stop-hold" }
         && !command.RequestId.StartsWith(DrillStep.RequestPrefix, StringComparison.Ordinal)
         && command.Owner != before.Owner && !(command.AnsweredAt <= before.Since) && !(command.AnsweredAt < began);
 

@@ -47,13 +47,6 @@ internal sealed class ResourceOptions
         return command;
     }
 
-    /// <summary>Adds a limit of restarts to the attributes of a service with units, unless they choose its recovery.</summary>
-    /// <remarks>The start of most units succeeds even if the daemon then exits. Without a limit, such a service would never move.</remarks>
-    public IReadOnlyList<Assignment> WithRestartLimit(ParseResult parsed, ServiceName service, IReadOnlyList<Assignment> values) =>
-        Units(parsed) is [] || service.Type != "service"
-        || values.Any(value => value.Name is "recovery" or "max_restarts" or "restart_expire_time")
-            ? values : [.. values, new("max_restarts", "3"), new("restart_expire_time", "600")];
-
     public EditResult Apply(ParseResult parsed, ServiceName service, EditResult added) => Resources(parsed).Aggregate(
         added, (edit, next) => edit.Refusal is null ? ResourceEdits.Add(edit.Text, new(service, []), next.Type, next.Values) : edit);
 

@@ -27,8 +27,7 @@ internal static class ServiceEditCommands
         return new("service", "Add, list, change or remove services.")
         {
             resources.AddTo(add).WithAttributes(canUnset: false, Attributes)
-                .Edits((parsed, text, values) => resources.Apply(
-                    parsed, Name(parsed), ServiceEdits.Add(text, Name(parsed), resources.WithRestartLimit(parsed, Name(parsed), values)))),
+                .Edits((parsed, text, values) => resources.Apply(parsed, Name(parsed), ServiceEdits.Add(text, Name(parsed), values))),
             ListCommands.Services(),
             new EditCommand("set", "Change the attributes of a service. Some changes restart it; check with --dry-run.") { service }
                 .WithAttributes(canUnset: true, Attributes)

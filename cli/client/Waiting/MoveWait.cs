@@ -57,7 +57,8 @@ internal sealed class MoveWait(ClusterApi api, MoveWatch watch, params IEnumerab
             IReadOnlyList<OperationView> commands = (await api.GetOperationsAsync([], cancellation)).Operations ?? [];
             _earlierCommands ??= [.. commands.Select(command => command.RequestId)];
             IEnumerable<OperationView> later = commands.Where(command => !_earlierCommands.Contains(command.RequestId)
-                && command is { Result: ResultCode.Success, Command: "relocate" or "migrate" or "restart" or "disable" or "stop" });
+                && command is { Result: ResultCode.Success }
+                    and { Command: "relocate" or "migrate" or "restart" or "disable" or "stop" or "stop-hold" });
             Watch = Watch with { Superseded = Watch.Superseded.Union(later.Select(command => command.Service).OfType<ServiceName>()) };
         }
         catch (NoAnswerException failure) when (failure is not AccessRefusedException)

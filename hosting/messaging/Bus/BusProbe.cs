@@ -29,6 +29,7 @@ public sealed class BusProbe : BackgroundService
     private readonly TaskCompletionSource<WatchedEndpoint> _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _sequence;
     private long _answeredAt;
+    private long _aliveSince;
 
     /// <summary>When a message last arrived on any queue; 0 if none has since the previous check.</summary>
     private long _deliveredAt;
@@ -47,6 +48,9 @@ public sealed class BusProbe : BackgroundService
     /// <summary>True while messages come back.</summary>
     public bool IsAlive => SinceRoundTrip < SilenceMax;
 
+    /// <summary>How long <see cref="IsAlive"/> has been true; zero while it is false.</summary>
+    public TimeSpan AliveFor => IsAlive ? _time.GetElapsedTime(Volatile.Read(ref _aliveSince)) : TimeSpan.Zero;
+
     /// <summary>Where it hears itself, once it has begun; for tests.</summary>
     internal Task<WatchedEndpoint> Endpoint => _connected.Task;
 
@@ -64,7 +68,7 @@ public sealed class BusProbe : BackgroundService
         {
             if (ping.Sequence == Volatile.Read(ref _sequence))
             {
-                Volatile.Write(ref _answeredAt, _time.GetTimestamp());
+                NoteAnswer(_time.GetTimestamp());
                 _answered.Release();
             }
             return Task.CompletedTask;
@@ -98,6 +102,16 @@ public sealed class BusProbe : BackgroundService
         }
     }
 
+    private void NoteAnswer(long at)
+    {
+        if (!IsAlive)
+        {
+            Volatile.Write(ref _aliveSince, at);
+        }
+
+        Volatile.Write(ref _answeredAt, at);
+    }
+
     private async Task PingAsync(CancellationToken cancellationToken)
     {
         BusPing ping = new() { Sequence = Interlocked.Increment(ref _sequence) };
@@ -110,7 +124,7 @@ public sealed class BusProbe : BackgroundService
         Volatile.Write(ref _deliveredAt, 0);
         if (isBack && isReceiving)
         {
-            Volatile.Write(ref _answeredAt, deliveredAt);
+            NoteAnswer(deliveredAt);
         }
         if (isBack)
         {

@@ -14,13 +14,13 @@ internal static class Flapping
     /// <summary>Counts a failure of the running service. Call it after the recovery policy was applied.</summary>
     public static void CountFailure(Draft draft)
     {
-        int shortRuns = IsStable(draft) ? 0 : draft.Next.ShortRuns + (IsLimitedByPolicy(draft.Next) ? 0 : 1);
+        int shortRuns = IsStable(draft) ? 0 : draft.Next.ShortRuns + (IsLimitedByPolicy(draft) ? 0 : 1);
         draft.Next = draft.Next with { ShortRuns = shortRuns };
     }
 
     /// <summary>The time to wait before the recovery starts the service; null to start it immediately.</summary>
     public static TimeSpan? Delay(Draft draft) =>
-        draft.Next is { IsFlapping: true, Journey: { Intent: Intent.Recover, StartsFailed: 0 } } service && !IsLimitedByPolicy(service)
+        draft.Next is { IsFlapping: true, Journey: { Intent: Intent.Recover, StartsFailed: 0 } } service && !IsLimitedByPolicy(draft)
             ? draft.Situation.Timeouts.BackOff(service.ShortRuns - Threshold + 1)
             : null;
 
@@ -43,5 +43,5 @@ internal static class Flapping
     }
 
     // Delaying restarts that count toward max_restarts could spread them beyond restart_expire_time, so that the limit is never reached.
-    private static bool IsLimitedByPolicy(ServiceRecord service) => !service.RestartTimes.IsEmpty;
+    private static bool IsLimitedByPolicy(Draft draft) => !draft.Next.RestartTimes.IsEmpty && draft.Situation.Definition?.MaxRestarts > 0;
 }

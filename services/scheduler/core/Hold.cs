@@ -16,6 +16,6 @@ public sealed record Hold(NodeName Node, Incarnation Incarnation)
     /// <summary>No probe or repeated stop is ordered before; null when none has failed yet.</summary>
     public DateTimeOffset? ProbeAt { get; init; }
 
-    /// <summary>The workflow that continues once the stop is verified; null unless the stop timed out.</summary>
+    /// <summary>The workflow that continues once the stop is verified; null if the stop is not repeated.</summary>
     public Journey? Interrupted { get; init; }
 }

@@ -22,6 +22,10 @@ public sealed record OwedSearch
     /// <summary>True for a service without autostart: a complete copy is adopted, but nothing is started.</summary>
     public bool AdoptsOnly { get; init; }
 
+    /// <summary>True if the only reason for the search is that someone may have started the service by hand.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPrecaution { get; init; }
+
     /// <summary>True once a search has made the nodes report the size of a guest, by which it is then placed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSized { get; init; }

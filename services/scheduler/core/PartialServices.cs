@@ -6,10 +6,6 @@ namespace Quorate.Scheduler.Core;
 /// <summary>The rules for a service that runs without some of its resources, such as an added one that failed.</summary>
 public static class PartialServices
 {
-    /// <summary>What an operator must know about the next start of such a service.</summary>
-    internal const string NextStart =
-        "a restart, relocation or failover starts every resource, and the whole service fails on a node where one does not start";
-
     /// <summary>The labels of the subtrees that the service runs without. Empty if its owner is of an older release.</summary>
     public static ImmutableArray<string> LeftStopped(ServiceRecord record) => record.IsPartial ? record.LeftStopped : [];
 
@@ -17,7 +13,11 @@ public static class PartialServices
     public static bool IsNews(ServiceRecord record, InventoryEntry entry) =>
         entry is { IsPartial: true, LeftStopped: { } labels } && !labels.ToHashSet().SetEquals(LeftStopped(record));
 
-    /// <summary>Records which resources a successful condstart left stopped.</summary>
+    /// <summary>The subtrees whose failure must not fail the next start; null for none.</summary>
+    internal static IReadOnlyList<string>? RanWithout(ServiceRecord record) =>
+        record.IsRemoved ? null : LeftStopped(record) is [_, ..] labels ? [.. labels] : record.RanWithout;
+
+    /// <summary>Records which resources a successful start or condstart left stopped.</summary>
     internal static void Note(Draft draft, OperationEnded report)
     {
         ImmutableArray<string> labels = [.. report.LeftStopped ?? []];
@@ -34,5 +34,5 @@ public static class PartialServices
     /// <summary>Continues "runs on NODE".</summary>
     internal static string Without(ServiceRecord record, string cause) =>
         $"without {string.Join(", ", record.LeftStopped)}{(cause.Length > 0 ? $" ({cause})" : "")}; "
-        + $"correct or remove the resource, or run quorate convalesce: {NextStart}";
+        + "correct or remove the resource, or run quorate convalesce";
 }

@@ -20,15 +20,19 @@ internal static class SearchBeforeStart
     /// <summary>How long a node may take beyond the timeouts of the monitors. Its probes queue behind those of other services.</summary>
     private static readonly TimeSpan QueueTimeMax = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a precaution waits for a node that has reported no copy.</summary>
+    private static readonly TimeSpan PrecautionMax = TimeSpan.FromSeconds(15);
+
     /// <summary>The search that must precede the next start; null if it needs none. Call it just before the start begins.</summary>
     /// <param name="draft">The decision.</param>
     /// <param name="isChanged">True if the service has gained or changed a resource since it last ran.</param>
     public static CopySearch? Prepare(Draft draft, bool isChanged)
     {
         ServiceRecord service = draft.Next;
-        bool isDue = isChanged || service.OwedSearch is not null || service.IsRemoved || HasNeverRun(service)
+        bool isRequired = isChanged || service.OwedSearch is { IsPrecaution: false } || service.IsRemoved || HasNeverRun(service)
             || draft.Situation.Membership.Nodes.Any(node => node.IsAdopting)
             || (draft.Situation.Definition is { } definition && (HasGuest(definition) || IsDueInClone(draft, definition)));
+        bool isDue = isRequired || service.OwedSearch is not null || MayHaveBeenStartedByHand(draft);
         CopySearch search = new() { Hold = service.Hold, RanBy = service.RunsBy, RanByVersion = service.RunsByVersion };
         if (!isDue || !Silent(draft, search).Any())
         {
@@ -39,13 +43,23 @@ internal static class SearchBeforeStart
         bool isRequested = service.Journey is { RequestIds.IsEmpty: false };
         draft.Next = service with
         {
-            OwedSearch = owed with { AdoptsOnly = owed.AdoptsOnly && !isRequested, IsFirst = owed.IsFirst || HasNeverRun(service) },
+            OwedSearch = owed with
+            {
+                AdoptsOnly = owed.AdoptsOnly && !isRequested, IsFirst = owed.IsFirst || HasNeverRun(service), IsPrecaution = !isRequired,
+            },
         };
         return search;
     }
 
     /// <summary>False once a node has owned the service. Rows of older releases may lack the configuration.</summary>
     public static bool HasNeverRun(ServiceRecord service) => service is { RunsBy: null, LastOwner: null };
+
+    /// <summary>A copy is known, or an operator had taken the service out of the cluster's hands.</summary>
+    /// <remarks>After a confirmed stop, the search would only find the monitor that the operator has overruled.</remarks>
+    private static bool MayHaveBeenStartedByHand(Draft draft) => draft is { Situation.Definition.InClone: null, Next: var service }
+        && (service.Strays is not null
+            || (service is { State: ServiceState.Disabled } or { AwaitsOperator: true } or { AwaitsTransition: true }
+                && !service.ConfirmedStops.Any(stop => stop.Node == service.LastOwner)));
 
     /// <summary>A request to each node that has not responded.</summary>
     public static IEnumerable<Effect> Requests(Draft draft, PendingOperation start, CopySearch search) =>
@@ -114,7 +128,8 @@ internal static class SearchBeforeStart
     public static void Cancel(Draft draft)
     {
         if (draft.Next.Pending is { Search: { Hold: null } search }
-            && (draft.Situation.Definition?.InClone is not null || (search.RanBy is null && draft.Next.LastOwner is null)))
+            && (draft.Situation.Definition?.InClone is not null || draft.Next.OwedSearch is { IsPrecaution: true }
+                || (search.RanBy is null && draft.Next.LastOwner is null)))
         {
             Withdraw(draft, search);
             draft.Become(ServiceState.Stopped, "the start was withdrawn");
@@ -184,7 +199,8 @@ internal static class SearchBeforeStart
                where node.State != NodeState.Online && !owed.Confirmed.Contains(node.Name)
                    && draft.Situation.Configuration.FindNode(node.Name) is not null
                    && MayHaveCopy(draft, node.Name)
-                   && (owed.SeenOn.Contains(node.Name) || (awaitsJoins && node is { State: NodeState.Absent } or { IsAdopting: true }))
+                   && (owed.SeenOn.Contains(node.Name) || (node.State == NodeState.Lost && HasReportedCopy(draft, node.Name))
+                       || (awaitsJoins && node is { State: NodeState.Absent } or { IsAdopting: true }))
                select node.Name,
         ];
     }
@@ -192,12 +208,14 @@ internal static class SearchBeforeStart
     private static bool TryConclude(Draft draft, PendingOperation start, CopySearch search)
     {
         MembershipView membership = draft.Situation.Membership;
-        if (!membership.IsQuorate || Silent(draft, search).Any())
+        bool isOverdue = draft.Situation.Now - draft.Next.Since >= PrecautionMax;
+        if (!membership.IsQuorate || Silent(draft, search).Any(node => !isOverdue || MustDecide(draft, node.Name)))
         {
             return false;
         }
 
-        FoundCopies found = new(search.Responses);
+        FoundCopies found = new(search.Responses.RemoveAll(response =>
+            response.Finding is { Problem: not null, Running.Count: 0 } && !MustDecide(draft, response.Node)));
         if (search.Stopping is null && draft.Situation.Definition is { } definition
             && new ExtraCopies(draft.Situation.Configuration, definition).Among(found.Copies, start.Node) is [_, ..] extra)
         {
@@ -241,6 +259,12 @@ internal static class SearchBeforeStart
 
         return true;
     }
+
+    /// <summary>In a precaution, a node that cannot tell delays the start only if it is known to have had a copy.</summary>
+    private static bool MustDecide(Draft draft, NodeName node) =>
+        draft.Next.OwedSearch is not { IsPrecaution: true } owed || owed.SeenOn.Contains(node) || HasReportedCopy(draft, node);
+
+    private static bool HasReportedCopy(Draft draft, NodeName node) => draft.Next.Strays?.Any(stray => stray.Node == node) == true;
 
     private static string? BrokenInstance(Draft draft, CopySearch search) =>
         draft.Situation.Definition?.CloneAgents.FirstOrDefault()?.InClone is { IsPromotable: true, IsRole: false }

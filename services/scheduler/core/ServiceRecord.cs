@@ -44,6 +44,11 @@ public sealed record ServiceRecord
     /// <summary>The owner's latest <see cref="InventoryEntry.LeftStopped"/>; meaningful only while <see cref="IsPartial"/>.</summary>
     public ImmutableArray<string> LeftStopped { get; init; } = [];
 
+    /// <summary>From the end of a partial run until the next start has succeeded: what it ran without. Otherwise null.</summary>
+    [JsonInclude]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal IReadOnlyList<string>? RanWithout { get; init; }
+
     /// <summary>The resources that its definition lacked at the last evaluation, as status shows them; null if it was complete.</summary>
     public string? IncompleteReason { get; init; }
 
@@ -64,7 +69,7 @@ public sealed record ServiceRecord
     /// <summary>Starts for recovery since the last ordinary start.</summary>
     public int Restarts { get; init; }
 
-    /// <summary>When it was restarted for recovery, oldest first, within the definition's restart_expire_time; at most max_restarts.</summary>
+    /// <summary>When it was restarted for recovery, oldest first; as many as its limit of restarts counts.</summary>
     public ImmutableArray<DateTimeOffset> RestartTimes { get; init; } = [];
 
     /// <summary>When it took this state.</summary>
@@ -221,7 +226,7 @@ public sealed record ServiceRecord
     /// <summary>True while recoveries are delayed because the service keeps failing soon after its start.</summary>
     public bool IsFlapping => ShortRuns >= Flapping.Threshold;
 
-    /// <summary>True for a failed service whose stop timed out and is being repeated.</summary>
+    /// <summary>True for a failed service whose stop is being repeated.</summary>
     public bool IsRetryingStop => State == ServiceState.Failed && Hold is { Interrupted: not null };
 
     /// <summary>True when its journey goes on with the planner's next word.</summary>

@@ -3,7 +3,7 @@ using Quorate.Contracts.V1;
 
 namespace Quorate.Scheduler.Core;
 
-/// <summary>Repeats a stop that timed out, so that the recovery, relocation or stop continues after a passing fault.</summary>
+/// <summary>Repeats a stop that failed, so that the recovery, relocation or stop continues after a passing fault.</summary>
 /// <remarks>
 /// The service is held like any other with an unverified stop (rule S11), until a repetition succeeds. A failed service stays failed
 /// during the repetitions, so that monitoring does not see it recover and fail again with each of them.
@@ -22,11 +22,12 @@ internal static class StopRetry
         service is { Owner: null, Hold.Interrupted: not null, Pending.Action: NodeAction.Stop, Journey.RequestIds.IsEmpty: true };
 
     /// <summary>The hold that a failed stop leaves. Call it before the owner is released and the workflow ends.</summary>
-    /// <remarks>A fault that made one stop hang can make the next return an error, so any failed repetition is repeated.</remarks>
+    /// <remarks>An operator who disables a held service takes over, and ends the repetitions unless that stop timed out.</remarks>
     public static Hold HoldAfter(Draft draft, OperationEnded report)
     {
         Hold hold = new(report.Node, report.Incarnation);
-        if (!(report.IsVerificationTimedOut || IsUnderWay(draft.Next)) || draft.Next.Journey is not { } workflow)
+        bool isTakenOver = draft.Next is { Owner: null, Journey: { Intent: Intent.Disable, RequestIds.IsEmpty: false } };
+        if ((isTakenOver && !report.IsVerificationTimedOut) || draft.Next.Journey is not { } workflow)
         {
             return hold;
         }
@@ -54,7 +55,7 @@ internal static class StopRetry
         }
 
         bool isFailed = draft.Next.State == ServiceState.Failed;
-        string reason = $"the stop on {hold.Node} timed out; repeating it (attempt {hold.Unproven + 1})";
+        string reason = $"the stop on {hold.Node} was not verified; repeating it (attempt {hold.Unproven + 1})";
         draft.Next = draft.Next with { Journey = isFailed ? hold.Interrupted : new Journey(Intent.Disable) };
         draft.Become(isFailed ? ServiceState.Failed : ServiceState.Stopping, reason);
         draft.Order(NodeAction.Stop, hold.Node, hold.Incarnation, reason);

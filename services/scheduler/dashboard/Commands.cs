@@ -57,6 +57,7 @@ internal static class Commands
     {
         Unpark or RestartResource or Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
         DrainRestarting => OrderName.Drain,
+        "stop" => "stop-hold",
         _ => command,
     };
 
@@ -76,8 +77,7 @@ internal static class Commands
     {
         "enable" => ("Enable", "Starts the service and keeps it running."),
         "disable" => ("Disable", "Stops the service until it is enabled again."),
-        "stop" => ("Stop", "Stops the service until a node joins or leaves."),
-        "stop-hold" => ("Stop and hold", "Stops the service until it is enabled, even if a node joins or leaves."),
+        "stop" or "stop-hold" => ("Stop", "Stops the service until it is enabled."),
         "restart" => ("Restart", "Stops the service and starts it on the same node."),
         "relocate" => ("Relocate", "Stops the service and starts it on another node."),
         RestartResource => ("Restart resource", "Restarts the resource and those that depend on it. The others keep running."),
@@ -117,6 +117,7 @@ internal static class Commands
         OrderName.Unlock => "lock/off",
         OrderName.AcceptArbiter => "arbiter/accept",
         Replay or Drop => $"queues/{Uri.EscapeDataString(call.Id ?? "")}/{call.Command}",
+        "stop" => PathOf(call with { Command = "stop-hold" }),
         _ when call.Service is { } name => $"{Links.ServiceApi(name)}/{call.Command}",
         _ => $"nodes/{Uri.EscapeDataString(call.Node ?? "")}/{PreviewOf(call.Command)}",
     };

@@ -35,9 +35,11 @@ internal static class Display
     public static (string Text, string Tone) Result(OperationView operation) => operation.Result switch
     {
         null => (operation.State == "accepted" ? "queued" : "in progress", "busy"),
+        ResultCode.Success when operation is { Command: "enable" or "relocate" or "migrate", Node: { } asked, Owner: { } owner }
+            && owner != asked => ($"ended on {owner}", "bad"),
         ResultCode.Success => ("succeeded", "good"),
         _ when operation.IsRefused => ("refused", "warn"),
-        ResultCode.Warning => ("warning", "warn"),
+        ResultCode.Warning => ("not verified", "bad"),
         _ => ("failed", "bad"),
     };
 

@@ -269,7 +269,9 @@ public sealed class When_the_dashboard_is_used(DashboardLab fixture, ITestOutput
     {
         await using Tab tab = await fixture.SignInAsync();
         (await Lab.QuorateAsync("enable", "backup", "--node", "n2")).MustSucceed();
-        Assert.NotEqual(0, (await Lab.QuorateAsync("disable", "backup")).ExitCode);
+        Assert.Equal(1, (await Lab.QuorateAsync("disable", "backup")).ExitCode);
+        // The second one ends the repetitions of the stop.
+        Assert.Equal(1, (await Lab.QuorateAsync("disable", "backup")).ExitCode);
         await tab.FollowAsync("backup", "#problems");
         await tab.ExpectAsync("#cause", "the tape drive is busy");
         await tab.CheckLayoutAsync("service-held");

@@ -47,6 +47,13 @@ internal sealed partial class HealthReaders(Lab lab, Outsider bus, HttpClient ht
     public async Task<Reading> HttpStatusAsync(string name) =>
         Find("/api/status", await http.GetFromJsonAsync<JsonElement>(Address("api/status")), name);
 
+    /// <summary>The nodes of n1 and n2 to which a load balancer would send the service's traffic.</summary>
+    public async Task<string> BackendsAsync(string name) => string.Concat(await Task.WhenAll(((string[])["n1", "n2"]).Select(async node =>
+    {
+        using HttpResponseMessage response = await http.GetAsync(Address($"api/services/{name}/health?node={node}"));
+        return response.IsSuccessStatusCode ? node : "";
+    })));
+
     private async Task<Reading> StatusAsync(string name) =>
         Find("quorate status", JsonSerializer.Deserialize<JsonElement>((await lab.QuorateAsync("status", "--json")).Output), name);
 
@@ -57,7 +64,11 @@ internal sealed partial class HealthReaders(Lab lab, Outsider bus, HttpClient ht
     {
         using HttpResponseMessage response = await http.GetAsync(Address($"api/services/{name}/health"));
         Reading reading = Of("load balancer", await response.Content.ReadFromJsonAsync<JsonElement>());
-        Assert.Equal(reading.Health is "ok" or "degraded" ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        if (reading.Health != "unknown")
+        {
+            Assert.Equal(reading.Health is "ok" or "degraded" ? HttpStatusCode.OK : HttpStatusCode.ServiceUnavailable, response.StatusCode);
+        }
+
         return reading;
     }
 

@@ -76,6 +76,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
             async () => (await Task.WhenAll(Replicas[2..].Select(name => _http.GetStringAsync(new Uri($"{_lab.AddressOf(name)}/metrics")))))
                 .All(page => page.Contains("quorate_status_freshness{state=\"stale\"} 1", StringComparison.Ordinal)),
             LabStory.StepTimeout);
+        Assert.Equal(("n1", ""), (await _readers.BackendsAsync("web"), await _readers.BackendsAsync("spare")));
         IReadOnlyList<object> series = await _alerts.ScrapeAsync(Replicas);
         await _lab.RunAsync("start", "postgres");
         await _alerts.AssertFiringAsync(series, "Service.+|Status.+|Quorum.+", "StatusUnconfirmed", "QuorumUnknown");
@@ -88,6 +89,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         await _lab.RunAsync("kill", "n1");
         await _lab.WaitForNodeAsync("n1", NodeState.Lost, LabStory.StepTimeout);
         await AgreeAsync("web", "unknown", "n1 is lost");
+        Assert.Equal("", await _readers.BackendsAsync("web"));
         await _lab.WaitAsync("fencing has failed", async () => (await _lab.FencingAsync()).Count > 0, LabStory.StepTimeout);
         await AgreeAsync("web", "unknown", "n1 is lost");
 
@@ -119,6 +121,7 @@ public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisp
         await _lab.RunAsync("stop", "n3");
         await _lab.WaitAsync("quorum is lost", async () => await _lab.ClusterAsync() is { IsQuorate: false }, LabStory.StepTimeout);
         await AgreeAsync("web", "unknown", "no quorum");
+        Assert.Equal("", await _readers.BackendsAsync("web"));
         ClusterView? cluster = await _lab.ClusterAsync();
         Assert.Equal(ServiceState.Started, cluster?.Services.Single(service => service.Name.Name == "web").State);
         Assert.Equal("off", (await _readers.SqlAsync("spare")).Health);

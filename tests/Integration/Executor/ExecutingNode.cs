@@ -229,10 +229,11 @@ internal sealed class ExecutingNode : IAsyncDisposable
     }
 
     public async Task<OperationEnded> OrderAsync(
-        NodeAction action, long epoch, string digest, int attempt = 1, ServiceName? service = null, string? resource = null)
+        NodeAction action, long epoch, string digest, int attempt = 1, ServiceName? service = null, string? resource = null,
+        string[]? ranWithout = null)
     {
         int before = Answers.Count;
-        await SendOrderAsync(service ?? Web, action, epoch, digest, attempt, resource);
+        await SendOrderAsync(service ?? Web, action, epoch, digest, attempt, resource, ranWithout);
         await UntilAsync(() => Answers.Count > before, $"an answer to {action}, epoch {epoch}");
         return Answers.ToArray()[before];
     }
@@ -240,12 +241,11 @@ internal sealed class ExecutingNode : IAsyncDisposable
     /// <summary>Sends an order and does not wait for its answer.</summary>
     public Task SendOrderAsync(
         ServiceName service, NodeAction action, long epoch, string digest, int attempt = 1,
-        string? resource = null) => SendAsync(new OperateService
+        string? resource = null, string[]? ranWithout = null) => SendAsync(new OperateService
     {
-        Resource = resource,
+        Resource = resource, RanWithout = ranWithout,
         Service = service,
-        Epoch = epoch,
-        Attempt = attempt,
+        Epoch = epoch, Attempt = attempt,
         Action = action,
         Peer = action == NodeAction.Migrate ? new NodeName("n2") : null,
         Node = new NodeName("n1"),

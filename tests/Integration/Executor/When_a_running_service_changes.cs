@@ -273,6 +273,20 @@ public sealed class When_a_running_service_changes : IAsyncLifetime, IAsyncDispo
     }
 
     [Fact]
+    public async Task A_failed_addition_does_not_fail_the_start_on_the_next_owner()
+    {
+        Break("new");
+
+        OperationEnded started = await _node.OrderAsync(
+            NodeAction.Start, 1, _node.Configure(Part("new", "1") + Part("first", "1")), ranWithout: ["ocf:new"]);
+        await _node.UntilAsync(() => Checks("first") > 1, "the healthy resource is checked");
+
+        Assert.True(started is { Outcome: OperationOutcome.Succeeded, LeftStopped: ["ocf:new"] }, started.Detail);
+        Assert.Equal(["start new 1", "start first 1", "stop new 1"], Since());
+        Assert.Empty(_node.Failures);
+    }
+
+    [Fact]
     public async Task An_addition_that_fails_its_first_check_fails_alone()
     {
         _node.Agent("dies", "[ $1 != monitor ] || exit 7");

@@ -220,7 +220,8 @@ public abstract class When_services_are_placed(RealEngines? servers) : A_schedul
             : ExecutorDouble.Succeed(order));
         await Cluster.UntilAsync("web", ServiceState.Started, "n1");
         await Cluster.PostAsync("web", "disable", wait: 10);
-        Assert.Contains("held", (await Cluster.UntilAsync("web", ServiceState.Failed)).Flags);
+        await Cluster.PostAsync("web", "disable", wait: 10);
+        Assert.Contains("held", (await Cluster.UntilAsync("web", ServiceState.Disabled)).Flags);
 
         await Cluster.First.Bus.TryPublishAsync(new NodeInventory
         {
@@ -232,7 +233,7 @@ public abstract class When_services_are_placed(RealEngines? servers) : A_schedul
 
         await Eventually.HoldsAsync("it is probed and the hold is gone", async () => !(await Cluster.GetAsync("web")).Flags.Contains("held"));
         Assert.Contains(n1.Orders, order => order.Action == NodeAction.Probe);
-        Assert.Equal(ServiceState.Failed, (await Cluster.GetAsync("web")).State);
+        Assert.Equal(ServiceState.Disabled, (await Cluster.GetAsync("web")).State);
     }
 
     [Fact, Trait("Rule", "S8")]

@@ -62,6 +62,22 @@ public abstract class When_services_follow_a_configuration(RealEngines? servers)
         Assert.Equal(3, n1.Orders.Last(order => order is { Action: NodeAction.Start } && order.Service == new ServiceName("service:web")).ConfigurationVersion);
     }
 
+    [Fact]
+    public async Task The_next_command_waits_for_the_edit_and_is_then_carried_out()
+    {
+        await StartAsync(Web);
+        (ExecutorDouble n1, _, _) = await FormAsync(order => order.Action == NodeAction.Condstart ? null : ExecutorDouble.Succeed(order));
+        await AppliedAsync(Configurations.Text(2, Changed));
+        await Eventually.HoldsAsync("the edit is under way", () => n1.Orders[^1].Action == NodeAction.Condstart);
+
+        Reply accepted = await Cluster.PostAsync("web", "relocate", "n2", requestId: "next");
+        await n1.ReportAsync(ExecutorDouble.Succeed(n1.Orders[^1]));
+        Reply ended = await Cluster.PostAsync("web", "relocate", "n2", requestId: "next", wait: 20);
+
+        Assert.Equal((HttpStatusCode.Accepted, HttpStatusCode.OK), (accepted.Status, ended.Status));
+        Assert.Equal("n2", (await Cluster.GetAsync("web")).Owner?.Value);
+    }
+
     private protected async Task<(ExecutorDouble N1, ExecutorDouble N2, ExecutorDouble N3)> FormAsync(Func<OperateService, OperationEnded?>? answer = null)
     {
         (ExecutorDouble N1, ExecutorDouble N2, ExecutorDouble N3) all = await Cluster.FormAsync(executor => executor.Answer = answer ?? executor.Answer);

@@ -40,7 +40,8 @@ internal sealed class ClusterReport(SimulatedCluster cluster)
             ConfigurationVersion = 1, ConfigurationDigest = "", Freshness = Freshness.Fresh, ConfirmedAt = Now,
             Nodes = ClusterQueries.Nodes(cluster.Configuration, Membership),
             Services =
-                [.. Records.Select(one => ClusterQueries.WithClone(cluster.Configuration, ClusterQueries.View(new(one, 1, null), hosts)))],
+                [.. Records.Select(one =>
+                    ClusterQueries.WithClone(cluster.Configuration, ClusterQueries.View(new(one, 1, null), hosts, null)))],
         };
     }
 }

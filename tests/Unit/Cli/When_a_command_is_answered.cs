@@ -32,7 +32,7 @@ public sealed class When_a_command_is_answered
 
     [Theory]
     [InlineData(ResultCode.AlreadyRunning, 0)]
-    [InlineData(ResultCode.Warning, 0)]
+    [InlineData(ResultCode.Warning, 1)]
     [InlineData(ResultCode.Fail, 1)]
     [InlineData(ResultCode.NoService, 1)]
     [InlineData(ResultCode.Relocated, 1)]
@@ -61,16 +61,29 @@ public sealed class When_a_command_is_answered
     }
 
     [Theory]
-    [InlineData("stop service:web", ResultCode.Success, null, true)]
-    [InlineData("stop --hold service:web", ResultCode.Success, null, false)]
-    [InlineData("stop service:web", ResultCode.Frozen, null, false)]
-    [InlineData("disable service:web", ResultCode.Success, null, false)]
-    [InlineData("disable service:web", ResultCode.Warning, null, true)]
-    [InlineData("relocate service:web", ResultCode.Success, "n2", false)]
-    [InlineData("relocate service:web", ResultCode.Success, "n3", true)]
-    public void A_surprising_effect_gets_a_note(string what, ResultCode result, string? target, bool hasNote)
+    [InlineData("relocate", ResultCode.Success, "n2", 0)]
+    [InlineData("relocate", ResultCode.Success, "n3", 1)]
+    [InlineData("enable", ResultCode.Success, "n3", 1)]
+    [InlineData("enable", ResultCode.AlreadyRunning, "n3", 1)]
+    [InlineData("ban", ResultCode.Success, "n3", 0)]
+    public void A_service_must_run_on_the_node_that_was_named(string verb, ResultCode result, string target, int exitCode)
     {
-        var outcome = Outcome.Of(what, new CommandReply { Result = result, Owner = new NodeName("n2") }, Wait, target);
+        CommandReply reply = new() { Result = result, Owner = new NodeName("n2"), Reasons = ["n3 could not start it"] };
+
+        var outcome = Outcome.Of($"{verb} service:web", reply, Wait, target);
+
+        Assert.Equal(exitCode, outcome.ExitCode);
+        Assert.Equal(exitCode == 1, outcome.Lines[0].EndsWith(": it runs on n2, not on n3", StringComparison.Ordinal));
+        Assert.Equal("  n3 could not start it", outcome.Lines[1]);
+    }
+
+    [Theory]
+    [InlineData("stop service:web", ResultCode.Success, false)]
+    [InlineData("freeze service:web", ResultCode.Success, true)]
+    [InlineData("freeze service:web", ResultCode.Again, false)]
+    public void A_surprising_effect_gets_a_note(string what, ResultCode result, bool hasNote)
+    {
+        var outcome = Outcome.Of(what, new CommandReply { Result = result, Owner = new NodeName("n2") }, Wait);
 
         Assert.Equal(hasNote, outcome.Lines[^1].StartsWith("  note: ", StringComparison.Ordinal));
     }

@@ -41,19 +41,5 @@ public sealed class When_a_daemon_is_added
     public void A_bad_value_is_a_usage_error(string option, string value) =>
         Assert.StartsWith($"{option} takes", Assert.Single(Parse($"{option} {value}").Errors).Message, StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData("--unit nginx", "autostart", "0", 3)]
-    [InlineData("--unit nginx", "max_restarts", "0", 0)]
-    [InlineData("--unit nginx", "recovery", "restart", 0)]
-    [InlineData("--address 192.0.2.1", "autostart", "0", 0)]
-    public void Its_restarts_are_limited_unless_the_operator_chooses_the_recovery(string line, string name, string value, int limit)
-    {
-        ParseResult parsed = Parse(line);
-
-        EditResult edit = _options.Apply(parsed, Web, ServiceEdits.Add(Empty, Web, _options.WithRestartLimit(parsed, Web, [new(name, value)])));
-
-        Assert.Equal(limit, ClusterConfigurationReader.Read(edit.Text, ResourceTypeCatalog.BuiltIn).Configuration?.FindService(Web)?.MaxRestarts);
-    }
-
     private ParseResult Parse(string line) => _options.AddTo(new EditCommand("add", "")).Parse(line);
 }

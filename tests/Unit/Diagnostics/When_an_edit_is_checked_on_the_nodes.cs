@@ -93,6 +93,34 @@ public sealed class When_an_edit_is_checked_on_the_nodes
         Assert.Null(check.Objection([(Owner, missing with { Problems = [] }), (Standby, missing)]));
     }
 
+    [Theory]
+    [InlineData("fs:d", false, "fs:d is already active on n2, and service:s would start it a second time")]
+    [InlineData("script:report", true, null)]
+    public void An_added_resource_that_is_active_elsewhere_needs_force(string resource, bool mayBeHook, string? objection)
+    {
+        EditCheck check = Check(Application, Disk + Application + Report, "fs:d", "script:report");
+        NodeInspection copy = new()
+        {
+            Id = "1", Problems = [],
+            Strays = [new() { Service = Service, Resources = [new() { Resource = resource, MayBeHook = mayBeHook }] }],
+        };
+
+        Assert.Equal(objection, check.Objection([(Standby, copy)]));
+    }
+
+    [Theory]
+    [InlineData("<service name='s' uses='memory=1'/>", "service:s would stop and stay down (no room)")]
+    [InlineData("", null)]
+    public void Leaving_a_running_service_without_a_node_needs_force_unless_it_is_removed(string services, string? objection)
+    {
+        SimulatedServiceView outcome = new()
+        {
+            Name = Service, State = ServiceState.Started, Owner = Owner, Action = "stop", Reason = "no room", Nodes = [],
+        };
+
+        Assert.Equal(objection, new EditCheck(Read(""), Conf.ReadRm(services).Configuration!, [outcome]).Objection([]));
+    }
+
     private static NodeInspection Missing(bool isCertain = true) => new()
     {
         Id = "1",

@@ -29,6 +29,20 @@ public sealed class When_an_added_resource_fails
     public void The_service_fails_if_nothing_healthy_can_go_on(string before, string after, string failed) =>
         Assert.Equal("", LeftOut(before, after, failed));
 
+    [Theory]
+    [InlineData("fs:d", "fs:d script:report")]
+    [InlineData("script:report", "script:report")]
+    [InlineData("script:app", "")]
+    public void The_next_start_of_the_service_can_do_without_it(string failed, string leftOut)
+    {
+        ResourceNode tree = When_a_change_is_planned.Read(Disk + Application + Report).Services[0].Tree;
+
+        var resources = Additions.AtStart(tree, ["fs:d", "script:report"])
+            .LeftOutWith(ResourceOrder.Start(tree).Single(node => node.Label == failed));
+
+        Assert.Equal(leftOut, string.Join(' ', resources.Select(node => node.Label)));
+    }
+
     private static string LeftOut(string before, string after, string failed)
     {
         ClusterConfiguration old = When_a_change_is_planned.Read(before);

@@ -119,12 +119,15 @@ public sealed class When_a_command_is_described
             .Where(field => field.Value is not null && field.Key != "requestId");
         JsonObject body = new(fields.Select(field => KeyValuePair.Create(field.Key, field.Value?.DeepClone())));
         string arguments = command.Arguments.Count == 0 ? "" : $" with `{string.Join("`, `", command.Arguments)}`";
+        (string? help, string line) = command.Name == "stop"
+            ? ("Stop a service until a node joins or leaves, as in rgmanager.", "clusvcadm -s")
+            : (HelpOf(command), $"quorate {command.CommandLine}");
         return $"""
             ## {command.Name}
 
-            {HelpOf(command)}
+            {help}
 
-            - Command line: `quorate {command.CommandLine}`
+            - Command line: `{line}`
             - HTTP: `POST /{Uri.UnescapeDataString(CommandRoute.Of(call.Message).Path)}`{arguments}
             - Message: `{command.Message.Name}`{(body.Count == 0 ? "" : $", such as `{body.ToJsonString()}`")}
             - .NET: `{call.Method}`

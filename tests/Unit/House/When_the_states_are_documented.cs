@@ -36,7 +36,7 @@ public sealed class When_the_states_are_documented
         (ServiceState.Stopping, 113, "a stop is in progress on the owner"),
         (ServiceState.Recoverable, 117, "it failed and is being stopped for recovery"),
         (ServiceState.Recovering, 118, "it failed, is verified stopped, and waits for its next start"),
-        (ServiceState.Failed, 114, "a stop failed, so it may still be running; only `disable` leaves this state, unless the stop timed out"),
+        (ServiceState.Failed, 114, "a stop failed, so it may still be running; the stop is repeated"),
         (ServiceState.Disabled, 119, "stopped until an operator enables it"),
         (ServiceState.Migrating, 120, "a virtual machine is migrating to another node"),
     ];
@@ -212,7 +212,8 @@ public sealed class When_the_states_are_documented
         }
     }
 
-    private static string Text<T>(T value) where T : struct, Enum => value is CommandKind.StopHold ? "stop --hold" : value.ToString().ToLowerInvariant();
+    private static string Text<T>(T value) where T : struct, Enum =>
+        value is CommandKind.StopHold ? "stop" : value is CommandKind.Stop ? "clusvcadm -s" : value.ToString().ToLowerInvariant();
 
     private static void Line(StringBuilder text, params IEnumerable<string> lines)
     {

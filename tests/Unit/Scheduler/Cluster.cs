@@ -70,6 +70,8 @@ internal sealed partial class Cluster
 
     public HashSet<string> Adopting { get; } = [];
 
+    public HashSet<string> Flapping { get; } = [];
+
     public HashSet<ServiceName> Parked { get; } = [];
 
     public AttributeTable? Attributes { get; set; }
@@ -95,6 +97,7 @@ internal sealed partial class Cluster
         Incarnation = _states[node.Name].Incarnation,
         Since = Since.GetValueOrDefault(node.Name.Value, Start),
         CanSearch = Searching.Contains(node.Name.Value),
+        IsFlapping = Flapping.Contains(node.Name.Value),
         IsAdopting = Adopting.Contains(node.Name.Value),
         IsDrained = Drained.Contains(node.Name.Value) || HandingOver.Contains(node.Name.Value),
         DrainRequestId = Drained.Contains(node.Name.Value) ? DrainRequest.Id : null,

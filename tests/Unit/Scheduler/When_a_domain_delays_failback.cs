@@ -141,7 +141,24 @@ public sealed class When_a_domain_delays_failback
         ConfigurationDelta delta = ConfigurationDelta.Between(bad.Configuration!, Conf.ReadRm(Rm("2m")).Configuration!);
 
         Assert.Equal(ProblemCode.BadNumber, Assert.Single(bad.Problems).Code);
-        Assert.Contains("failback_delay was 0 s, now 120 s", Assert.Single(delta.Elements).Reason, StringComparison.Ordinal);
+        Assert.Contains("failback_delay was not set, now 120 s", Assert.Single(delta.Elements).Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, 9, "n2")]
+    [InlineData(null, 10, "n1")]
+    [InlineData("0", 0, "n1")]
+    public void A_flapping_node_must_be_stable_for_ten_minutes_unless_the_domain_says_otherwise(string? delay, int minutes, string owner)
+    {
+        string rm = Rm(delay ?? "").Replace("failback_delay=\"\"", "", StringComparison.Ordinal);
+        Cluster cluster = new Cluster("n1", "n2", "n3").Node("n1", NodeState.Left).InForce(1, rm);
+        cluster.Settle(Sweep);
+        cluster.Flapping.Add("n1");
+
+        Return(cluster, "n1");
+        Pass(cluster, minutes * 60);
+
+        Assert.Equal(owner, cluster["web"].Owner?.Value);
     }
 
     /// <summary>web runs on n2, and n1 has just returned.</summary>

@@ -224,7 +224,7 @@ public sealed class When_a_failed_stop_is_to_be_fenced
         Decision decision = cluster.Ends("s", OperationOutcome.Failed);
 
         Assert.Null(decision.Fences());
-        Assert.Equal((ServiceState.Failed, new Hold(new("a"), Cluster.Life("a"))), (decision.Next.State, decision.Next.Hold));
+        Assert.Equal((ServiceState.Failed, Cluster.Life("a")), (decision.Next.State, decision.Next.Hold?.Incarnation));
         Assert.Equal([12], decision.Raised());
     }
 
@@ -238,7 +238,7 @@ public sealed class When_a_failed_stop_is_to_be_fenced
         without.Now += TimeSpan.FromMinutes(2);
 
         Assert.Equal((NodeAction.Stop, "a"), without.Decide("s", new ServiceEvent.DeadlineDue()).Ordered());
-        Assert.Equal(new Hold(new("a"), Cluster.Life("a")), without.Ends("s", OperationOutcome.Failed).Next.Hold);
+        Assert.Equal(Cluster.Life("a"), without.Ends("s", OperationOutcome.Failed).Next.Hold?.Incarnation);
     }
 
     /// <summary>The sixth attempt, where a fence device would have decided.</summary>

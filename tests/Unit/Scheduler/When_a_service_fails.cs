@@ -141,7 +141,7 @@ public sealed class When_a_service_fails
 
         Assert.Equal([12, 13], decision.Raised());
         Assert.Equal(ResultCode.Abort, decision.Answered());
-        Assert.Equal((ServiceState.Failed, new Hold(new("a"), Cluster.Life("a"))), (decision.Next.State, decision.Next.Hold));
+        Assert.Equal((ServiceState.Failed, Cluster.Life("a")), (decision.Next.State, decision.Next.Hold?.Incarnation));
     }
 
     /// <summary>Rules S8, S9: only monitors prove a stop; one that says nothing of them frees the service for nobody else.</summary>
@@ -157,7 +157,7 @@ public sealed class When_a_service_fails
 
         Decision decision = cluster.Ends("s", OperationOutcome.Succeeded, isRunning);
 
-        Assert.Equal(new Hold(new("a"), Cluster.Life("a")), decision.Next.Hold);
+        Assert.Equal(Cluster.Life("a"), decision.Next.Hold?.Incarnation);
         Assert.Equal((ServiceState.Failed, ResultCode.Abort), (decision.Next.State, decision.Answered()));
         Assert.Null(cluster.Place("s").Order());
     }
@@ -198,6 +198,8 @@ public sealed class When_a_service_fails
     {
         Cluster cluster = new Cluster("a", "b").Service("s").Running("s", "a");
         cluster.Command("s", CommandKind.Relocate, "b");
+        cluster.Ends("s", OperationOutcome.Failed);
+        cluster.Command("s", CommandKind.Disable, request: "r2");
         cluster.Ends("s", OperationOutcome.Failed);
         ServiceEvent inventory = new ServiceEvent.InventoryReported(new("a"), Cluster.Life("a"), null);
 

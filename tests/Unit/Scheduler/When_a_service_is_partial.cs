@@ -8,6 +8,20 @@ namespace Quorate.Tests.Unit.Scheduler;
 public sealed class When_a_service_is_partial
 {
     [Fact]
+    public void The_next_owner_may_run_without_the_same_resources()
+    {
+        Cluster cluster = new Cluster("a", "b").Service("s").Running("s", "a")
+            .With("s", record => record with { IsPartial = true, LeftStopped = ["script:new"] });
+
+        OperateService? start = cluster.Node("a", NodeState.Fenced).Place("s", Cluster.Down("a")).Order();
+        cluster.Ends("s", OperationOutcome.Succeeded);
+        cluster.Command("s", CommandKind.Restart);
+
+        Assert.Equal(["script:new"], start?.RanWithout);
+        Assert.Null(cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false).Order()!.RanWithout);
+    }
+
+    [Fact]
     public void Its_nodes_inventory_says_so()
     {
         Cluster cluster = Running();

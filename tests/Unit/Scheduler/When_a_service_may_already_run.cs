@@ -68,7 +68,7 @@ public sealed class When_a_service_may_already_run
     [Theory]
     [InlineData("10.0.0.1", false)]
     [InlineData("10.0.0.2", true)]
-    public void A_stopped_service_is_searched_for_if_its_resources_changed(string address, bool searches)
+    public void Every_node_must_tell_only_if_the_resources_of_a_stopped_service_changed(string address, bool isRequired)
     {
         Cluster cluster = Of(Web).Running("web", "a");
         cluster.Command("web", CommandKind.Disable);
@@ -76,8 +76,9 @@ public sealed class When_a_service_may_already_run
         cluster.InForce(2, Web.Replace("10.0.0.1", address, StringComparison.Ordinal));
 
         cluster.Command("web", CommandKind.Enable, request: "r2");
+        cluster.Place("web");
 
-        Assert.Equal(searches, cluster.Place("web").Searched().Length > 0);
+        Assert.Equal(isRequired, cluster.Find("web", Nothing, Nothing with { Problem = "no result" }, Nothing).Order() is null);
     }
 
     [Theory]

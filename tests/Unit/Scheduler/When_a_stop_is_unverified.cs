@@ -149,13 +149,28 @@ public sealed class When_a_stop_is_unverified
     }
 
     [Fact]
-    public void Any_other_failure_waits_for_an_operator()
+    public void A_stop_that_returned_an_error_is_repeated_and_the_relocation_goes_on()
+    {
+        _cluster.Command("s", CommandKind.Relocate, "b");
+        FailStop();
+        _cluster.Now += TimeSpan.FromSeconds(5);
+
+        Assert.Equal((NodeAction.Stop, "a"), _cluster.Inventory("s", "a").Ordered());
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+        Assert.Equal((NodeAction.Start, "b"), _cluster.Place("s").Ordered());
+    }
+
+    [Fact]
+    public void An_operator_who_disables_the_service_is_not_disturbed_by_further_stops()
     {
         _cluster.StatusFails("s");
+        FailStop();
+        _cluster.Command("s", CommandKind.Disable);
         FailStop();
         _cluster.Now += TimeSpan.FromHours(1);
 
         Assert.Null(_cluster.Inventory("s", "a").Order());
+        Assert.Equal(ResultCode.Warning, _cluster.Command("s", CommandKind.StopHold, request: "r2").Answered("r2"));
     }
 
     [Fact]

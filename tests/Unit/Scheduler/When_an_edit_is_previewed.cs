@@ -64,7 +64,7 @@ public sealed class When_an_edit_is_previewed
         ServiceForecast removal = cluster.InForce(3, Web(Application)).Preview().Services[0];
 
         Assert.Equal((ServiceState.Started, true, null), (ended.Next.State, ended.Next.IsPartial, ended.Ordered()));
-        Assert.Matches("without script:report.*failover", ended.Next.Reason);
+        Assert.Matches("without script:report.*convalesce", ended.Next.Reason);
         Assert.Equal(["stop script:report n2"], Operations(cluster));
         Assert.False(removal.After.IsPartial);
     }

@@ -19,11 +19,13 @@ class Service:
     node: str | None
     is_frozen: bool = False
     is_kept_stopped: bool = False
+    is_held: bool = False
 
     @staticmethod
     def of(view: Mapping[str, Any]) -> Service:
         """Reads an element of `services` in the output of quorate status --json."""
-        return Service(view["state"], view.get("owner"), "frozen" in view["flags"], HOLD_REASON in view["reason"])
+        flags = view["flags"]
+        return Service(view["state"], view.get("owner"), "frozen" in flags, HOLD_REASON in view["reason"], "held" in flags)
 
     def summary(self) -> dict[str, object]:
         return {"state": self.state, "node": self.node, "frozen": self.is_frozen}
@@ -41,12 +43,12 @@ class Goal:
         if self.state in ("frozen", "unfrozen"):
             return [] if service.is_frozen == (self.state == "frozen") else ["unfreeze" if service.is_frozen else "freeze"]
         if self.state == "disabled":
-            return [] if service.state == "disabled" else ["disable"]
+            return [] if service.state == "disabled" and not service.is_held else ["disable"]
         if self.state == "stopped":
             # Freezing replaces the reason. A frozen service stays stopped in any case, and refuses the command.
             stays = service.is_kept_stopped or service.is_frozen
             is_stopped = service.state == "disabled" or (service.state == "stopped" and stays)
-            return [] if is_stopped else ["stop", "--hold"]
+            return [] if is_stopped and not service.is_held else ["stop", "--hold"]
         if service.state not in RUNNING_STATES:
             return ["enable", *target]
         if self.node not in (None, service.node):

@@ -34,7 +34,7 @@ options:
   state:
     description:
       - C(started) enables the service unless it runs. C(restarted) also restarts a running one, and always reports a change.
-      - C(stopped) keeps it stopped until it is enabled, as C(quorate stop --hold) does. A disabled service stays disabled.
+      - C(stopped) keeps it stopped until it is enabled, as C(quorate stop) does. A disabled service stays disabled.
       - C(disabled) stops it, and also clears the state C(failed).
       - C(frozen) suspends recovery and relocation, and C(unfrozen) resumes them.
     type: str
@@ -102,7 +102,6 @@ OPTIONS: dict[str, Any] = {
 }
 POLL_SECONDS = 0.5
 ALREADY_RUNNING_CODE = -10
-WARNING_CODE = -19
 
 
 class ServiceTask:
@@ -181,8 +180,6 @@ class ServiceTask:
             raise Failure(f"timed out; the {command[0]} of {self._name} continues as operation {operation}", rc=output.status)
         reply = output.require_success()
         self._result["changed"] |= reply.get("code") != ALREADY_RUNNING_CODE
-        if reply.get("code") == WARNING_CODE:
-            self._module.warn(f"{self._name}: {'; '.join(reply.get('reasons') or [])}")
 
     def _await_health(self, service: Service) -> None:
         seconds, health = self._seconds_left(), "ok"

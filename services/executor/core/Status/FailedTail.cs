@@ -13,6 +13,7 @@ internal static class FailedTail
         tree.Type.Agent is not { Class: AgentClass.Group }
         || !"restart-from-failed".Equals(tree.Attributes.GetValueOrDefault("recovery"), StringComparison.OrdinalIgnoreCase)
             ? null
+            : tree.HasDefaultRestartLimit ? FailureWindow.DefaultRestarts
             : new(
                 int.TryParse(tree.Attributes.GetValueOrDefault("max_restarts"),
                     NumberStyles.None, CultureInfo.InvariantCulture, out int max)

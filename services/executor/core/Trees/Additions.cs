@@ -36,6 +36,12 @@ public sealed class Additions
         _hasHealthyResources = ran.Any(node => configured.Contains(node.Label) && ResourceUse.RoleOf(node) != ResourceRole.Group);
     }
 
+    /// <summary>For the start of a whole service, whose additions are the subtrees that it last ran without.</summary>
+    public static Additions AtStart(ResourceNode tree, IReadOnlyCollection<string> ranWithout) => new(
+        tree, tree,
+        new([], [.. ChangePlan.SubtreesOf(tree, ranWithout).Select(node => new ResourceOperation(OperationKind.Start, node, ""))], tree),
+        ranWithout);
+
     /// <summary>The labels of the starting resources that the service can do without.</summary>
     public ImmutableHashSet<string> Dispensable => [.. _starting.Where(node => !LeftOutWith(node).IsEmpty).Select(node => node.Label)];
 

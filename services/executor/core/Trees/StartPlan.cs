@@ -10,8 +10,18 @@ namespace Quorate.Executor.Core.Trees;
 public static class StartPlan
 {
     /// <summary>The runs of a start, groups left out.</summary>
-    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) => NfsServerStart.Arrange(
-        tree,
-        [.. ResourceOrder.Start(tree).Where(node => Listed.Has(node, "start"))
-            .Select(node => InvocationOf.Action(node, "start")).OfType<AgentInvocation>()]);
+    public static ImmutableArray<AgentInvocation> Of(ResourceNode tree) => [.. WithResources(tree).Select(step => step.Run)];
+
+    /// <summary>The same, each with its resource.</summary>
+    public static IEnumerable<(ResourceNode Node, AgentInvocation Run)> WithResources(ResourceNode tree)
+    {
+        (ResourceNode Node, AgentInvocation Run)[] steps =
+        [
+            .. from node in ResourceOrder.Start(tree)
+               let run = Listed.Has(node, "start") ? InvocationOf.Action(node, "start") : null
+               where run is not null
+               select (node, run),
+        ];
+        return steps.Select(step => step.Node).Zip(NfsServerStart.Arrange(tree, [.. steps.Select(step => step.Run)]));
+    }
 }

@@ -35,16 +35,21 @@ internal static class CandidateCheck
         timeout.CancelAfter(TimeoutMilliseconds);
         (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read, query.Resources ?? [], greeting.Node)];
 
-        // The operator must confirm before the cluster stops the copies of a reserved unit.
-        ClusterConfiguration reserving = read with
-        {
-            Services =
-            [
-                .. read.Services.Where(service => ReservedUnits.In(service.Tree)
-                    .Any(unit => checks.Any(check => check.Service.Name == service.Name && check.Run.Resource == unit.Label))),
-            ],
-        };
-        Task<(StrayCopy[] Copies, int Unchecked)> search = new StrayCheck(greeting.Node, isManaged, run).RunAsync(reserving, timeout.Token);
+        // The operator must confirm before the cluster stops the copies of a reserved unit, so those services are searched as a whole.
+        HashSet<ServiceName> reserving =
+        [
+            .. checks.Where(check => ReservedUnits.In(check.Service.Tree).Any(unit => unit.Label == check.Run.Resource))
+                .Select(check => check.Service.Name),
+        ];
+        ILookup<ServiceName, string> added =
+            (query.Resources ?? []).Where(check => check.IsSearched).ToLookup(check => check.Service, check => check.Resource);
+        StrayCheck strays = new(
+            greeting.Node,
+            (service, label) => isManaged(service, label) || !(reserving.Contains(service.Name) || added[service.Name].Contains(label)),
+            run);
+        Task<(StrayCopy[] Copies, int Unchecked)> search = strays.RunAsync(
+            read with { Services = read.Services.RemoveAll(service => !reserving.Contains(service.Name) && !added.Contains(service.Name)) },
+            timeout.Token);
         response = await InstallationChecks.AddAsync(
             response, checks, ParallelChecksMax, async (check, token) => UnitOverlap.Review(read, check, await run(check, token)),
             timeout.Token, cancellation);

@@ -7,6 +7,7 @@ using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Status;
+using Quorate.Executor.Core.Trees;
 using Quorate.Hosting.Telemetry.Tracing;
 using Quorate.Hosting.Timing;
 
@@ -198,10 +199,13 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         }
 
         LocalTree local = LocalTree.Of(tree, order);
-        OperationResult result = await context.Runner.StartAsync(order, local, tree, () => TakeStarted(local), cancellation);
+        Additions additions = Additions.AtStart(tree, order.RanWithout ?? []);
+        OperationResult result = await context.Runner.StartAsync(order, local, tree, additions, () => TakeStarted(local), cancellation);
         if (result.Outcome == OperationOutcome.Succeeded)
         {
+            context.LeftStopped(service, [.. result.LeftStopped ?? []]);
             BeginChecks();
+            _checks?.Unproven = additions.Dispensable;
             await context.Exports.RecoverLocksAsync(service, cancellation);
         }
 

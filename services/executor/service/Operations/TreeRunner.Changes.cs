@@ -61,18 +61,20 @@ internal sealed partial class TreeRunner
         }
 
         begun();
-        OperationResult result = await StartChangedAsync(order, up, additions, cancellation);
+        IEnumerable<(ResourceNode, AgentInvocation)> steps =
+            from operation in up let run = RunOf(operation) where run is not null select (operation.Node, run);
+        OperationResult result = await StartResourcesAsync(order, steps, additions, cancellation);
         return await FinishAsync(order, wanted, result, isStopProven: false, cancellation);
     }
 
-    private async Task<OperationResult> StartChangedAsync(
-        OperateService order, ImmutableArray<ResourceOperation> up, Additions additions, CancellationToken cancellation)
+    private async Task<OperationResult> StartResourcesAsync(
+        OperateService order, IEnumerable<(ResourceNode, AgentInvocation)> steps, Additions additions, CancellationToken cancellation)
     {
         HashSet<ResourceNode> leftOut = new(ReferenceEqualityComparer.Instance);
         List<(ResourceNode Resource, string Detail)> failures = [];
-        foreach (ResourceOperation operation in up)
+        foreach ((ResourceNode node, AgentInvocation planned) in steps)
         {
-            if (leftOut.Contains(operation.Node) || RunOf(operation) is not { } planned)
+            if (leftOut.Contains(node))
             {
                 continue;
             }
@@ -85,13 +87,13 @@ internal sealed partial class TreeRunner
             }
 
             string detail = Told(order.Service, run, ended);
-            if (additions.LeftOutWith(operation.Node) is not { IsEmpty: false } dispensable)
+            if (additions.LeftOutWith(node) is not { IsEmpty: false } dispensable)
             {
                 return new() { Outcome = OperationOutcome.Failed, Resource = run.Resource, ExitCode = ended.ExitCode, Detail = detail };
             }
 
             leftOut.UnionWith(dispensable);
-            failures.Add((operation.Node, detail));
+            failures.Add((node, detail));
         }
 
         // After all starts, so that no healthy resource waits for it. The journal keeps the failed ones, so a later stop verifies them.
@@ -110,9 +112,7 @@ internal sealed partial class TreeRunner
             Outcome = OperationOutcome.Succeeded,
             IsRunning = true,
             LeftStopped = leftStopped.IsEmpty ? null : leftStopped,
-            Detail = leftStopped.IsEmpty
-                ? "the running resources match the configuration"
-                : string.Join("; ", failures.Select(failure => failure.Detail)),
+            Detail = string.Join("; ", failures.Select(failure => failure.Detail)),
         };
     }
 

@@ -25,7 +25,7 @@ internal sealed partial class TreeRunner(
     /// <param name="begun">Called once the guard has it on disk, before anything runs.</param>
     /// <exception cref="IOException">The guard is gone.</exception>
     public async Task<OperationResult> StartAsync(
-        OperateService order, LocalTree local, ResourceNode tree, Action begun, CancellationToken cancellation)
+        OperateService order, LocalTree local, ResourceNode tree, Additions additions, Action begun, CancellationToken cancellation)
     {
         if (await TryBeginAsync(order, local, cancellation) is { } refused)
         {
@@ -34,7 +34,7 @@ internal sealed partial class TreeRunner(
 
         begun();
         await ArriveAsync(order, tree, cancellation);
-        OperationResult result = await StartResourcesAsync(order, tree, cancellation);
+        OperationResult result = await StartResourcesAsync(order, StartPlan.WithResources(tree), additions, cancellation);
         return await FinishAsync(order, local, result, isStopProven: false, cancellation);
     }
 
@@ -135,26 +135,6 @@ internal sealed partial class TreeRunner(
                 Detail = $"the guard rejected the result: {refusal.Message}; {result.Detail}",
             };
         }
-    }
-
-    private async Task<OperationResult> StartResourcesAsync(OperateService order, ResourceNode tree, CancellationToken cancellation)
-    {
-        foreach (AgentInvocation start in StartPlan.Of(tree).Select(run => OnNode.Named(run, order.Node)))
-        {
-            AgentResult result = await StartAsync(order.Service, start, cancellation);
-            if (!AgentMeaning.IsStarted(start.Class, result))
-            {
-                return new OperationResult
-                {
-                    Outcome = OperationOutcome.Failed,
-                    Resource = start.Resource,
-                    ExitCode = result.ExitCode,
-                    Detail = Told(order.Service, start, result),
-                };
-            }
-        }
-
-        return new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = true };
     }
 
     /// <summary>Runs every stop in order, waits for each resource before stopping the next, and verifies all at the end.</summary>

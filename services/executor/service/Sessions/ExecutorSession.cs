@@ -293,10 +293,12 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     {
         lock (_gate)
         {
-            if (_store.Find(service) is { } newest)
+            if (_store.Find(service) is not { } newest || newest.LeftStopped.SequenceEqual(resources))
             {
-                Keep(newest with { LeftStopped = resources });
+                return;
             }
+
+            Keep(newest with { LeftStopped = resources });
         }
 
         _heartbeats.TellAgain();

@@ -45,6 +45,7 @@ internal static class CloneSummary
             Health = serves && deciding.Health != ServiceHealth.Ok ? ServiceHealth.Degraded : deciding.Health,
             HealthReason = deciding.Health == ServiceHealth.Ok ? reason : $"{reason}; {deciding.Name}: {deciding.HealthReason}",
             CloneRole = null,
+            IsServing = instances.Any(instance => instance.IsServing == true) && role?.IsServing != false,
             CheckResult = members.Select(member => member.CheckResult).MaxBy(result => Array.IndexOf(CheckRanking, result)),
         };
     }

@@ -41,7 +41,12 @@ public sealed class EditCheck
            where _changed.Contains(service.Name) && PermittedNodes.Contains(_offered, service, node)
            let isMounted = IsStorageMounted(service.Name, node)
            from label in _changed[service.Name].Select(resource => resource.Label).Distinct()
-           select new ResourceCheck { Service = service.Name, Resource = label, IsStorageMounted = isMounted },
+           select new ResourceCheck
+           {
+               Service = service.Name, Resource = label, IsStorageMounted = isMounted,
+               IsSearched = service.InClone is null
+                   && _outcomes.GetValueOrDefault(service.Name) is { Action: "adjust", Owner: { } owner } && owner != node,
+           },
     ];
 
     /// <summary>The warnings.</summary>
@@ -68,14 +73,36 @@ public sealed class EditCheck
         return problems.Concat(gaps).Concat(Copies(responses));
     }
 
-    /// <summary>Why the edit needs force: it is certain to fail, or would stop a daemon. Otherwise null.</summary>
+    /// <summary>Why the edit needs force: it is certain to fail, or would stop a daemon or start a second copy. Otherwise null.</summary>
     /// <param name="responses">As for <see cref="Findings"/>.</param>
     public string? Objection(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         ProblemsIn(responses).Where(found => found.Problem.IsCertain && WouldFail(found.Node, found.Problem))
             .Select(found => $"{found.Problem.Resource} cannot start on {found.Node}, where {found.Problem.Service} would run: "
                 + found.Problem.Reason.TrimEnd('.'))
             .Concat(UnusableUnits(responses)).Concat(Copies(responses).Select(copies => copies.Text))
+            .Concat(SecondCopies(responses)).Concat(Stranded())
             .FirstOrDefault();
+
+    /// <summary>The running services that the edit leaves without a node. A clone's instances are meant to follow their rules.</summary>
+    private IEnumerable<string> Stranded() =>
+        from outcome in _outcomes.Values
+        where outcome is { State: ServiceState.Started, Action: "stop", IsUnrelated: false } && !_offered.ResourceManager.IsDisabled
+            && _offered.FindService(outcome.Name) is { InClone: null or { IsRole: true } }
+        orderby outcome.Name
+        select $"{outcome.Name} would stop and stay down ({outcome.Reason})";
+
+    /// <summary>No search precedes a start within a running service. A script that runs on all other nodes may be a hook.</summary>
+    private IEnumerable<string> SecondCopies(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
+        from asked in responses
+        from copy in asked.Response?.Strays ?? []
+        from found in copy.Resources
+        where IsSearched(asked.Node, copy.Service, found.Resource)
+        group asked.Node by (copy.Service, found.Resource, found.MayBeHook) into same
+        where !same.Key.MayBeHook || same.Count() < responses.Count(asked => IsSearched(asked.Node, same.Key.Service, same.Key.Resource))
+        select $"{same.Key.Resource} is already active on {string.Join(", ", same)}, and {same.Key.Service} would start it a second time";
+
+    private bool IsSearched(NodeName node, ServiceName service, string resource) =>
+        For(node).Any(check => check.IsSearched && check.Service == service && check.Resource == resource);
 
     /// <summary>
     /// A unit that every node rejects is a mistake, even in a service that stays stopped.

@@ -64,7 +64,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
             At = record.RetryAt,
         },
         { State: ServiceState.Started, IsPartial: true, LeftStopped.IsEmpty: false } => new(
-            $"The service keeps running without {string.Join(", ", record.LeftStopped)}. However, {PartialServices.NextStart}.",
+            $"The service keeps running without {string.Join(", ", record.LeftStopped)}.",
             Remedy($"convalesce {name}", "start it again, after fixing the cause on the node"),
             Remedy("config edit", "correct or remove the resource")),
         { State: ServiceState.Started, IsPartial: true } =>

@@ -117,9 +117,10 @@ internal sealed class Eviction(Board board, Room room)
     }
 
     /// <summary>A service is as important as any that needs it.</summary>
-    private bool YieldsTo(ServiceDefinition victim, ServiceDefinition wanted) => victim.Priority > wanted.Priority && victim.InClone is null
+    private bool YieldsTo(ServiceDefinition victim, ServiceDefinition wanted) =>
+        victim.HeldPriority > wanted.Priority && victim.InClone is null
         && HardDependencies.Reach(victim.Name, Needing, passes: null)
-            .All(other => Configuration.FindService(other)?.Priority > wanted.Priority
+            .All(other => Configuration.FindService(other)?.HeldPriority > wanted.Priority
                 || (other != wanted.Name && board.Find(other) is { IsSwitchedOff: true }));
 
     private IEnumerable<ServiceName> Needing(ServiceName name) => Configuration.DependentsOf(name)

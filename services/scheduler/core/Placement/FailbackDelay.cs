@@ -12,15 +12,13 @@ internal static class FailbackDelay
     /// <summary>A node's date that is further ahead comes from a wrong clock, which must not prevent the failback (rule S2).</summary>
     private static readonly TimeSpan ClockSkewMax = TimeSpan.FromMinutes(5);
 
+    /// <summary>The delay for a flapping node if the domain sets none.</summary>
+    private static readonly TimeSpan FlappingDelay = TimeSpan.FromMinutes(10);
+
     /// <summary>The case with an objection to each better node that is not stable yet; null if there is no such node.</summary>
     public static Case? WithoutUnstableNodes(Case @case, Score present)
     {
-        TimeSpan delay = FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration)?.FailbackDelay ?? default;
-        if (delay <= TimeSpan.Zero)
-        {
-            return null;
-        }
-
+        TimeSpan? delay = FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration)?.FailbackDelay;
         ImmutableArray<NodeScore> scores = [.. @case.Scores.Select(score =>
             score.Score > present && Remaining(@case, score.Node, delay) is { } left ? score with { Objection = Describe(left) } : score)];
         return scores.SequenceEqual(@case.Scores) ? null : @case with { Scores = scores };
@@ -41,11 +39,12 @@ internal static class FailbackDelay
             : null;
     }
 
-    private static TimeSpan? Remaining(Case @case, NodeName node, TimeSpan delay)
+    private static TimeSpan? Remaining(Case @case, NodeName node, TimeSpan? configured)
     {
         MemberNode member = @case.Membership.Nodes.First(known => known.Name == node);
+        TimeSpan delay = configured ?? (member.IsFlapping ? FlappingDelay : TimeSpan.Zero);
         TimeSpan stableFor = @case.Board.Situation.Now - (member.RecoveredAt ?? member.Since);
-        return stableFor < delay && stableFor >= -ClockSkewMax ? delay - stableFor : null;
+        return delay > TimeSpan.Zero && stableFor < delay && stableFor >= -ClockSkewMax ? delay - stableFor : null;
     }
 
     private static string Describe(TimeSpan left) =>

@@ -47,6 +47,7 @@ public static class Planner
             .ThenBy(record => board.Room is null ? 0 : Followers.PriorityOf(board, record.Name))
             .ThenBy(record => situation.Configuration.PreferenceDepthOf(record.Name) ?? 0)
             .ThenBy(record => situation.Configuration.FindService(record.Name)?.Priority)
+            .ThenBy(record => situation.Configuration.FindService(record.Name)?.HasDefaultPriority)
             .ThenBy(record => situation.Configuration.PositionOf(record.Name))
             .ThenBy(record => record.Name);
         List<ServicePlan> plans = [.. inOrder

@@ -17,7 +17,7 @@ internal static class RestingServicePlanner
         bool nodesChanged = @case.Cause is PlacementEvent.NodeChanged or PlacementEvent.QuorumFormed;
         return record switch
         {
-            { IsRetryingStop: true } => @case.LeaveAlone("its stop timed out and is being repeated"),
+            { IsRetryingStop: true } => @case.LeaveAlone("its stop failed and is being repeated"),
             { IsFlapping: true, Journey.RequestIds.IsEmpty: true } when @case.MustRest
                 && Promotion.FoundPromoted(@case.Board, @case.Definition).Length == 0 => @case.LeaveAlone(Flapping.Reason(record)),
             { State: ServiceState.Failed } => @case.LeaveAlone("the service has failed; disable it to clear the failure"),

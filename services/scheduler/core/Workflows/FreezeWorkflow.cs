@@ -45,6 +45,12 @@ internal static class FreezeWorkflow
         }
 
         draft.Next = draft.Next with { IsFrozen = false };
+        if (draft is { Next: { State: ServiceState.Stopped } or { FailedResource: not null }, Situation.Definition.InClone: null })
+        {
+            // It may have been moved by hand.
+            draft.Next = draft.Next with { OwedSearch = draft.Next.OwedSearch ?? new() { IsPrecaution = true } };
+        }
+
         Announce(draft);
         bool seeks = draft.Next is { State: ServiceState.Stopped, AwaitsTransition: false };
         draft.Become(draft.Next.State, $"unfrozen by an operator; {WhatUnfreezingDoes(draft)}");

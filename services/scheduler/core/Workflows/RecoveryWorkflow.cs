@@ -40,11 +40,15 @@ internal static class RecoveryWorkflow
             return decision;
         }
 
-        Recover(draft, failure, prefersAnotherNode: report.NeedsAnotherNode && Placement.Foresight.OtherNode(draft.Situation) is not null);
+        bool isAtLimit = DefaultRestartLimit.IsReached(draft.Situation);
+        bool prefersAnotherNode = report.NeedsAnotherNode
+            ? Placement.Foresight.OtherNode(draft.Situation) is not null
+            : isAtLimit && DefaultRestartLimit.HasRefuge(draft.Situation);
+        Recover(draft, failure, prefersAnotherNode, isAtLimit);
         return draft.Done(draft.Next.Reason);
     }
 
-    public static void Recover(Draft draft, string failure, bool prefersAnotherNode = false)
+    public static void Recover(Draft draft, string failure, bool prefersAnotherNode = false, bool isAtDefaultLimit = false)
     {
         NodeName owner = draft.Next.Owner ?? throw new InvariantViolation($"{draft.Next.Name}: recovery without an owner");
         ImmutableArray<string> reasons = [failure];
@@ -55,25 +59,26 @@ internal static class RecoveryWorkflow
             null => (new Journey(Intent.Disable), [], "it is no longer configured"),
             RecoveryPolicy.Disable => (new Journey(Intent.Disable), [], "its recovery policy is disable"),
             RecoveryPolicy.Relocate => (Elsewhere(owner), [], "its recovery policy is relocate"),
-            RecoveryPolicy.RestartFromFailed => (Elsewhere(owner), [], "the node could not repair it by restarting resources"),
+            RecoveryPolicy.RestartFromFailed when !isAtDefaultLimit =>
+                (Elsewhere(owner), [], "the node could not repair it by restarting resources"),
             _ => RestartOrElse(draft, definition, owner),
         };
         if (prefersAnotherNode && journey.Target == owner)
         {
             // With restart-disable, the move counts as a restart, so that a service that fails everywhere is still disabled.
-            times = definition?.Recovery == RecoveryPolicy.RestartDisable ? times : [];
+            times = definition is { Recovery: RecoveryPolicy.RestartDisable, MaxRestarts: > 0 } ? times : [];
 
             // Otherwise it could alternate between the two nodes that it prefers, and never reach one on which it works.
             NodeName[] failed = [.. (draft.Next.FailedOn ?? []).Select(known => known.Node)];
             journey = Elsewhere(owner) with { Target = failed is [] ? null : Placement.Foresight.OtherNode(draft.Situation, [.. failed]) };
-            reason = "attempting to relocate";
+            reason = isAtDefaultLimit ? $"it keeps failing on {owner}; attempting to relocate" : "attempting to relocate";
         }
 
         draft.Next = draft.Next with { RestartTimes = times, Journey = journey with { Reasons = reasons } };
         draft.Next = draft.Next with { DisabledFor = definition is not null && journey.Intent == Intent.Disable ? failure : null };
         CheckHistory.NoteFailure(draft, failure);
         Flapping.CountFailure(draft);
-        draft.Next = draft.Next.IsFlapping || prefersAnotherNode ? draft.Next : draft.Next with { FailedOn = null };
+        draft.Next = draft.Next.IsFlapping || prefersAnotherNode || isAtDefaultLimit ? draft.Next : draft.Next with { FailedOn = null };
         if (journey.HasTried(owner))
         {
             NodeFailures.Note(draft, prefersAnotherNode);
@@ -102,7 +107,8 @@ internal static class RecoveryWorkflow
                 definition.RestartExpireTime == TimeSpan.Zero || now - time < definition.RestartExpireTime)];
         if (definition.MaxRestarts == 0)
         {
-            return (new Journey(Intent.Recover) { Target = owner }, [], $"restarting it on {owner}");
+            return (new Journey(Intent.Recover) { Target = owner }, DefaultRestartLimit.WithRestart(draft.Situation),
+                $"restarting it on {owner}");
         }
 
         if (counted.Length < definition.MaxRestarts)

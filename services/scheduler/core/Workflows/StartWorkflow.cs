@@ -98,7 +98,7 @@ internal static class StartWorkflow
             draft.Raise(CatalogueMessage.RestartingLocally, service.Name.Value);
         }
 
-        draft.Next = draft.Next with { Journey = service.Journey ?? new Journey(Intent.Start) };
+        draft.Next = draft.Next with { Journey = WithObjection(service.Journey ?? new Journey(Intent.Start), plan) };
         if (service is { IsRemoved: true, Hold: not null, Journey: null, Name.Type: "vm" } && !plan.IsChangedSinceLastRun)
         {
             // The guest is still in its node's journal, where a start would be refused and followed by a stop.
@@ -111,6 +111,13 @@ internal static class StartWorkflow
         draft.BeginStart(node, incarnation, plan.Reason, search: SearchBeforeStart.Prepare(draft, plan.IsChangedSinceLastRun));
         return draft.Done(plan.Reason);
     }
+
+    /// <summary>Tells a waiting command why the node that it named is not tried.</summary>
+    private static Journey WithObjection(Journey journey, ServicePlan plan) =>
+        journey is { Intent: Intent.Start or Intent.Relocate, Target: { } wanted, RequestIds.IsEmpty: false, Tried.IsEmpty: true }
+        && wanted != plan.Node && plan.Scores.FirstOrDefault(score => score.Node == wanted).Objection is { } objection
+            ? journey with { Reasons = journey.Reasons.Add($"{wanted} cannot take it: {objection}") }
+            : journey;
 
     /// <summary>
     /// An aborted migration may have reached its target, which must stop the service. A record has one hold, so a held node stops first.
@@ -176,9 +183,10 @@ internal static class StartWorkflow
         bool isBack = draft.Next.Journey is { Intent: Intent.Relocate } journey && journey.Origin == report.Node;
         string how = draft.Next.Pending is { Adopts: true } ? "adopted" : "started";
         draft.Next = draft.Next with { Pending = null, StartFailures = 0, RetryAt = null, StartEndedAt = report.EndedAt };
-        draft.Next = draft.Next with { OwedSearch = null, FailedOn = NodeFailures.Without(draft.Next, report.Node) };
+        draft.Next = draft.Next with { OwedSearch = null, RanWithout = null, FailedOn = NodeFailures.Without(draft.Next, report.Node) };
         ProvenNodes.Note(draft, report);
         draft.Become(ServiceState.Started, isBack ? $"could not move; {how} on {report.Node} again" : $"{how} on {report.Node}");
+        PartialServices.Note(draft, report);
         draft.EndJourney(isBack ? ResultCode.Relocated : ResultCode.Success, draft.Next.Reason);
         if (!draft.Next.Newcomers.IsEmpty || ReconfigurationWorkflow.IsBehind(draft) || draft.Situation.Membership.IsDrained(report.Node))
         {

@@ -28,11 +28,12 @@ internal static class StopWorkflow
             case ServiceState.Stopping or ServiceState.Recoverable:
                 return TurnStop(draft, command, Intent.Stop);
             case ServiceState.Stopped or ServiceState.Recovering:
+            case ServiceState.Uninitialized when keeps:
                 CommandRules.Supersede(draft, command);
                 draft.Next = draft.Next with { AwaitsTransition = !keeps, AwaitsOperator = keeps, RetryAt = null };
                 draft.Become(ServiceState.Stopped, keeps
                     ? "stopped by an operator until it is enabled" : "stopped by an operator until the next node transition");
-                draft.Answer(command.RequestId, ResultCode.Success, ["the service is not running"]);
+                AnswerAtRest(draft, command, "the service is not running");
                 return draft.Done(draft.Next.Reason);
             case ServiceState.Disabled or ServiceState.Uninitialized:
                 return service.Journey is null ? StoppedAlready(draft, command) : DisableWorkflow.DisableAtRest(draft, command);
@@ -50,8 +51,17 @@ internal static class StopWorkflow
     private static Decision StoppedAlready(Draft draft, ServiceEvent.CommandReceived command)
     {
         string reason = $"the service is already {Text(draft.Next.State)}";
-        draft.Answer(command.RequestId, ResultCode.Success, [reason]);
+        AnswerAtRest(draft, command, reason);
         return draft.Done(reason);
+    }
+
+    /// <summary>rgmanager's stop, which does not hold, succeeds for any service without an owner.</summary>
+    private static void AnswerAtRest(Draft draft, ServiceEvent.CommandReceived command, string reason)
+    {
+        NodeName? unverified = draft.Next.Hold?.Node ?? draft.Next.Receiver?.Node ?? draft.Next.UnverifiedTarget;
+        bool mayRun = unverified is not null && command.Kind == CommandKind.StopHold;
+        draft.Answer(command.RequestId, mayRun ? ResultCode.Warning : ResultCode.Success,
+            [mayRun ? $"its stop on {unverified} is not verified; disable it to repeat the stop" : reason]);
     }
 
     /// <summary>A stop is in progress, so only its intent changes.</summary>

@@ -44,7 +44,7 @@ internal sealed class ClusterQueries(
                 ConfigurationDigest = current.Digest,
                 ConfirmedAt = confirmedAt,
                 Nodes = Nodes(current, membership),
-                Services = [.. services.Select(service => View(service, hosts)).Concat(unreadable)
+                Services = [.. services.Select(service => View(service, hosts, membership)).Concat(unreadable)
                     .Where(service => IsShown(current, service)).Select(service => WithClone(current, service))
                     .OrderBy(service => service.Name)],
             };
@@ -88,7 +88,8 @@ internal sealed class ClusterQueries(
         try
         {
             return await ServiceStore.ReadAsync(connection, name, ct) is { } stored
-                && View(stored, HealthRules.OfHosts(await MembershipStore.NewestAsync(connection, ct))) is var view
+                && await MembershipStore.NewestAsync(connection, ct) is var membership
+                && View(stored, HealthRules.OfHosts(membership), membership) is var view
                 && IsShown(configuration.Current, view)
                 ? HealthRules.WithFreshness(WithClone(configuration.Current, view), freshness)
                 : null;
@@ -195,7 +196,7 @@ internal sealed class ClusterQueries(
     };
 
     /// <summary>A row as every interface shows it.</summary>
-    internal static ServiceView View(StoredService stored, IReadOnlyDictionary<string, HealthVerdict?> hosts)
+    internal static ServiceView View(StoredService stored, IReadOnlyDictionary<string, HealthVerdict?> hosts, MembershipChanged? membership)
     {
         ServiceRecord record = stored.Record;
         HealthVerdict verdict = HealthRules.Of(record, stored.Parked is not null, hosts);
@@ -214,6 +215,7 @@ internal sealed class ClusterQueries(
             CheckResult = CheckHistory.ShownFor(record),
             IsDisplaced = record.Checks is { IsDisplaced: true },
             InterruptedRunAt = ServiceFacts.InterruptedRunAt(record),
+            IsServing = Serving.ByRecord(record, membership),
             Health = verdict.Health,
             HealthReason = SchedulerJson.Storable(verdict.Reason),
         };

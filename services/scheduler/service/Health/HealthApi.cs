@@ -13,21 +13,21 @@ namespace Quorate.Scheduler.Service.Health;
 internal static class HealthApi
 {
     private static readonly TimeSpan DatabaseTimeout = TimeSpan.FromSeconds(1);
-    private static readonly string[] AcceptedByDefault = [ApiInput.WordOf(ServiceHealth.Ok), ApiInput.WordOf(ServiceHealth.Degraded)];
 
     public static void AddServices(IServiceCollection services) =>
-        services.AddSingleton<HealthQuery>().AddSingleton<IGaugeSource, HealthGauges>();
+        services.AddSingleton<HealthQuery>().AddSingleton<TrafficAdvice>().AddSingleton<IGaugeSource, HealthGauges>();
 
     public static void Map(RouteGroupBuilder api) => api
         .MapMethods("/services/{name}/health", [HttpMethods.Get, HttpMethods.Head], GetAsync)
         .AllowAnonymous()
-        .WithSummary("For load balancers: 200 if the service's health is ok or degraded, otherwise 503 with the same body. Needs no token.")
+        .WithSummary("For load balancers: 200 if the service is last known to run, otherwise 503 with the same body. Needs no token.")
         .Produces<HealthResponse>()
         .ProducesProblem(StatusCodes.Status400BadRequest)
         .ProducesProblem(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> GetAsync(
-        string name, HttpRequest http, HealthQuery query, ClusterQueries queries, string? node = null, [FromQuery] string[]? accept = null)
+        string name, HttpRequest http, HealthQuery query, ClusterQueries queries, TrafficAdvice traffic, string? node = null,
+        [FromQuery] string[]? accept = null)
     {
         http.HttpContext.Response.Headers.CacheControl = "no-store";
         (IReadOnlyList<string> accepted, string? problem) = ApiInput.WordsOf("health", accept, ApiInput.WordsOf<ServiceHealth>());
@@ -56,7 +56,7 @@ internal static class HealthApi
                 Status = StatusCodes.Status404NotFound,
             });
         }
-        bool isAvailable = (accepted.Count > 0 ? accepted : AcceptedByDefault).Contains(ApiInput.WordOf(health))
+        bool isAvailable = (accepted.Count > 0 ? accepted.Contains(ApiInput.WordOf(health)) : traffic.IsServing(service))
             && (wanted is null || service.Owner == wanted);
         ServiceView? details = http.HttpContext.User.IsInRole(ApiRole.Observer) || http.HttpContext.User.IsInRole(ApiRole.Operator)
             ? service

@@ -10,12 +10,6 @@ namespace Quorate.Scheduler.Service.Sagas;
 /// <summary>Ensures that each command is decided once, and in the order of acceptance. The service's row must be locked.</summary>
 internal static class CommandAdmission
 {
-    /// <summary>Returns the commands to decide now; none for a duplicate or an invalid message.</summary>
-    /// <remarks>Earlier commands come first, wherever their messages are: replicas consume a backlog in no particular order.</remarks>
-    public static async Task<IReadOnlyList<SagaInput>> TakeAsync(
-        ISchedulerTransaction work, IServiceCommand command, bool isExpired, DateTimeOffset now) =>
-        await AdmitAsync(work, command, isExpired, now) is { } row ? await TakeThroughAsync(work, row) : [];
-
     /// <summary>Returns the locked row of a command that is yet to be taken. Responds to an invalid or completed one.</summary>
     public static async Task<OperationRow?> AdmitAsync(
         ISchedulerTransaction work, IServiceCommand command, bool isExpired, DateTimeOffset now)
@@ -50,7 +44,9 @@ internal static class CommandAdmission
         }
     }
 
-    private static async Task<IReadOnlyList<SagaInput>> TakeThroughAsync(ISchedulerTransaction work, OperationRow last)
+    /// <summary>Returns the commands to decide now, which end with an admitted one.</summary>
+    /// <remarks>Earlier commands come first, wherever their messages are: replicas consume a backlog in no particular order.</remarks>
+    public static async Task<IReadOnlyList<SagaInput>> TakeThroughAsync(ISchedulerTransaction work, OperationRow last)
     {
         List<SagaInput> taken = [];
         foreach (OperationRow row in (await work.ReadEarlierCommandsAsync(last, CommandIntake.WaitingMax)).Append(last))
@@ -66,6 +62,23 @@ internal static class CommandAdmission
             }
         }
         return taken;
+    }
+
+    /// <summary>Sends the commands again that may have waited for work which these decisions end.</summary>
+    public static async Task ResumeAsync(ISchedulerTransaction work, IEnumerable<ServiceSaga> sagas)
+    {
+        HashSet<string> free =
+        [
+            .. sagas.Where(saga => CommandPostponement.IsBusy(saga.Stored.Record) && !CommandPostponement.IsBusy(saga.Record))
+                .Select(saga => saga.Record.Name.Value),
+        ];
+        foreach (OperationRow row in free.Count == 0 ? [] : await work.ReadWaitingCommandsAsync(CommandIntake.WaitingMax))
+        {
+            if (free.Contains(row.Service) && ServiceCommands.IsKnown(row.Command))
+            {
+                await work.PublishAsync(CommandIntake.MessageOf(row).Message, row.Service);
+            }
+        }
     }
 
     /// <summary>Names no operation, so a stored command with the same id keeps its own result.</summary>

@@ -56,7 +56,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         Allow(Stopping, to: [Stopped, Disabled, Recovering, Recoverable, Failed]);
         Allow(Recoverable, to: [Recovering, Stopping, Stopped, Disabled, Failed]);
         Allow(Recovering, to: [Starting, Stopping, Recoverable, Stopped, Disabled]);
-        Allow(Failed, to: [Stopping, Recovering, Stopped, Disabled]);
+        Allow(Failed, to: [Stopping, Recoverable, Recovering, Stopped, Disabled]);
         Allow(Disabled, to: [Starting, Stopping, Recoverable, Stopped]);
         Allow(Migrating, to: [Starting, Started, Stopping, Recoverable, Recovering, Stopped]);
     }

@@ -6,6 +6,7 @@ using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core;
 using Quorate.Scheduler.Core.Clones;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Service.Api;
 using Quorate.Scheduler.Service.Configuration;
 using Quorate.Scheduler.Service.Deadlines;
 using Quorate.Scheduler.Service.Evaluation;
@@ -48,7 +49,7 @@ internal sealed class ServiceTransitions(
         {
             OperationEnded report => [InputOf(report)],
             ServiceStatusFailed report => [new($"status of {report.Resource} on {report.Node}", new ServiceEvent.StatusFailed(report))],
-            IServiceCommand command => await CommandAdmission.TakeAsync(work, command, isExpired, time.GetUtcNow()),
+            IServiceCommand command => await TakeAsync(work, stored, command, isExpired),
             _ => throw new ArgumentOutOfRangeException(nameof(message), message.GetType().Name, "not an event of a service"),
         };
         ServiceSaga saga = Open(stored, inputs.Count == 0 ? MembershipView.Empty : await looks.ReadVerifiedAsync(work));
@@ -56,7 +57,8 @@ internal sealed class ServiceTransitions(
         saga.Situation = saga.Situation with { IsDatabaseTooSlow = speed.IsTooSlowForStarts };
         if (saga.Situation.Configuration is { Services.Length: > 1 } or { UsesAttributes: true }
             && inputs.Any(input => input.Event is ServiceEvent.CommandReceived { Kind: CommandKind.Relocate or CommandKind.Ban }
-                or ServiceEvent.StatusFailed { Report.NeedsAnotherNode: true }))
+                or ServiceEvent.StatusFailed { Report.NeedsAnotherNode: true }
+                || (input.Event is ServiceEvent.StatusFailed && DefaultRestartLimit.IsReached(saga.Situation))))
         {
             saga.Situation = await WithNeighborsAsync(work, saga.Situation);
         }
@@ -67,7 +69,7 @@ internal sealed class ServiceTransitions(
     public Task RaiseAsync(ServiceSaga saga, SagaInput input) => machine.RaiseAsync(saga, input);
 
     /// <summary>Writes what the sagas decided. Their rows must be locked, and unchanged since they were opened.</summary>
-    public Task SaveAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
+    public async Task SaveAsync(ISchedulerTransaction work, IReadOnlyList<ServiceSaga> sagas)
     {
         if (sagas.Count > 0 && sagas.All(OrdersNothingNew))
         {
@@ -76,7 +78,11 @@ internal sealed class ServiceTransitions(
 
         work.OnVisible(() => RequestPlacement(sagas));
         work.OnCommitted(() => Announce(sagas));
-        return sagas.Any(saga => saga.HasWrites) ? work.WriteAsync(sagas) : Task.CompletedTask;
+        if (sagas.Any(saga => saga.HasWrites))
+        {
+            await work.WriteAsync(sagas);
+            await CommandAdmission.ResumeAsync(work, sagas);
+        }
     }
 
     /// <summary>Decides on a relocation in the transaction that accepts it, which saves a commit and a flush of the broker.</summary>
@@ -127,6 +133,22 @@ internal sealed class ServiceTransitions(
         }
         await SaveAsync(work, sagas);
         return true;
+    }
+
+    /// <summary>A postponed command stays accepted. One with a deadline does not wait, because the deadline is not stored.</summary>
+    private async Task<IReadOnlyList<SagaInput>> TakeAsync(
+        ISchedulerTransaction work, StoredService stored, IServiceCommand command, bool isExpired)
+    {
+        if (await CommandAdmission.AdmitAsync(work, command, isExpired, time.GetUtcNow()) is not { } row)
+        {
+            return [];
+        }
+
+        bool waits = stored.Parked is null && command.ExpiresAt is null && CommandPostponement.IsBusy(stored.Record)
+            && CommandPostponement.Applies(
+                Open(stored, await looks.ReadVerifiedAsync(work)).Situation, ServiceCommands.KindOf(row.Command),
+                ServiceCommands.NodeOf(command), DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt));
+        return waits ? [] : await CommandAdmission.TakeThroughAsync(work, row);
     }
 
     private static SagaInput InputOf(OperationEnded report) => new(

@@ -16,6 +16,9 @@ internal sealed class LastKnownState(ClusterQueries queries, ConfirmationStore c
         ? ClusterQueries.WithFreshness(cluster, cluster.ConfirmedAt is null ? Freshness.Unknown : Freshness.Stale)
         : null;
 
+    /// <summary>The nodes of the copy.</summary>
+    public IReadOnlyList<NodeView> Nodes => _copy?.Cluster.Nodes ?? [];
+
     /// <summary>Reads the cluster from the database and keeps it.</summary>
     public async Task<ClusterView> ReadAsync(CancellationToken ct)
     {

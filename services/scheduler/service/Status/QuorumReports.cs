@@ -21,6 +21,8 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
     private readonly long _startedAt = time.GetTimestamp();
     private readonly Lock _lock = new();
     private volatile ImmutableDictionary<string, Report> _reports = ImmutableDictionary<string, Report>.Empty;
+    private readonly Dictionary<NodeName, TimeSpan> _extendedAt = [];
+    private TimeSpan _confirmingSince;
 
     /// <summary>Monotonic time since this scheduler started.</summary>
     public TimeSpan Now => time.GetElapsedTime(_startedAt);
@@ -46,11 +48,36 @@ internal sealed class QuorumReports(SchedulerTiming timing, TimeProvider time)
                 // The response to a request has no status, and must not replace a periodic report.
                 return;
             }
+            _confirmingSince = Newest is null ? Now : _confirmingSince;
             _reports = _reports.SetItem(message.Replica, Read(message, previous));
+            foreach (NodeName node in message.Status is { Extensions.Count: > 0 } ? ExtendedNodes() : [])
+            {
+                _extendedAt[node] = Now;
+            }
+
             if (_reports.Count > ReplicasMax)
             {
                 _reports = _reports.Remove(_reports.MinBy(pair => pair.Value.At).Key);
             }
+        }
+    }
+
+    /// <summary>How long confirmations have been arriving without a gap; zero if none is valid.</summary>
+    public TimeSpan ConfirmingFor()
+    {
+        lock (_lock)
+        {
+            return Newest is null ? TimeSpan.Zero : Now - _confirmingSince;
+        }
+    }
+
+    /// <summary>The time since the replicas confirmed the stored leases, or extended that of the node (null for any).</summary>
+    public TimeSpan SinceLeaseOf(NodeName? node)
+    {
+        lock (_lock)
+        {
+            return Now - _extendedAt.Where(pair => node is null || pair.Key == node).Select(pair => pair.Value)
+                .Concat(_reports.Values.Select(report => report.Confirmation?.At ?? TimeSpan.Zero)).DefaultIfEmpty().Max();
         }
     }
 

@@ -310,12 +310,16 @@ internal sealed class LayoutSearch(Layout layout, LayoutEntry seeker, SearchLimi
         && !(limits.KeepsPlans && entry.Plan is { GivesNode: true });
 
     private bool MayDisturb(LayoutEntry entry) => limits.Disturbances > 0 && entry is { IsFixed: false, Definition.InClone: null }
-        && entry.Priority > seeker.Priority && entry.Rank >= limits.DropsFrom;
+        && entry.Priority > seeker.Priority && Outranks(entry);
 
     private bool MayDrop(LayoutEntry entry) => entry is { IsFixed: false, IsDecided: false } && Yields(entry)
         && (!entry.IsRunning || (limits.MayStop && MayDisturb(entry)));
 
-    private bool Yields(LayoutEntry entry) => entry.Rank >= limits.DropsFrom
+    /// <summary>A service without a priority does not lose a node that it has, or is returning to, to a higher priority.</summary>
+    private bool Outranks(LayoutEntry entry) => entry.Rank >= limits.DropsFrom
+        && !(entry is { Definition.HasDefaultPriority: true, Claim: <= Claim.Returning } && entry.Priority > seeker.Priority);
+
+    private bool Yields(LayoutEntry entry) => Outranks(entry)
         || (limits.Supplants && entry.Claim >= Claim.Chosen && entry.Node == seeker.Node
             && entry.Definition.Exclusive > seeker.Definition.Exclusive);
 

@@ -26,7 +26,9 @@ internal sealed class Scenario
         string[] options = WordsOf(recorded, "with");
         _world = new World(seed: 0, mutation, hasSlowEvaluators: false, log)
         {
-            Chance = new Chance(seed: null), HasSearch = true, HasFailsafe = !options.Contains("no-failsafe"),
+            // The search before a start would find the copy that a forgotten hold leaves behind.
+            HasSearch = mutation != Mutation.HoldForgotten,
+            Chance = new Chance(seed: null), HasFailsafe = !options.Contains("no-failsafe"),
             HasClones = options.Contains("clone"), HasFabric = options.Contains("fabric"),
         };
         var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));

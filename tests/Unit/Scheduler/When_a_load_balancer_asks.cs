@@ -24,7 +24,7 @@ public sealed class When_a_load_balancer_asks
     [InlineData("the database is down, and failsafe extends the lease", 0, 1, false, true, true)]
     [InlineData("the broker is down", 0, 0, false, false, true)]
     [InlineData("the database is slow for a moment", 5, 1, false, false, true)]
-    [InlineData("the owner has died during the outage", 0, 20, false, true, false)]
+    [InlineData("the owner has died during the outage", 0, 5, false, true, false)]
     [InlineData("an owner that keeps its services has died", 0, 20, true, true, false)]
     [InlineData("all replicas are down, so the lease has expired", 0, 20, false, false, false)]
     [InlineData("all replicas are down, and the owner rides through", 0, 20, true, false, true)]

@@ -20,6 +20,9 @@ internal static class Serving
 
     private const int SilentTtlsMax = 3;
 
+    /// <summary>Failsafe begins within a ttl, and the replicas report up to three times in one.</summary>
+    private const double UnextendedTtlsMax = 1.5;
+
     /// <summary>By the stored state. Null if the service is not meant to run.</summary>
     public static bool? ByRecord(ServiceRecord record, MembershipChanged? membership) => record switch
     {
@@ -32,9 +35,9 @@ internal static class Serving
     };
 
     /// <summary>True if a state that is not fresh can still be relied on.</summary>
-    public static bool Holds(Outage outage) => outage.Lag <= LagMax
-        && (outage.Silence <= SilenceMin || outage.Silence <= outage.Ttl * SilentTtlsMax
-            || outage is { KeepsServices: true, IsAnyLeaseExtended: false });
+    public static bool Holds(Outage outage) => outage.Lag <= LagMax && (outage.IsAnyLeaseExtended
+        ? outage.Silence <= outage.Ttl * UnextendedTtlsMax
+        : outage.KeepsServices || outage.Silence <= SilenceMin || outage.Silence <= outage.Ttl * SilentTtlsMax);
 
     /// <summary>What a scheduler knows about an owner while its state is not fresh.</summary>
     /// <param name="Lag">How long the quorum replicas have been using the database while this scheduler could not.</param>

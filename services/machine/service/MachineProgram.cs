@@ -33,7 +33,8 @@ internal static class MachineProgram
                 ["proxy"] => BrokerProxy.RunAsync(machine, ReportReady),
                 ["serve"] => SetupServer.ServeAsync(machine),
                 ["maintain"] => MachineRefresh.MaintainAsync(machine),
-                ["check"] => new BootCheck(machine).RunAsync(ReportReady),
+                ["check"] => CheckAsync(machine),
+                ["hosts"] => HostsFile.RestoreAsync(machine),
 
                 // An operator's copy of quorate-etcd.service from release 0.4.0 runs this.
                 ["check-term"] => TermCheck.RunAsync((await Survey.TakeAsync(machine)).Newest, machine),
@@ -46,7 +47,7 @@ internal static class MachineProgram
                     Array.Find(IEngine.Of(machine), engine => engine.Unit.Kind == kind && !engine.Unit.IsSuspended(machine))
                     ?.HandOverAsync() ?? Task.CompletedTask,
                 _ => throw new SetupException(
-                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check|depart|compose|hand-over ENGINE"),
+                    "usage: quorate-machine repair|watch-peer|proxy|serve|maintain|check|hosts|depart|compose|hand-over ENGINE"),
             });
             return 0;
         }
@@ -55,6 +56,12 @@ internal static class MachineProgram
             Log(LogEvent.Warning, failure.Message);
             return 1;
         }
+    }
+
+    private static async Task CheckAsync(LocalMachine machine)
+    {
+        await HostsFile.RestoreAsync(machine);
+        await new BootCheck(machine).RunAsync(ReportReady);
     }
 
     private static void ReportReady()

@@ -33,29 +33,29 @@ public sealed class When_a_server_is_checked
     public void The_other_servers_are_added_to_the_hosts_file_and_the_operators_lines_are_kept()
     {
         string pinned =
-            HostsFile.Pin(Hosts, [("alpha", "192.0.2.1 STREAM alpha\n"), ("beta", Beta), ("gamma", "127.0.0.1 STREAM gamma\n")]);
+            HostsText.Pin(Hosts, [("alpha", "192.0.2.1 STREAM alpha\n"), ("beta", Beta), ("gamma", "127.0.0.1 STREAM gamma\n")]);
 
         Assert.StartsWith(Hosts, pinned, StringComparison.Ordinal);
         Assert.Equal(["192.0.2.2 beta.example.com beta"], pinned[Hosts.Length..].Split('\n').Where(line => line is [not '#', ..]));
-        Assert.Equal(Hosts + "10.0.0.1 later\n", HostsFile.Pin(pinned + "10.0.0.1 later\n", []));
+        Assert.Equal(Hosts + "10.0.0.1 later\n", HostsText.Clear(pinned + "10.0.0.1 later\n"));
     }
 
     [Fact]
     public void An_address_survives_a_dns_outage_and_follows_a_change()
     {
-        string pinned = HostsFile.Pin(Hosts, [("beta", Beta)]);
+        string pinned = HostsText.Pin(Hosts, [("beta", Beta)]);
 
-        Assert.Equal(pinned, HostsFile.Pin(pinned, [("beta", null)]));
-        Assert.Equal(pinned.Replace(".2.2", ".2.9"), HostsFile.Pin(pinned, [("beta", Beta.Replace(".2.2", ".2.9"))]));
+        Assert.Equal(pinned, HostsText.Pin(pinned, [("beta", null)]));
+        Assert.Equal(pinned.Replace(".2.2", ".2.9"), HostsText.Pin(pinned, [("beta", Beta.Replace(".2.2", ".2.9"))]));
     }
 
     [Fact]
     public void A_block_that_lost_its_end_takes_none_of_the_following_lines_with_it()
     {
-        string damaged = HostsFile.Pin(Hosts, [("beta", Beta)]).Replace("# End", "10.0.0.1 mine # ");
+        string damaged = HostsText.Pin(Hosts, [("beta", Beta)]).Replace("# End", "10.0.0.1 mine # ");
 
-        string repaired = HostsFile.Pin(damaged, [("gamma", "192.0.2.3 STREAM gamma\n")]);
+        string repaired = HostsText.Pin(damaged, [("gamma", "192.0.2.3 STREAM gamma\n")]);
 
-        Assert.Contains("10.0.0.1 mine", HostsFile.Pin(repaired, []), StringComparison.Ordinal);
+        Assert.Contains("10.0.0.1 mine", HostsText.Clear(repaired), StringComparison.Ordinal);
     }
 }

@@ -12,6 +12,7 @@ internal static class MachinePaths
     public const string RecordFile = $"{SetupDirectory}/cluster.json";
     public const string CertificateFile = $"{SetupDirectory}/server.pem";
     public const string PositionFile = "/var/lib/quorate-quorum/arbiter.json";
+    public const string ConfigurationCopies = "/var/lib/quorate-node/executor/configurations";
     public const string RepairDirectory = "/run/quorate-repair";
     public const string ActiveBrokerFile = "/run/quorate-amqp/active";
     public const string ReportFile = $"{RepairDirectory}/report.json";

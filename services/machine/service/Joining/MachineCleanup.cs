@@ -16,7 +16,7 @@ internal static class MachineCleanup
     public static async Task StopAsync(LocalMachine machine)
     {
         await machine.Units.DisableAtBootAsync([.. Units.Select(unit => $"quorate-{unit}")]);
-        foreach (string unit in Units.Append("check"))
+        foreach (string unit in Units.Concat(["check", "hosts.path"]))
         {
             await machine.Units.StopAsync($"quorate-{unit}");
         }

@@ -10,7 +10,7 @@ internal static class MachineReport
 {
     private const int LinesMax = 50_000;
     private const int CharactersMax = 8_000_000;
-    private const string Copies = "/var/lib/quorate-node/executor/configurations";
+    private const string Copies = MachinePaths.ConfigurationCopies;
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(90);
 

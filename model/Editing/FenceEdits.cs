@@ -1,5 +1,6 @@
 using System.Xml.Linq;
 using Quorate.Model.Configuration;
+using Quorate.Model.Fencing;
 
 namespace Quorate.Model.Editing;
 
@@ -7,8 +8,9 @@ namespace Quorate.Model.Editing;
 internal static class FenceEdits
 {
     /// <summary>Defines a device. Each of <paramref name="nodes"/>, <c>NODE</c> or <c>NODE=PLUG</c>, gets it in the named method.</summary>
+    /// <remarks>Without a method, it gets a new one, unless it is a further power supply of the node.</remarks>
     public static EditResult Add(
-        string text, string name, string agent, string method, IReadOnlyList<string> nodes, IReadOnlyList<Assignment> options) =>
+        string text, string name, string agent, string? method, IReadOnlyList<string> nodes, IReadOnlyList<Assignment> options) =>
         EditResult.Of(text, root => Find(root, name) is not null
             ? $"fence device {name} already exists; change it with `quorate device set`"
             : Apply(root.Section("fencedevices").Append("fencedevice", name), [new("agent", agent), .. options])
@@ -38,7 +40,21 @@ internal static class FenceEdits
     private static XElement? Find(XElement root, string name) =>
         root.Elements("fencedevices").Elements("fencedevice").FirstOrDefault(device => device.Text("name") == name);
 
-    private static string? Attach(XElement root, string name, string agent, string method, string[] nodeAndPlug)
+    /// <summary>In a method of its own, each of two outlets would confirm a fence while the machine runs on the other.</summary>
+    private static XElement? FindOtherSupply(XElement root, XElement fence, string name, string? plug)
+    {
+        XElement? added = Find(root, name);
+        return !PowerAgents.IsOutlet(added?.Text("agent")) ? null : fence.Elements("method").FirstOrDefault(method =>
+            method.Elements("device").Select(use => (Use: use, Device: Find(root, use.Text("name") ?? "")))
+                .Where(known => PowerAgents.IsOutlet(known.Device?.Text("agent"))).ToArray() is [_, ..] outlets
+            && outlets.All(known => AddressOf(known.Device) != AddressOf(added)
+                || (PlugOf(known.Use) ?? PlugOf(known.Device)) != (plug ?? PlugOf(added))));
+
+        static string? AddressOf(XElement? device) => (string?)(device?.Attribute("ip") ?? device?.Attribute("ipaddr"));
+        static string? PlugOf(XElement? element) => (string?)(element?.Attribute("plug") ?? element?.Attribute("port"));
+    }
+
+    private static string? Attach(XElement root, string name, string agent, string? method, string[] nodeAndPlug)
     {
         if (Nodes(root).FirstOrDefault(known => known.Text("name") == nodeAndPlug[0]) is not { } node)
         {
@@ -46,8 +62,9 @@ internal static class FenceEdits
         }
 
         XElement fence = node.Section("fence");
-        XElement use = (fence.Elements("method").FirstOrDefault(known => known.Text("name") == method) ?? fence.Append("method", method))
-            .Append("device", name);
+        XElement use = ((method is null ? FindOtherSupply(root, fence, name, nodeAndPlug.ElementAtOrDefault(1)) : null)
+            ?? fence.Elements("method").FirstOrDefault(known => known.Text("name") == (method ?? name))
+            ?? fence.Append("method", method ?? name)).Append("device", name);
         use.SetAttributeValue("plug", nodeAndPlug.ElementAtOrDefault(1));
         if (agent is "fence_scsi" or "fence_mpath")
         {

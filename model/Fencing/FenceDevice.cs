@@ -24,6 +24,12 @@ public sealed record FenceDevice(string Name, string Agent, bool StaysOff, Immut
     /// <summary>The wait before <c>off</c>; <see cref="FenceClassifier"/> moves the option <c>delay</c> here.</summary>
     public TimeSpan Delay { get; init; }
 
+    /// <summary>Set by <see cref="FenceClassifier"/> for a power device that has a <c>status</c>.</summary>
+    internal PowerKind PowerKind { get; init; }
+
+    /// <summary>A script that is taken for a power device, but stays off in case it is a fabric device.</summary>
+    internal bool IsPowerAssumed { get; init; }
+
     /// <summary>Why the device must not be used, as <see cref="SharedOutlets"/> has found; null if it may be.</summary>
     internal string? Conflict { get; init; }
 }

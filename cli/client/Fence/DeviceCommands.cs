@@ -25,14 +25,15 @@ internal static class DeviceCommands
             new("--nodes") { Description = "The nodes that it fences.", HelpName = "NODE[=PLUG],...", Required = true };
         Option<string?> method = new("--method")
         {
-            Description = "Join this method, all of whose devices must succeed. Default: a new last method with the device's name.",
+            Description = "Join this method, all of whose devices must succeed. Default: a new last method with the device's name; "
+                + "for a second power outlet, that of the first.",
             HelpName = "NAME",
         };
         return new("device", "Add, change, remove, list or test fence devices.")
         {
             new EditCommand("add", "Add a fence device.") { device, agent, nodes, method }.WithAttributes(canUnset: false, Options)
                 .Edits((parsed, text, values) => FenceEdits.Add(
-                    text, Name(parsed), parsed.GetRequiredValue(agent), parsed.GetValue(method) ?? Name(parsed),
+                    text, Name(parsed), parsed.GetRequiredValue(agent), parsed.GetValue(method),
                     [.. parsed.GetRequiredValue(nodes).SelectMany(list => list.Split(','))], values)),
             new EditCommand("set", "Change the options of a fence device.") { device }.WithAttributes(canUnset: true, Options)
                 .Edits((parsed, text, values) => FenceEdits.Set(text, Name(parsed), values)),

@@ -43,7 +43,7 @@ internal sealed record ServiceDraft(string? Type, Dictionary<string, string?>? A
     /// <summary>As <c>quorate device add</c>.</summary>
     public EditResult AddDevice(string text) => (ValueOf("name"), ValueOf("nodes")) is ({ } name, { } nodes)
         ? FenceEdits.Add(
-            text, name, Type ?? "", name, nodes.Split(',', StringSplitOptions.TrimEntries),
+            text, name, Type ?? "", method: null, nodes.Split(',', StringSplitOptions.TrimEntries),
             [.. Assignments.Where(option => option.Name is not ("name" or "nodes"))])
         : new(text, "the device needs a name and nodes");
 

@@ -29,6 +29,10 @@ public static partial class SecretText
     /// <summary>True for a name such as <c>token_file</c>, whose value says where a secret is.</summary>
     internal static bool IsLocation(string name) => LocationName().IsMatch(name);
 
+    /// <summary>True for a name such as <c>passwd_script</c>, whose file or program supplies a secret.</summary>
+    internal static bool IsSourceOfSecret(string name) =>
+        SecretName().IsMatch(name) && IsLocation(name) && !name.EndsWith("timeout", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>Replaces ranges of a text, and any embedded credentials. Overlapping ranges get the mask of the first.</summary>
     internal static string Replace(string text, IEnumerable<(int Index, int Length, string Mask)> known)
     {

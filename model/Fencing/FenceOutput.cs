@@ -20,8 +20,14 @@ public static partial class FenceOutput
     /// <param name="text">What the agent printed.</param>
     /// <param name="device">The device, with its metadata.</param>
     /// <param name="node">The target, whose name is not replaced where it is also the value of an option.</param>
-    public static string Mask(string text, FenceDevice device, NodeName node) => SecretText.Replace(text, device.Options.SelectMany(
-        option => RangesOf(text, option.Key.Replace('-', '_'), option.Value.Trim(), device.Metadata.Parameters, node)));
+    public static string Mask(string text, FenceDevice device, NodeName node) =>
+        text.Length > 0 && device.Options.Keys.FirstOrDefault(SecretText.IsSourceOfSecret) is { } source ? Withhold(text, source)
+        : SecretText.Replace(text, device.Options.SelectMany(
+            option => RangesOf(text, option.Key.Replace('-', '_'), option.Value.Trim(), device.Metadata.Parameters, node)));
+
+    /// <summary>A secret that the agent reads itself cannot be recognized, so only well-known phrases are kept.</summary>
+    private static string Withhold(string text, string source) => string.Join(
+        "; ", [.. KnownPhrase().Matches(text).Select(phrase => phrase.Value).Distinct(), $"output is withheld because of {source}"]);
 
     private static IEnumerable<(int Index, int Length, string Mask)> RangesOf(
         string text, string name, string value, FenceParameters parameters, NodeName node)
@@ -74,6 +80,14 @@ public static partial class FenceOutput
 
         bool IsInWord(int position) => position >= 0 && position < text.Length && char.IsLetterOrDigit(text[position]);
     }
+
+    /// <summary>The failures of fencing.py, of the network, and of a program that cannot run.</summary>
+    [GeneratedRegex(
+        "unable to (connect/login to fencing device|obtain correct plug status)|connection (lost|refused|timed out)|no route to host"
+        + "|timed out waiting to power (on|off)|you have to (set|enter) (login )?password|permission denied"
+        + "|syntax error|unexpected EOF|usage:|command not found|: not found|can't open file|unrecognized arguments",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private static partial Regex KnownPhrase();
 
     [GeneratedRegex("[A-Za-z0-9]{4,}")]
     private static partial Regex LongWord();

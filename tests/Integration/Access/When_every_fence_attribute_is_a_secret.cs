@@ -26,7 +26,7 @@ public sealed class When_every_fence_attribute_is_a_secret(BrokerWithUsers broke
     private const string Printed = "rejected";
 
     private static readonly string Options = string.Join(
-        ' ', "action ip username passwd hexadecimal_kg passwd_script ipport lanplus undeclared".Split(' ').Select(Attribute));
+        ' ', "action ip username passwd hexadecimal_kg ssh_options ipport lanplus undeclared".Split(' ').Select(Attribute));
 
     private static readonly string[] Faults = ["\"", "\" ", "&", $"&{Secret};", "<", $"\" {Secret}=\"\" {Secret}=\"", $"\"></{Secret}>"];
 

@@ -40,9 +40,16 @@ public sealed class When_a_fence_agent_prints_its_options
     [InlineData("undeclared", "4711", "sent 4711", "sent [undeclared]")]
     [InlineData("ipport", "hunter2", "bad port hunter2", "bad port [ipport]")]
     [InlineData("proxy", "http://u:hunter2@p", "hunter2 was refused", "[proxy] was refused")]
-    [InlineData("passwd_script", "/bin/get", "sent password=hunter2", "sent password=***")]
+    [InlineData("helper", "/bin/get", "sent password=hunter2", "sent password=***")]
     public void Other_values_are_replaced_by_the_name_of_their_option(string option, string value, string printed, string expected) =>
         Assert.Equal(expected, Mask(printed, option, value));
+
+    [Theory]
+    [InlineData("passwd_script", "Unable to run ipmitool -P hunter2", "output is withheld because of passwd_script")]
+    [InlineData("token_file", "hunter2: Connection timed out", "Connection timed out; output is withheld because of token_file")]
+    [InlineData("passwd_script", "", "")]
+    public void A_secret_that_the_agent_reads_itself_leaves_only_known_phrases(string option, string printed, string expected) =>
+        Assert.Equal(expected, Mask(printed, option, "/etc/get"));
 
     [Theory]
     [InlineData("ipport", "6230")]

@@ -43,8 +43,10 @@ internal static class FencingMessages
 
         new(CatalogueMessage.NodeStaysOff, Error, Quorum,
             "Node <name> was fenced and stays off: <text>", ["Node", "Why"],
-            "The node is fenced and its services can run elsewhere, but a fence device could not be switched back on.",
-            "Power the node on manually. `quorate fence log` shows the device's error."),
+            "The node is fenced and its services can run elsewhere, but it was not switched on again. Either a device failed, or the "
+            + "machine may be suspended and would resume with its services running.",
+            "Discard any saved state of the machine, as with `virsh managedsave-remove`, and power it on. `quorate fence log` shows "
+            + "what the device reported."),
 
         new(CatalogueMessage.FenceRefuted, Alert, Quorum,
             "Node <name> is running although its fence device reported it as off: <text>", ["Node", "What"],

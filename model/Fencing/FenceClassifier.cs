@@ -50,9 +50,13 @@ public static class FenceClassifier
         bool usesKeys = metadata.UnfencesOnTarget || IsReservationAgent(device.Agent) || (!isPower && device.Options.ContainsKey("key"));
         TimeSpan delay = FenceTimeouts.Parse(device.Options.GetValueOrDefault("delay"));
         FenceDevice described = device with { Metadata = metadata };
+        PowerKind kind = isPower && !isFabric && metadata.Actions.Contains("status") ? PowerAgents.KindOf(described) : PowerKind.Plain;
+        bool isAssumed = !staysOff && !metadata.IsDeclared && !device.RequestsPowerOn && kind == PowerKind.Plain;
         return described with
         {
-            StaysOff = staysOff,
+            StaysOff = staysOff || isAssumed,
+            IsPowerAssumed = isAssumed,
+            PowerKind = kind,
             CutsPower = isPower && !isFabric && !usesKeys && !IsUntrustedSbd(described),
             Delay = delay,
             Options = WithCurrentNames(device.Options.RemoveRange(delay > TimeSpan.Zero ? [TrustSbd, "delay"] : [TrustSbd]), metadata),

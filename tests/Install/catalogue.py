@@ -54,7 +54,7 @@ WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
 IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
 NEED_BROKER_CLUSTER = ("broker-loss", "tool-without-broker", "emptied-settings", "separate-brokers")
-DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over")
+DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over", "slow-device")
 # The areas and the usual seconds of the incidents, by the module that defines them.
 INCIDENT_MODULES = {
     "brokers": (ENGINES, 120), "standby_brokers": (ENGINES, 180), "etcd_stalls": (ENGINES, 45), "upkeep": (SETUP, 150),
@@ -62,7 +62,7 @@ INCIDENT_MODULES = {
     "switch": (FENCING, 90), "survivors": (DAEMONS + SETUP[:2], 240), "shutdowns": (DAEMONS + SETUP[:2], 240),
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
-    "interrupted_copies": (ENGINES, 90),
+    "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90),
 }
 
 
@@ -166,7 +166,7 @@ CATALOGUE: list[Story | Suite] = [
     Suite("e2e", "./test --e2e --long", (*PRODUCT, "lab", "examples", "tests/EndToEnd"), 2400),
     Suite("compose", "./test --containers --long", (*DAEMONS, "Dockerfile", "compose.yaml", "deploy/containers", "tests/Containers"), 1500),
     Suite("clones", "./test --clones --seeds 10", (*RESOURCES, "tests/Clones"), 600),
-    *(Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss --seed 1", SETUP, 240)
+    *(Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss rewritten-hosts --seed 1", SETUP, 330)
       for family in ("ipv4", "ipv6")),
     *_incidents(),
     *_group(BLANK, setup_stories.STORIES, setup_stories.play, SETUP, 400),

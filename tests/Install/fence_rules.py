@@ -1,6 +1,7 @@
 """Incidents in which fencing could make an outage worse."""
 
 import contextlib
+import json
 import threading
 from collections.abc import Iterator
 from dataclasses import replace
@@ -14,9 +15,10 @@ from layout import PAIR, THREE
 from machine import Machine
 from scene import Scene
 from shell import Failure, say
-from two_servers import UNFENCED_SECONDS
+from two_servers import UNFENCED_SECONDS, fence_race
 
 NOTICE_SECONDS = 8  # until the others have missed a machine: more than two leases
+SLOW_OFF_SECONDS = 8
 BOOTED_SECONDS = 12  # until a machine that has booted could have fenced
 
 
@@ -28,6 +30,25 @@ def failed_first_attempt(scene: Scene) -> None:
     network.drop_between(*scene.layout.servers)
     judge.expect_service(scene.await_fencing(switched_off))
     network.heal()
+
+
+def slow_device(scene: Scene) -> None:
+    """The device needs longer than the default turn. Once a fence has shown that, a cut cable must leave one survivor."""
+    judge, (first, second) = scene.judge, scene.testbed.servers
+    scene.testbed.fence_device.quality = replace(SLOW, seconds=SLOW_OFF_SECONDS)
+    judge.touch(second.name)
+    switched_off = scene.watch_fence_device()
+    first.type(f"quorate fence {second.name}")
+    scene.await_fencing(switched_off)
+    judge.expect_service([second.name])
+    judge.expect_recovery()
+
+    def too_short() -> str | None:
+        turns = [json.loads(server.run("cat /var/lib/quorate-pair/state.json"))["turnSeconds"] for server in (first, second)]
+        return None if turns[0] == turns[1] > SLOW_OFF_SECONDS else f"the turns last {turns} s"
+
+    judge.expect("longer turns", too_short, judge.bounds.takeover_seconds)
+    fence_race(scene)
 
 
 def cut_in_maintenance(scene: Scene) -> None:

@@ -17,6 +17,7 @@ import planned
 import process_faults
 import replacements
 import rollbacks
+import server_stories
 import shutdowns
 import split_pair
 import standby_brokers
@@ -179,6 +180,7 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "repaired-boot": split_pair.repaired_boot,
         "both-forced": split_pair.both_forced,
         "failed-first-attempt": fence_rules.failed_first_attempt,
+        "slow-device": fence_rules.slow_device,
         "fencer-loses-power": fence_rules.fencer_loses_power,
         "alone-in-maintenance": split_pair.alone_in_maintenance,
         "drained-race": fence_rules.drained_race,
@@ -214,6 +216,7 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     "low-disk": low_disk,
     "damaged-certificates": damaged_certificates,
     "first-export": first_export,
+    "rewritten-hosts": server_stories.rewritten_hosts,
     "leader-loss": partial(faults.power_loss, has_leaders=True),
     "planned-reboot": planned.reboot,
     "planned-drain": planned.drain,
@@ -247,4 +250,4 @@ def incidents_of(layout: Layout) -> list[str]:
 
 def families_of(layout: Layout) -> list[list[str]]:
     own = [*_OWN_INCIDENTS[layout], "planned-reboot"] if layout.has_two_servers else []
-    return [list(family) for family in _FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced")]
+    return [list(family) for family in _FAMILIES] + [[name] for name in own if name not in ("witness-size", "both-forced", "slow-device")]

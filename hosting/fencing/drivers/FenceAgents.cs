@@ -29,17 +29,32 @@ internal sealed class FenceAgents(FenceAgentSettings settings) : IFenceAgents
     }
 
     public TimeSpan LimitOf(FenceDevice device, FenceAction action) =>
-        FenceTimeouts.Of(device, FenceProcedure.Text(action), settings.Timeout);
+        AgentLimitOf(device, action) + (LooksFirst(device, action) ? AgentLimitOf(device, FenceAction.Status) : TimeSpan.Zero);
 
     /// <summary>Runs one action. Failures and cancellation are reported in the outcome.</summary>
     public async Task<(FenceOutcome Outcome, string Detail)> RunAsync(
         NodeName node, FenceDevice device, FenceAction action, CancellationToken cancellation)
     {
+        bool wasOff = LooksFirst(device, action)
+            && (await RunAsync(node, device, FenceAction.Status, cancellation)).Outcome != FenceOutcome.IsOn;
         FenceAgentExit exit = await _runner.RunAsync(
             device.Agent, FenceProcedure.Text(action), node, device.Options, output => FenceOutput.Mask(output, device, node),
-            LimitOf(device, action), cancellation);
+            AgentLimitOf(device, action), cancellation);
         FenceOutcome outcome = exit.Code is { } code ? FenceReply.OutcomeOf(action, code, exit.Output, exit.Detail)
             : exit.WasKilled ? FenceOutcome.TimedOut : FenceOutcome.Unstartable;
-        return (outcome, (action, outcome) is (FenceAction.CheckKey, FenceOutcome.IsOff) ? FenceProcedure.KeyNotRegistered : exit.Detail);
+        return (action, outcome) switch
+        {
+            (FenceAction.CheckKey, FenceOutcome.IsOff) => (outcome, FenceProcedure.KeyNotRegistered),
+            (FenceAction.Off, FenceOutcome.Done) when device is { PowerKind: not PowerKind.Plain, StaysOff: false }
+                && (wasOff || FenceReply.WasOffAlready(exit.Output)) => (FenceOutcome.IsOff, exit.Detail),
+            _ => (outcome, exit.Detail),
+        };
     }
+
+    /// <summary>The <c>off</c> of an agent such as fence_xvm does not say whether the guest was running.</summary>
+    private static bool LooksFirst(FenceDevice device, FenceAction action) =>
+        action == FenceAction.Off && device is { PowerKind: PowerKind.Hypervisor, StaysOff: false } && !PowerAgents.IsStandard(device);
+
+    private TimeSpan AgentLimitOf(FenceDevice device, FenceAction action) =>
+        FenceTimeouts.Of(device, FenceProcedure.Text(action), settings.Timeout);
 }

@@ -370,7 +370,13 @@ public sealed class When_a_lost_node_has_fence_devices : IDisposable
     {
         QuorumReplica replica = await QuorumReplica.StartAsync(
             $"<fence>{methods}</fence>",
-            """<fence_daemon post_join_delay="0"/><fencedevices><fencedevice name="pdu" agent="fence_test"/><fencedevice name="missing" agent="fence_missing"/></fencedevices>""",
+            """
+            <fence_daemon post_join_delay="0"/>
+            <fencedevices>
+              <fencedevice name="pdu" agent="fence_test" action="reboot"/>
+              <fencedevice name="missing" agent="fence_missing"/>
+            </fencedevices>
+            """,
             _agent.Directory, database: database);
         await replica.BeatAsync("n1", "a");
         await replica.BeatAsync("n2", "b");

@@ -50,7 +50,10 @@ public sealed class When_a_replica_of_a_pair_fences : IDisposable
     {
         QuorumReplica replica = await QuorumReplica.StartAsync(
             """<fence><method name="power"><device name="pdu" port="1"/></method></fence>""",
-            """<fence_daemon post_join_delay="0"/><fencedevices><fencedevice name="pdu" agent="fence_test"/></fencedevices>""",
+            """
+            <fence_daemon post_join_delay="0"/>
+            <fencedevices><fencedevice name="pdu" agent="fence_test" action="reboot"/></fencedevices>
+            """,
             _agent.Directory,
             services =>
             {

@@ -61,7 +61,10 @@ public sealed class When_an_order_to_fence_fails : IDisposable
     {
         QuorumReplica replica = await QuorumReplica.StartAsync(
             """<fence><method name="1"><device name="pdu" port="1"/></method></fence>""",
-            """<fence_daemon post_join_delay="0"/><fencedevices><fencedevice name="pdu" agent="fence_test"/></fencedevices>""",
+            """
+            <fence_daemon post_join_delay="0"/>
+            <fencedevices><fencedevice name="pdu" agent="fence_test" action="reboot"/></fencedevices>
+            """,
             _agent.Directory);
         _agent.Break();
         await replica.FormAsync();

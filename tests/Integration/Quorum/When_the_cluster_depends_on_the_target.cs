@@ -57,7 +57,7 @@ public sealed class When_the_cluster_depends_on_the_target : IDisposable
     {
         QuorumReplica replica = await QuorumReplica.StartAsync(
             """<fence><method name="1"><device name="pdu" port="1"/></method></fence>""",
-            """<fencedevices><fencedevice name="pdu" agent="fence_test"/></fencedevices>""", _agent.Directory);
+            """<fencedevices><fencedevice name="pdu" agent="fence_test" action="reboot"/></fencedevices>""", _agent.Directory);
         await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.IsQuorate, Online);
         return replica;
     }

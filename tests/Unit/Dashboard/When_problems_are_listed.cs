@@ -72,6 +72,22 @@ public sealed class When_problems_are_listed
         Assert.Equal((first, "service-unknown"), (codes[0], codes[^1]));
     }
 
+    [Theory]
+    [InlineData("isOff", true)]
+    [InlineData("done", false)]
+    public void A_machine_that_may_be_suspended_is_reported(string firstOutcome, bool isReported)
+    {
+        FenceAttempted found = new()
+        {
+            Node = new("n3"), Incarnation = new("now"), Round = 1, Method = "1", Device = "host", Agent = "fence_virsh", Action = "off",
+            Outcome = "isOff", Detail = "", At = default, DurationMilliseconds = 1, Replica = "quorum1",
+        };
+
+        WarningView[] warnings = [.. FenceFindings.WarningsOfFenced(WithLostNode.Nodes[2], [found with { Outcome = firstOutcome }, found])];
+
+        Assert.Equal(isReported, CodesOf(WithLostNode with { Warnings = warnings }).Contains("fence-left-off"));
+    }
+
     [Fact]
     public void An_outage_of_the_control_plane_precedes_all_that_it_makes_doubtful()
     {

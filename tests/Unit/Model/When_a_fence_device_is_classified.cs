@@ -33,16 +33,37 @@ public sealed class When_a_fence_device_is_classified
     }
 
     [Theory]
-    [InlineData(false, "is switched on again")]
-    [InlineData(true, "stays off")]
-    public void The_assumption_about_a_script_without_metadata_is_reported(bool keepsServices, string assumption)
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_script_without_metadata_stays_off_and_that_is_reported(bool keepsServices)
     {
         FenceDevice configured = Device(Read("fence_x"));
 
         FenceDevice device = FenceClassifier.Classify(configured, FenceMetadata.From((null, "off)")), keepsServices);
 
-        Assert.Contains(assumption, FenceCheck.AssumptionAbout(configured, device), StringComparison.Ordinal);
+        Assert.Contains("stays off", FenceCheck.AssumptionAbout(configured, device), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("action='off'", false)]
+    public void A_script_that_refuses_to_switch_off_what_is_off_still_gets_a_second_try(string options, bool isSwitchedOn)
+    {
+        FenceDevice device = FenceClassifier.Classify(Device(Read("fence_x", options)), FenceMetadata.From((null, "off)")));
+
+        IEnumerable<FenceStep> steps =
+            FenceProcedure.BeforeRetry([new("1", [device])], [new(0, 0, FenceAction.Status, FenceOutcome.Unconfirmed, "")]);
+
+        Assert.Equal(isSwitchedOn, steps.Any());
+    }
+
+    [Theory]
+    [InlineData("fence_vmware_rest", "action='reboot'", "Hypervisor")]
+    [InlineData("fence_ipmilan", "", "Board")]
+    [InlineData("fence_ipmilan", "action='reboot'", "Plain")]
+    [InlineData("fence_apc_snmp", "", "Plain")]
+    public void Its_agent_tells_whether_off_can_mean_suspended(string agent, string options, string kind) =>
+        Assert.Equal(kind, $"{FenceClassifier.Classify(Device(Read(agent, options)), FenceMetadata.From((Power, null))).PowerKind}");
 
     [Theory]
     [InlineData("  monitor) exit 0 ;;", true)]

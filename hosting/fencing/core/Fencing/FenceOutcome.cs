@@ -7,7 +7,7 @@ public enum FenceOutcome
     /// <summary>Off or on succeeded.</summary>
     Done,
 
-    /// <summary>Status says that the node is off.</summary>
+    /// <summary>Status says that the node is off, or <c>off</c> succeeded without having found it running.</summary>
     IsOff,
 
     /// <summary>Status says that the node is on.</summary>

@@ -85,10 +85,13 @@ public static class FenceProcedure
     /// </summary>
     internal static IEnumerable<FenceStep.Run> BeforeRetry(ImmutableArray<FenceMethod> methods, ImmutableArray<FenceResult> results) =>
         from result in results
-        where result.Outcome == FenceOutcome.Unconfirmed && !methods[result.Method].Devices[result.Device].StaysOff
+        where result.Outcome == FenceOutcome.Unconfirmed && MayBoot(methods[result.Method].Devices[result.Device])
         from device in methods[result.Method].Devices.Index()
-        where !device.Item.StaysOff
+        where MayBoot(device.Item)
         select new FenceStep.Run(result.Method, device.Index, FenceAction.On, "the agent may refuse to switch off what is off");
+
+    /// <summary>Until the fence has succeeded, even a fabric device may be on.</summary>
+    private static bool MayBoot(FenceDevice device) => device.PowerKind == PowerKind.Plain && (!device.StaysOff || device.IsPowerAssumed);
 
     private static FenceStep? SwitchOff(FenceMethod method, int index, ImmutableArray<FenceResult> results)
     {
@@ -143,7 +146,7 @@ public static class FenceProcedure
     private static FenceStep SwitchOn(
         ImmutableArray<FenceMethod> methods, ImmutableArray<FenceResult> results, ImmutableArray<FenceTarget> switchedOff)
     {
-        List<string> failed = [];
+        List<string> failed = [.. OwedPower.Withheld(switchedOff, methods, results)];
         (FenceTarget Target, int Attempts)? next = null;
         foreach (FenceTarget target in switchedOff)
         {
@@ -203,6 +206,6 @@ public static class FenceProcedure
     {
         FenceAction.Status => result.Outcome != FenceOutcome.IsOff,
         FenceAction.CheckKey => result.Outcome != FenceOutcome.IsOn,
-        _ => result.Outcome != FenceOutcome.Done,
+        _ => result.Outcome is not (FenceOutcome.Done or FenceOutcome.IsOff),
     };
 }

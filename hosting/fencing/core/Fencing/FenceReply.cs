@@ -26,10 +26,13 @@ internal static partial class FenceReply
         _ => FenceOutcome.Failed,
     };
 
+    /// <summary>True if the output of a successful <c>off</c> says that the agent has sent no command.</summary>
+    public static bool WasOffAlready(string output) => output.Contains("already off", StringComparison.OrdinalIgnoreCase);
+
     /// <summary>An agent whose <c>off</c> has just succeeded is known to work, so its exit status is enough.</summary>
     public static FenceResult After(IEnumerable<FenceResult> earlier, FenceResult result) =>
         result.Outcome != FenceOutcome.Unconfirmed ? result
-        : earlier.Any(off => off is { Action: FenceAction.Off, Outcome: FenceOutcome.Done }
+        : earlier.Any(off => off is { Action: FenceAction.Off, Outcome: FenceOutcome.Done or FenceOutcome.IsOff }
             && (off.Method, off.Device) == (result.Method, result.Device)) ? result with { Outcome = FenceOutcome.IsOff }
         : result with
         {

@@ -108,7 +108,7 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     /// <summary>The time since the peer's lease ended. After a cut it is the same on both servers.</summary>
     public TimeSpan Overdue => Silence + Paused - SilenceMax;
 
-    public FenceTurns? Turns => FenceDelay is { } delay ? new(delay, RivalDelay) : null;
+    public FenceTurns? Turns => FenceDelay is { } delay ? new(delay, RivalDelay, TimeSpan.FromSeconds(State.TurnSeconds)) : null;
 
     /// <summary>True if this server has, or is about to have, the only vote.</summary>
     public bool WasAlone => State.Phase == PairPhase.Founding || Etcd is { Voters.Length: 1 };
@@ -132,6 +132,6 @@ internal sealed record PairSituation(PairNames Names, QuorumTiming Timing, PairS
     {
         HasAllCommits = State.HasAllCommits, HasSpace = HasSpace, IsLeader = IsLeader, HasLearner = Etcd is { Learners.IsEmpty: false },
         HadContinued = HadContinued, MissesPeer = IsArmed && (RecentPeer is null || State.OwesPower), FencedInTerm = State.Takeover?.Term,
-        IsUncompared = IsUncompared,
+        IsUncompared = IsUncompared, NeededTurnSeconds = State.NeededTurnSeconds,
     };
 }

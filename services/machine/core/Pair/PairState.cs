@@ -35,6 +35,15 @@ internal sealed record PairState(PairPhase Phase, long Term)
     /// <summary>This server may have switched its peer off, and has not yet switched it on.</summary>
     public bool OwesPower { get; init; }
 
+    /// <summary>Of the power that it owes, a hypervisor has stopped the running peer, so <c>on</c> boots it.</summary>
+    public bool HasStoppedGuest { get; init; }
+
+    /// <summary>How long a turn must be, according to the fence log on this server.</summary>
+    public int NeededTurnSeconds { get; init; }
+
+    /// <summary>The least length of a turn, as both servers have stored it.</summary>
+    public int TurnSeconds { get; init; }
+
     /// <summary>The fence after which this server continued alone, until the two have one history again.</summary>
     public PeerTakeover? Takeover { get; init; }
 
@@ -79,6 +88,9 @@ internal sealed record PairReport(PairPhase Phase, long Term)
 
     /// <summary>See <see cref="PeerTakeover.Term"/>.</summary>
     public long? FencedInTerm { get; init; }
+
+    /// <summary>See <see cref="PairState.NeededTurnSeconds"/>. Release 0.5.0 sends none, which is 0.</summary>
+    public int NeededTurnSeconds { get; init; }
 
     /// <summary>Its broker stores messages, and has none from an earlier time as the active broker.</summary>
     public bool BrokerWorks { get; init; }

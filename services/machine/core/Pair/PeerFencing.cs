@@ -16,6 +16,12 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
     /// <summary>The peer's wait before it switches this server off; null if it cannot.</summary>
     public TimeSpan? RivalDelay { get; init; }
 
+    /// <summary>The methods by which the peer switches this server off.</summary>
+    public ImmutableArray<FenceMethod> RivalMethods { get; init; } = [];
+
+    /// <summary>See <see cref="PairState.NeededTurnSeconds"/>; null until the fence log has been read.</summary>
+    public int? NeededTurnSeconds { get; init; }
+
     /// <summary>How long a server whose network is down waits for it to return.</summary>
     public TimeSpan RideThrough { get; init; }
 
@@ -41,6 +47,7 @@ internal sealed record PeerFencing(ImmutableArray<FenceMethod> Methods, TimeSpan
         FenceMethod immediate = first with { Devices = [.. first.Devices.Select(device => device with { Delay = TimeSpan.Zero })] };
         return new([immediate, .. rest], postFailDelay + DelayOf(first) + (isTie && isPeerFirst ? DelayDefault : TimeSpan.Zero))
         {
+            RivalMethods = [.. own.Where(CutsPower)],
             RivalDelay = postFailDelay + rival + (isTie && !isPeerFirst ? DelayDefault : TimeSpan.Zero),
         };
     }

@@ -30,7 +30,7 @@ internal static class PeerPowerRules
     /// off is then no evidence, so it switches that on first.
     /// </remarks>
     public static bool ShouldLook(PairSituation now) => now is { AwaitsPeer: true, IsFencing: false, FenceDelay: not null }
-        && (now.IsArmed ? FindObstacle(now) is not null : now.IsUnsure && now.WasAlone && !now.State.OwesPower);
+        && (now.IsArmed ? FindObstacle(now) is not null || AwaitsLongTurn(now) : now.IsUnsure && now.WasAlone && !now.State.OwesPower);
 
     /// <summary>The quorum replica takes no turns, so it must not fence a peer that may be about to fence this server.</summary>
     public static bool MayReplicaFence(PairSituation now) => now.OutlivesPeer && (!now.IsArmed || now.RecentPeer is { MissesPeer: false });
@@ -44,4 +44,8 @@ internal static class PeerPowerRules
         AwaitsProof = now.IsUnsure ? !now.AwaitsPeer : now.IsArmed && now.RecentPeer is null,
         IsLastChance = now.IsLeaving,
     }.Decide();
+
+    /// <summary>A slow device must not delay the takeover from a peer that is off already.</summary>
+    private static bool AwaitsLongTurn(PairSituation now) =>
+        now is { IsPeerOff: false, Turns: { } turns } && turns.First > turns.Own && now.Overdue < turns.First;
 }

@@ -5,8 +5,22 @@ using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Machine.Service.Pair;
 
+/// <summary>What a <see cref="PeerFencer"/> needs of its machine.</summary>
+internal interface IFencingServer
+{
+    PeerFencing Fencing { get; }
+
+    /// <summary>The incarnation of the peer's node when the database was last read.</summary>
+    Incarnation? PeerIncarnation { get; }
+
+    /// <summary>Hands the proof to the quorum replica.</summary>
+    void Record(PairFence fence);
+
+    void Log(string text);
+}
+
 /// <summary>The machine that a <see cref="PairLoop"/> runs on. Every wait has a bound.</summary>
-internal interface IPairMachine
+internal interface IPairMachine : IFencingServer
 {
     /// <summary>Kept in memory that a boot clears.</summary>
     bool WasArmed { get; set; }
@@ -29,19 +43,11 @@ internal interface IPairMachine
     /// <summary>False if the data directory of PostgreSQL is missing or empty.</summary>
     bool HasDatabase { get; }
 
-    PeerFencing Fencing { get; }
-
     /// <summary>Follows the configuration, which a joining server gets only after the loop has started.</summary>
     QuorumTiming Timing { get; }
 
-    /// <summary>The incarnation of the peer's node when the database was last read.</summary>
-    Incarnation? PeerIncarnation { get; }
-
     /// <summary>Returns when the state is on the disk.</summary>
     void Save(PairState state);
-
-    /// <summary>Hands the proof to the quorum replica.</summary>
-    void Record(PairFence fence);
 
     /// <summary>Each statement of an operator is returned once.</summary>
     PeerConfirmation TakeConfirmation();
@@ -57,8 +63,6 @@ internal interface IPairMachine
 
     /// <summary>Restarts the control plane without this server's database. Unless it is unsure, it stops its services first.</summary>
     Task DiscardAsync(CancellationToken cancellation);
-
-    void Log(string text);
 }
 
 /// <summary>This server's etcd member.</summary>

@@ -22,7 +22,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     private static readonly TimeSpan ActionMax = TimeSpan.FromMinutes(15);
 
     private readonly PairSensors _sensors = new(machine, etcd, time);
-    private readonly PeerDevice _device = new(new(first.Names, machine, agents, time), machine, time);
+    private readonly PeerDevice _device = new(new(first.Names, first.State, machine, agents, time), machine, time);
     private volatile PairSituation _now = first;
     private volatile string? _fenceFailure;
     private volatile bool _isLeaving;
@@ -126,6 +126,7 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     {
         PairState before = _now.State;
         _now = await _device.ReviewAsync(_now, cancellation);
+        _now = _now with { State = FenceTurns.Agree(_now, machine.Fencing.NeededTurnSeconds) };
         if (_now.State != before)
         {
             TrySave(_now.State);

@@ -37,6 +37,12 @@ internal sealed class PeerDevice(PeerFencer fencer, IPairMachine machine, TimePr
     /// <summary>Between fences, asks whether the peer is off or switches it on. Returns the situation with the results.</summary>
     public async Task<PairSituation> ReviewAsync(PairSituation now, CancellationToken cancellation)
     {
+        if (_job is null && !now.State.OwesPower)
+        {
+            fencer.Forget();
+        }
+
+        now = now with { State = now.State with { HasStoppedGuest = fencer.HasStoppedGuest } };
         if (_job is { Purpose: Purpose.Look } && !(IsBusy && now.AwaitsPeer))
         {
             _lookedAt = time.GetTimestamp();

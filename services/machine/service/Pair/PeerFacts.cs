@@ -36,6 +36,7 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
     private volatile PeerFencing _fencing = PeerFencing.None;
     private volatile PeerFencing _trusted = PeerFencing.None;
     private readonly PeerEvidence _evidence = new(names.Peer, machine);
+    private readonly OffTimes _offTimes = new(names, machine);
     private ClusterNode? _peer;
     private volatile string? _incarnation;
     private volatile QuorumTiming _timing = QuorumTiming.For(MachineFiles.Lease(machine.Host.Read));
@@ -76,7 +77,8 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
         }
 
         await _evidence.RefreshAsync(_database);
-        _trusted = _evidence.Restrict(_fencing, _peer);
+        await _offTimes.RefreshAsync(_database);
+        _trusted = _offTimes.Complete(_evidence.Restrict(_fencing, _peer));
     }
 
     private async Task ClassifyAsync(string text)
@@ -95,6 +97,6 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
                     active.Nodes.IndexOf(peer) < active.Nodes.IndexOf(self), active.Fencing.PostFailDelay)
                     with { RideThrough = active.Fencing.RideThrough ?? _rideThrough }
                 : PeerFencing.None;
-        _trusted = _evidence.Restrict(_fencing, _peer);
+        _trusted = _offTimes.Complete(_evidence.Restrict(_fencing, _peer));
     }
 }

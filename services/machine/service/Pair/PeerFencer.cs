@@ -8,12 +8,17 @@ using Quorate.Quorum.Drivers;
 namespace Quorate.Machine.Service.Pair;
 
 /// <summary>Operates the peer's power devices without the database. Each method returns null for success, and otherwise why not.</summary>
-internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAgents agents, TimeProvider time)
+internal sealed class PeerFencer(PairNames names, PairState first, IFencingServer machine, IFenceAgents agents, TimeProvider time)
 {
     private static readonly TimeSpan TurnPoll = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeName _peer = new(names.Peer);
-    private ImmutableArray<FenceTarget> _switchedOff = [];
+
+    /// <summary>Null if an earlier process has sent the commands.</summary>
+    private ImmutableArray<FenceTarget>? _switchedOff = first.OwesPower ? null : [];
+
+    /// <inheritdoc cref="PairState.HasStoppedGuest"/>
+    public bool HasStoppedGuest { get; private set; } = first is { OwesPower: true, HasStoppedGuest: true };
 
     /// <summary>The last proof, without its attempts.</summary>
     public PairFence? LastFence { get; private set; }
@@ -32,9 +37,12 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
                 await Task.Delay(TurnPoll, time, cancellation);
             }
 
-            FenceTarget target = new(run.Method, run.Device, round.Methods[run.Method].Devices[run.Device].Name);
-            _switchedOff = run.Action == FenceAction.Off && !_switchedOff.Contains(target) ? _switchedOff.Add(target) : _switchedOff;
+            ImmutableArray<FenceTarget> owed = OwedIn(round);
+            _switchedOff = OwedPower.After(owed, round.Methods, run, outcome: null);
             await round.RunAsync(run, cancellation);
+            _switchedOff = OwedPower.After(owed, round.Methods, run, round.Results[^1].Outcome);
+            HasStoppedGuest |= round.Results[^1] is { Action: FenceAction.Off, Outcome: FenceOutcome.Done }
+                && round.Methods[run.Method].Devices[run.Device].PowerKind == PowerKind.Hypervisor;
         }
 
         if (step is FenceStep.Conclude proof)
@@ -64,17 +72,30 @@ internal sealed class PeerFencer(PairNames names, IPairMachine machine, IFenceAg
             : isProof ? Record(round, proof) : null;
     }
 
-    /// <summary>After a restart of this process, any device may be off.</summary>
     public async Task<string?> SwitchOnAsync(CancellationToken cancellation)
     {
         FenceRound round = NewRound(machine.Fencing.Methods);
-        string? failure = await round.SwitchOnAsync(_switchedOff.IsEmpty ? [.. TargetsOf(round)] : _switchedOff, cancellation);
-        _switchedOff = [];
+        ImmutableArray<FenceTarget> owed = OwedIn(round);
+        if (owed.IsEmpty && round.Methods.SelectMany(method => method.Devices).Any(device => device.PowerKind != PowerKind.Plain))
+        {
+            machine.Log($"not switching {_peer} on, because no device has stopped it. If it is off, {OwedPower.MayResume}");
+        }
+
+        string? failure = await round.SwitchOnAsync(owed, cancellation);
+        Forget();
         return failure;
     }
 
+    /// <summary>What was seen in one fence must not let a later one switch the peer on.</summary>
+    public void Forget() => (_switchedOff, HasStoppedGuest) = ([], false);
+
     private static IEnumerable<FenceTarget> TargetsOf(FenceRound round) => round.Methods.SelectMany(
         (method, index) => method.Devices.Select((device, position) => new FenceTarget(index, position, device.Name)));
+
+    /// <summary>After a restart of this process, any device may be off.</summary>
+    private ImmutableArray<FenceTarget> OwedIn(FenceRound round) => _switchedOff
+        ?? [.. TargetsOf(round).Where(
+            at => HasStoppedGuest || round.Methods[at.Method].Devices[at.Device].PowerKind != PowerKind.Hypervisor)];
 
     private FenceRound NewRound(ImmutableArray<FenceMethod> methods, bool isLogged = true) => new(agents, _peer, methods, time)
     {

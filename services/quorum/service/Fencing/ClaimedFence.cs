@@ -118,7 +118,12 @@ internal sealed class ClaimedFence(
         await PauseAsync(_row, run, cancellation);
         bool followsClaim = round.Number == _row.Round && round.Results.IsEmpty && run.Pause == TimeSpan.Zero;
         FenceDevice device = round.Methods[run.Method].Devices[run.Device];
-        FenceRow next = After(_row, round.Methods, run) with { Patience = PatienceFor(agents.LimitOf(device, run.Action)) };
+        ImmutableArray<FenceTarget> owed = _row.SwitchedOff;
+        FenceRow next = _row with
+        {
+            SwitchedOff = OwedPower.After(owed, round.Methods, run, outcome: null),
+            Patience = PatienceFor(agents.LimitOf(device, run.Action)),
+        };
         CommitWait wait = run.Action is FenceAction.Status or FenceAction.CheckKey ? CommitWait.None : CommitWait.BeforeRelease;
         if ((round.Begins(run) && !followsClaim && !await IsPermittedAsync())
             || !await transactions.RunAsync(wait, work => work.Fences.StepAsync(next, run.Action), cancellation))
@@ -127,19 +132,24 @@ internal sealed class ClaimedFence(
         }
 
         _row = next;
-        await (run.Action == FenceAction.Off && !device.StaysOff ? Debts.AddAsync(_row.Node, device) : Task.CompletedTask);
+        await NoteDebtAsync(run, device);
         if (round.Begins(run) && !MayCutNow())
         {
             return false;
         }
 
-        transactions.Deadline = next.SwitchedOff.IsEmpty ? null : DatabaseWait;
         using Activity? span = Traces.Within($"fence agent {FenceProcedure.Text(run.Action)} {device.Name}");
         FenceAttempted attempt = await round.RunAsync(run, cancellation);
         span?.SetTag("quorate.agent", device.Agent).SetTag("quorate.outcome", attempt.Outcome).SetTag("quorate.round", round.Number);
+        _row = _row with { SwitchedOff = OwedPower.After(owed, round.Methods, run, round.Results[^1].Outcome) };
+        await (_row.SwitchedOff.Length == next.SwitchedOff.Length ? Task.CompletedTask : NoteDebtAsync(run, device));
+        transactions.Deadline = _row.SwitchedOff.IsEmpty ? null : DatabaseWait;
         await ledger.RecordAsync(round, cancellation);
         return true;
     }
+
+    private Task NoteDebtAsync(FenceStep.Run run, FenceDevice device) => run.Action != FenceAction.Off ? Task.CompletedTask
+        : Debts.SetAsync(_row.Node, device, isOwed: _row.SwitchedOff.Contains(new(run.Method, run.Device, device.Name)));
 
     private async Task PrepareRetryAsync(FenceRound round, CancellationToken cancellation)
     {
@@ -225,15 +235,6 @@ internal sealed class ClaimedFence(
         }
 
         return methods;
-    }
-
-    /// <summary>The row with the device that a step may switch off, to be stored before it does.</summary>
-    private static FenceRow After(FenceRow row, ImmutableArray<FenceMethod> methods, FenceStep.Run run)
-    {
-        FenceDevice device = methods[run.Method].Devices[run.Device];
-        FenceTarget target = new(run.Method, run.Device, device.Name);
-        bool isKept = run.Action != FenceAction.Off || device.StaysOff || row.SwitchedOff.Contains(target);
-        return isKept ? row : row with { SwitchedOff = row.SwitchedOff.Add(target) };
     }
 
     private Task<T> RunAsync<T>(Func<IQuorumTransaction, Task<T>> body, CancellationToken cancellation) =>

@@ -15,11 +15,11 @@ internal sealed class PowerDebts(IPowerDebtFile file, IFenceAgents agents, Repli
 
     private ImmutableList<PowerDebt> _debts = file.Read();
 
-    /// <summary>Call before a device is switched off.</summary>
-    public Task AddAsync(NodeName node, FenceDevice device) => ChangeAsync(debts =>
+    /// <summary>Call before a device is switched off, and again if the result changes the <see cref="OwedPower"/>.</summary>
+    public Task SetAsync(NodeName node, FenceDevice device, bool isOwed) => ChangeAsync(debts =>
     {
-        PowerDebt added = new(node.Value, device.Name, device.Agent, device.Options);
-        return debts.RemoveAll(added.IsSameOutlet).Add(added);
+        PowerDebt debt = new(node.Value, device.Name, device.Agent, device.Options);
+        return isOwed ? debts.RemoveAll(debt.IsSameOutlet).Add(debt) : debts.RemoveAll(debt.IsSameOutlet);
     });
 
     /// <summary>Call when the node is on again, or the database has stored the end of this replica's work on it.</summary>

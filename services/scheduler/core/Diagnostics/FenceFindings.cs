@@ -31,6 +31,18 @@ internal static class FenceFindings
             Kind = WarningKind, Subject = history.Device, Text = $"Fence device {history.Device} of node {node.Name}: {distrust}",
         };
 
+    /// <summary>Warns whoever is about to start a machine that a fence has left off because it may be suspended.</summary>
+    public static IEnumerable<WarningView> WarningsOfFenced(NodeView fenced, IEnumerable<FenceAttempted> attempts) =>
+        from device in attempts.Where(attempt => attempt.Incarnation == fenced.Incarnation).GroupBy(attempt => attempt.Device)
+        where device.Any(attempt => attempt is { Action: "off", Outcome: "isOff" })
+            && !device.Any(attempt => attempt is { Action: "off" or "on", Outcome: "done" })
+        select new WarningView
+        {
+            Kind = "fence-left-off", Subject = fenced.Name.Value,
+            Text = $"Fence device {device.Key} did not find {fenced.Name} running, so it stays off. If it is suspended, it would resume "
+                + "with its services running. Discard any saved state, and boot it.",
+        };
+
     /// <param name="lost">A node that waits to be fenced.</param>
     /// <param name="attempts">Its latest, oldest first.</param>
     public static IEnumerable<WarningView> WarningsOf(NodeView lost, IEnumerable<FenceAttempted> attempts)

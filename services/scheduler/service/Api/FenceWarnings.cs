@@ -20,10 +20,12 @@ internal sealed class FenceWarnings : IWarningSource
     private static async Task<List<WarningView>> OfAttemptsAsync(UnitOfWork work, ClusterView cluster, CancellationToken ct)
     {
         List<WarningView> warnings = [];
-        foreach (NodeView lost in cluster.Nodes.Where(node => node.State == NodeState.Lost))
+        foreach (NodeView node in cluster.Nodes.Where(each => each.State is NodeState.Lost or NodeState.Fenced))
         {
-            warnings.AddRange(FenceFindings.WarningsOf(
-                lost, await FenceAttemptStore.ReadAsync(work.Connection, lost.Name, AttemptsMax, ct, work.Transaction)));
+            IEnumerable<FenceAttempted> attempts =
+                await FenceAttemptStore.ReadAsync(work.Connection, node.Name, AttemptsMax, ct, work.Transaction);
+            warnings.AddRange(
+                node.State == NodeState.Lost ? FenceFindings.WarningsOf(node, attempts) : FenceFindings.WarningsOfFenced(node, attempts));
         }
 
         return warnings;

@@ -185,7 +185,7 @@ CATALOGUE: list[Story | Suite] = [
             lambda stage: guide_stories.play_daemon(stage.bed, stage.package), SETUP + RESOURCES, 240, destroys=True)
       for layout in (THREE, PAIR)),
     Story(replace(WITH_DATABASES, name="guides"), "pair-postgresql",
-          lambda stage: guide_stories.play(stage.bed, stage.package), SETUP + RESOURCES, 400, destroys=True),
+          lambda stage: guide_stories.play(stage.bed, stage.package), SETUP + RESOURCES, 500, destroys=True),
     Story(replace(WITH_DATABASES, name="migration"), "from-pacemaker",
           lambda stage: migration.play(stage.bed, stage.package), SETUP + RESOURCES, 600, destroys=True),
     Story(replace(BLANK, name="ansible"), "build-and-change",

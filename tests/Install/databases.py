@@ -1,5 +1,8 @@
 """Clients of the replicated databases in the clone stories. They speak the wire protocols, so that the host needs no driver."""
 
+import base64
+import hashlib
+import hmac
 import socket
 import struct
 import threading
@@ -11,6 +14,7 @@ from layout import ADDRESSES, SUBNET
 
 INTERVAL_SECONDS = 0.1
 TIMEOUT_SECONDS = 1
+SASL_BEGIN, SASL_CONTINUE = 10, 11
 
 
 class Database(ABC):
@@ -31,20 +35,23 @@ class Database(ABC):
 
 class Postgres(Database):
     clone, address, port = "ledger", f"{SUBNET}.51", 5440
+    password = ""
 
     def write(self, number: int) -> None:
-        self._query(self.address, f"INSERT INTO rows VALUES ({number})")
+        self.query(self.address, f"INSERT INTO rows VALUES ({number})")
 
     def is_writable(self, host: str) -> bool:
-        return self._query(host, "SELECT pg_is_in_recovery()") == ["f"]
+        return self.query(host, "SELECT pg_is_in_recovery()") == ["f"]
 
     def numbers(self, host: str) -> set[int]:
-        return {int(row) for row in self._query(host, "SELECT number FROM rows")}
+        return {int(row) for row in self.query(host, "SELECT number FROM rows")}
 
-    def _query(self, host: str, text: str) -> list[str]:
+    def query(self, host: str, text: str) -> list[str]:
         with socket.create_connection((host, self.port), TIMEOUT_SECONDS) as connection, connection.makefile("rb") as reader:
-            startup, query = b"\0\3\0\0user\0postgres\0\0", text.encode() + b"\0"
-            connection.sendall(struct.pack("!i", len(startup) + 4) + startup + b"Q" + struct.pack("!i", len(query) + 4) + query)
+            def send(kind: bytes, body: bytes) -> None:
+                connection.sendall(kind + struct.pack("!i", len(body) + 4) + body)
+
+            send(b"", b"\0\3\0\0user\0postgres\0\0")
             rows, ready = [], 0
             while ready < 2:
                 if len(head := reader.read(5)) < 5:
@@ -52,9 +59,27 @@ class Postgres(Database):
                 kind, body = head[:1], reader.read(struct.unpack("!i", head[1:])[0] - 4)
                 if kind == b"E" or (kind == b"N" and ready):  # a warning can say that the commit was not replicated
                     raise OSError(body.decode(errors="replace"))
+                if kind == b"R" and (response := _scram_response(body, self.password)):
+                    send(b"p", response)
+                if kind == b"Z" and not ready:
+                    send(b"Q", text.encode() + b"\0")
                 rows += [body[6:].decode()] if kind == b"D" else []
                 ready += kind == b"Z"
             return rows
+
+
+def _scram_response(request: bytes, password: str) -> bytes | None:
+    """The client's two messages of SCRAM-SHA-256 (RFC 5802). It does not verify the server."""
+    step, first, challenge = int.from_bytes(request[:4], "big"), b"n=,r=quorate", request[4:]
+    if step == SASL_BEGIN:
+        return b"SCRAM-SHA-256\0" + struct.pack("!i", len(first) + 3) + b"n,," + first
+    if step != SASL_CONTINUE:
+        return None
+    nonce, salt, rounds = (field[2:] for field in challenge.split(b","))
+    key = hmac.digest(hashlib.pbkdf2_hmac("sha256", password.encode(), base64.b64decode(salt), int(rounds)), b"Client Key", "sha256")
+    final = b"c=biws,r=" + nonce
+    signature = hmac.digest(hashlib.sha256(key).digest(), b",".join((first, challenge, final)), "sha256")
+    return final + b",p=" + base64.b64encode(bytes(left ^ right for left, right in zip(key, signature, strict=True)))
 
 
 class SecondPostgres(Postgres):

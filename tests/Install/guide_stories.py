@@ -4,9 +4,10 @@ import re
 from pathlib import Path
 
 import guide
+import postgresql_story
 import unit_stories
 from installation import SETUP_SECONDS_MAX, share
-from layout import ADDRESSES, FENCE_ADDRESS, FENCE_PORT, SUBNET
+from layout import FENCE_ADDRESS, FENCE_PORT, SUBNET
 from shell import Failure
 from testbed import Testbed
 
@@ -48,6 +49,4 @@ def play(testbed: Testbed, package: Path) -> None:
         _follow(testbed, "guide-pair.md", FENCE_VALUES)
         if testbed.fence_device.switched_off != ["beta"]:
             raise Failure(f"the drill switched off {testbed.fence_device.switched_off}")
-    output = _follow(testbed, "guide-postgresql.md", f"ALPHA={ADDRESSES['alpha']} BETA={ADDRESSES['beta']} ADDRESS={SUBNET}.51")
-    if not re.search(r"written on alpha\s+written on beta", output):
-        raise Failure("the table lacks a row after the failover")
+    postgresql_story.Story(testbed).play()

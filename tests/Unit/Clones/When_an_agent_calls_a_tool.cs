@@ -59,6 +59,18 @@ public sealed class When_an_agent_calls_a_tool
     }
 
     [Fact]
+    public void The_pgsql_agent_sees_in_the_file_whether_a_write_is_stored()
+    {
+        const string NothingPending = "\"pending\":[]";
+
+        Run("a", "crm_attribute -l forever -N b -n pg-data-status -v DISCONNECT");
+        Assert.DoesNotContain(NothingPending, _nodes["a"].Format(), StringComparison.Ordinal);
+
+        Exchange();
+        Assert.Contains(NothingPending, _nodes["a"].Format(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_repeated_report_does_not_undo_a_later_write()
     {
         Run("a", "crm_master -l forever -N b -v 1");

@@ -82,7 +82,7 @@ agent_monitor() {
   for daemon in nfsdcld rpc-statd; do
     # An NFSv4-only server has rpc.statd masked or not started.
     [[ $daemon == nfsdcld || $(<"$NFSD/versions") == *+3* ]] || continue
-    systemctl --quiet is-active "$daemon.service" || fail "$daemon.service is not running, so NFS locks do not work"
+    wait_until 2 systemctl --quiet is-active "$daemon.service" || fail "$daemon.service is not running, so NFS locks do not work"
   done
   report_unrecorded_clients
 }

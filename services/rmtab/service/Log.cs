@@ -37,6 +37,10 @@ internal static partial class Log
         Message = "Some reloaded settings are invalid and keep their previous values: {Reason}")]
     public static partial void SettingsNotRead(this ILogger logger, string reason);
 
+    [LoggerMessage(EventId = 1410, Level = LogLevel.Warning,
+        Message = "Cannot listen on {Path}: {Reason}. Until that is corrected, a new NFS lock holder is saved only by the next poll")]
+    public static partial void CalloutNotServed(this ILogger logger, string path, string reason);
+
     [LoggerMessage(EventId = 1407, Level = LogLevel.Error, Message = "Cannot poll {MountPoint} for NFS client changes")]
     public static partial void LookFailed(this ILogger logger, string mountPoint, Exception failure);
 }

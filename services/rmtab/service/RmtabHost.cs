@@ -58,5 +58,6 @@ public static class RmtabHost
         services.AddSingleton<SettingsReader>();
         services.AddHostedService(static provider => provider.GetRequiredService<SettingsReader>());
         services.AddHostedService<TableWorker>();
+        services.AddHostedService<StatdCallout>();
     }
 }

@@ -116,6 +116,7 @@ def fail_over(cluster: Cluster, kind: str) -> None:
     export.prepare()
     cluster.configure(export.definition)
     export.start(cluster.alpha)
+    check("rpc.statd has the callout", cluster.alpha.succeeds("nfsconf --get statd ha-callout | grep statd-callout"))
     with export.moving("relocation", cluster.beta):
         cluster.command("relocate", "files", cluster.beta)
     check_client_tracking(cluster.beta)

@@ -89,8 +89,6 @@ def pair(cluster: Cluster) -> None:
         cluster.await_state("isArmed", alpha, beta)
         await_mirror(cluster)
         check_client_tracking(lost)
-        # A lock holder is saved only after its lock was granted.
-        wait(f"{lost.name} has saved the NFS 3 lock holder", functools.partial(lost.succeeds, "ls /srv/files/.clumanager/statd/sm/*"))
         with export.moving(f"power loss of {lost.name}", survivor):
             lost.switch_off()
             cluster.await_state("isAlone", survivor)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -115,6 +116,21 @@ public sealed class When_a_service_keeps_its_clients_locks : IAsyncLifetime, IAs
         HoldLock(State);
 
         await _node.UntilAsync(() => File.Exists(Path.Combine(Travelling, "sm", "10.0.0.9")), "the list on the file system has the client");
+    }
+
+    /// <summary>The kernel grants the lock when statd's callout has returned.</summary>
+    [Fact]
+    public async Task Who_takes_a_first_lock_is_saved_before_it_is_granted()
+    {
+        await StartedAsync(Client("alice"));
+        await _node.UntilAsync(() => File.Exists(Path.Combine(State, "quorate-locks.socket")), "the rmtab service listens");
+        string callout = Path.Combine(AppContext.BaseDirectory, "agents", "quorate", "lib", "statd-callout");
+
+        HoldLock(State);
+        using Process statd = Process.Start("env", [$"QUORATE_NFS_DIRECTORY={State}", callout, "add-client", "10.0.0.9", "n1"]);
+        await statd.WaitForExitAsync();
+
+        Assert.Equal((0, true), (statd.ExitCode, File.Exists(Path.Combine(Travelling, "sm", "10.0.0.9"))));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using Quorate.Rmtab.Service.Locks;
 using Quorate.Rmtab.Service.Tables;
 using Quorate.Tests.Integration.Support;
 
@@ -39,23 +38,6 @@ public sealed class When_the_table_is_watched : IDisposable
         Task<bool> wait = watch.WaitAsync(_patience.Token);
 
         File.Move($"{_node.TablePath}.tmp", _node.TablePath);
-        await _clock.UntilSomebodyWaitsWithinAsync(TableWatch.Settling, _patience.Token);
-        _clock.Advance(TableWatch.Settling);
-
-        Assert.True(await wait);
-    }
-
-    [Theory]
-    [InlineData("sm")]
-    [InlineData("statd/sm")]
-    public async Task A_new_lock_holder_is_noticed_at_once(string records)
-    {
-        LockRecovery locks = new(new LockSettings { StateDirectory = _node.NfsDirectory });
-        using TableWatch watch = new(_node.Table, locks.LocateHolders, null, _clock);
-        string directory = Directory.CreateDirectory(Path.Combine(_node.NfsDirectory, records)).FullName;
-        Task<bool> wait = watch.WaitAsync(_patience.Token);
-
-        File.WriteAllText(Path.Combine(directory, "client.example"), "");
         await _clock.UntilSomebodyWaitsWithinAsync(TableWatch.Settling, _patience.Token);
         _clock.Advance(TableWatch.Settling);
 

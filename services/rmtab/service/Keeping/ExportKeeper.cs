@@ -122,6 +122,11 @@ internal sealed class ExportKeeper(
     public Task LookAsync(CancellationToken cancellation) =>
         Task.WhenAll(_exports.Values.Where(static export => export.IsKept || export.IsUntold).Select(export => LookAsync(export, cancellation)));
 
+    /// <summary>Saves statd's records on each export that keeps locks. A look that is under way may have missed the newest.</summary>
+    public Task SaveLockHoldersAsync(TimeSpan waitMax, CancellationToken cancellation) =>
+        Task.WhenAll(Kept.Where(static export => export.Locks is not null).Select(export => WithAsync(
+            export.Path, waitMax, kept => kept.IsKept ? Note(kept, Look(kept)) : Nothing(kept), cancellation)));
+
     /// <summary>Another node told of its clients. Whoever exports a directory under a later epoch is its owner.</summary>
     public Task TakeAsync(RmtabChanged changed, CancellationToken cancellation)
     {

@@ -1,14 +1,13 @@
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Bus;
 using Quorate.Hosting.Processes;
-using Quorate.Rmtab.Service.Locks;
 using Quorate.Rmtab.Service.Tables;
 
 namespace Quorate.Rmtab.Service.Keeping;
 
-/// <summary>Has the exports looked at whenever mountd's table or statd's records change, at each interval, and once more at the end.</summary>
+/// <summary>Has the exports looked at whenever mountd's table changes, at each interval, and once more at the end.</summary>
 internal sealed class TableWorker(
-    RmtabSettings settings, SettingsReader reader, SystemTable table, LockRecovery locks, ExportKeeper exports, IBusSender bus, TimeProvider time)
+    RmtabSettings settings, SettingsReader reader, SystemTable table, ExportKeeper exports, IBusSender bus, TimeProvider time)
     : BackgroundService
 {
     /// <inheritdoc/>
@@ -25,7 +24,7 @@ internal sealed class TableWorker(
         while (!stoppingToken.IsCancellationRequested)
         {
             TimeSpan interval = reader.PollInterval;
-            using TableWatch watch = new(table, locks.LocateHolders, interval, time);
+            using TableWatch watch = new(table, interval, time);
             while (interval == reader.PollInterval && !stoppingToken.IsCancellationRequested)
             {
                 using IDisposable? round = LoopWatchdog.Watch("the check of the exports", 2 * interval);

@@ -41,9 +41,6 @@ internal sealed class LockRecovery(LockSettings settings)
         }
     }
 
-    /// <summary>Returns the directory in which this node's statd records lock holders.</summary>
-    public string LocateHolders() => OpenSystem().Hosts;
-
     /// <summary>Begins the list of lock holders of a file system that has come here.</summary>
     public TravellingLocks Begin(string mountPoint) => new(mountPoint, OpenSystem);
 

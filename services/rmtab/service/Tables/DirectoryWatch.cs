@@ -3,10 +3,10 @@ using Quorate.Hosting.Files;
 namespace Quorate.Rmtab.Service.Tables;
 
 /// <summary>Reports changes to the files of a directory that may be missing or replaced. Not thread-safe.</summary>
-/// <param name="locate">Returns the directory's current path.</param>
+/// <param name="directory">Its path.</param>
 /// <param name="filter">The name or pattern of the files.</param>
 /// <param name="changed">Called on another thread after a change, and if notifications were lost.</param>
-internal sealed class DirectoryWatch(Func<string> locate, string filter, Action changed) : IDisposable
+internal sealed class DirectoryWatch(string directory, string filter, Action changed) : IDisposable
 {
     private const int NoSuchFile = 2;
 
@@ -22,7 +22,6 @@ internal sealed class DirectoryWatch(Func<string> locate, string filter, Action 
     {
         try
         {
-            string directory = locate();
             ulong? inode = FileStatus.Of(directory)?.Inode;
             if (_watcher is not null && inode == _watchedInode && !_isNotificationLost)
             {
@@ -32,7 +31,7 @@ internal sealed class DirectoryWatch(Func<string> locate, string filter, Action 
             _watcher?.Dispose();
             _watcher = null;
             (_watchedInode, _isNotificationLost) = (inode ?? throw SystemError.Of(NoSuchFile), false);
-            _watcher = Begin(directory);
+            _watcher = Begin();
             Problem = null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -44,7 +43,7 @@ internal sealed class DirectoryWatch(Func<string> locate, string filter, Action 
 
     public void Dispose() => _watcher?.Dispose();
 
-    private FileSystemWatcher Begin(string directory)
+    private FileSystemWatcher Begin()
     {
         FileSystemWatcher watcher = new(directory, filter) { NotifyFilter = NotifyFilters.FileName | NotifyFilters.LastWrite };
         watcher.Changed += (_, _) => changed();

@@ -20,7 +20,6 @@ public sealed class TableWatch : IDisposable
     public static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(100);
 
     private readonly DirectoryWatch _table;
-    private readonly DirectoryWatch? _lockHolders;
     private readonly TimeSpan _interval;
     private readonly TimeProvider _clock;
 
@@ -30,20 +29,11 @@ public sealed class TableWatch : IDisposable
     /// <param name="interval">The longest time between two looks; <see cref="IntervalDefault"/> where null.</param>
     /// <param name="clock">The machine's where null.</param>
     public TableWatch(SystemTable table, TimeSpan? interval = null, TimeProvider? clock = null)
-        : this(table, null, interval, clock)
     {
-    }
-
-    /// <summary>Also watches the directory in which <c>rpc.statd</c> records lock holders. A change there counts as one of the table.</summary>
-    internal TableWatch(SystemTable table, Func<string>? lockHolders, TimeSpan? interval, TimeProvider? clock)
-    {
-        void Changed() => _written.TrySetResult();
-
-        _table = new DirectoryWatch(() => Path.GetDirectoryName(table.Path) ?? "/", Path.GetFileName(table.Path), Changed);
-        _lockHolders = lockHolders is null ? null : new DirectoryWatch(lockHolders, "*", Changed);
+        _table = new DirectoryWatch(Path.GetDirectoryName(table.Path) ?? "/", Path.GetFileName(table.Path), () => _written.TrySetResult());
         _interval = TimeSpan.FromTicks(Math.Clamp((interval ?? IntervalDefault).Ticks, IntervalMin.Ticks, IntervalMax.Ticks));
         _clock = clock ?? TimeProvider.System;
-        Watch();
+        _table.Renew();
     }
 
     /// <summary>Why changes are only noticed at intervals, in the system's words; null where they are noticed at once.</summary>
@@ -54,7 +44,7 @@ public sealed class TableWatch : IDisposable
     /// <exception cref="OperationCanceledException">The waiting was called off.</exception>
     public async Task<bool> WaitAsync(CancellationToken cancellationToken)
     {
-        Watch();
+        _table.Renew();
         Task written = _written.Task;
         using (CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken))
         {
@@ -75,17 +65,7 @@ public sealed class TableWatch : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _table.Dispose();
-        _lockHolders?.Dispose();
-    }
-
-    private void Watch()
-    {
-        _table.Renew();
-        _lockHolders?.Renew();
-    }
+    public void Dispose() => _table.Dispose();
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -1,6 +1,6 @@
 <resource-type name="fs" references-max="1">
   <summary>A local file system, mounted on the owner and nowhere else.</summary>
-  <!-- By default the heartbeat agent kills the processes that use the file system; rgmanager does not. -->
+  <!-- By default the heartbeat agent kills all processes that use the file system, also those of other services. -->
   <run class="ocf" provider="heartbeat" type="Filesystem" replaced-by="fs">
     <map attribute="device" />
     <map attribute="mountpoint" to="directory" />
@@ -14,8 +14,9 @@
     `force_fsck`, and for file systems without a journal. Quota options enable quotas if the package `quota` is installed.</note>
   <note>Check depth 10 reads the directory and the device, and depth 20 writes a file. A full file system passes. With `quick_status` only
     the mount table is checked.</note>
-  <note>A stop also removes bind mounts of the device. With `force_unmount`, processes that use the file system get SIGTERM, and SIGKILL
-    after 5 s; `nfsrestart` then also restarts the nfsd threads. A file system that is still busy after 15 s fails the stop.</note>
+  <note>A stop also removes bind mounts of the device, and fails if it is busy for 15 s. Processes in the mount point get SIGTERM, and
+    SIGKILL after 5 s, unless one belongs to Quorate, another service, a system unit or a container. `force_unmount="1"` spares none, and
+    `0` all. With `1`, `nfsrestart` restarts nfsd.</note>
   <attribute name="name" is="primary" />
   <attribute name="mountpoint" is="unique required" />
   <attribute name="device" is="unique required" />

@@ -10,8 +10,8 @@
     <fixed parameter="fstype" value="nfs" />
     <fixed parameter="force_unmount" value="false" />
   </run>
-  <note>`fstype` is `nfs` (default), `nfs4` or `cifs`. The default `options` are `sync,soft,noac` for NFS and `guest` for CIFS. Checks and
-    `force_unmount` work as for `fs`.</note>
+  <note>`fstype` is `nfs` (default), `nfs4` or `cifs`. The default `options` are `sync,hard,noac,nosharecache`, or `guest` for CIFS. Checks
+    work as for `fs`. A stop aborts requests to a silent NFS server, and kills only with `force_unmount`.</note>
   <attribute name="name" is="primary" />
   <attribute name="mountpoint" is="unique required" />
   <attribute name="host" is="required" />

@@ -24,7 +24,7 @@ import server_stories
 import setup_stories
 import upgrade as upgrades
 import upkeep
-from guests import nfs, nodes, resources, virtual
+from guests import mounts, nfs, nodes, resources, virtual
 from guests.cluster import Cluster
 from guests.pair import Pair, pair
 from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
@@ -148,6 +148,7 @@ def _guests() -> Iterator[Story]:
         ((*RESOURCES, *FENCING[:3], "deploy"), 300, (nodes.install, nodes.unit, nodes.reboot, nodes.busy, nodes.watchdog, nodes.pause)),
         ((*RESOURCES, "services/rmtab"), 400, (nfs.nfsserver, nfs.nfsexport)),
         (RESOURCES, 400, (resources.drbd, resources.drbdclone, nfs.nfsguide, virtual.libvirt, virtual.adoption, virtual.imported)),
+        (RESOURCES, 300, (mounts.netfs,)),
         (FENCING, 400, (resources.scsi,)),
     ):
         yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), areas, seconds) for story in stories)

@@ -2,8 +2,10 @@
 # Mounting, unmounting and checking, for the file system agents. The state comes from the kernel's mount table.
 # shellcheck source-path=SCRIPTDIR source=nfsd.sh
 source "${BASH_SOURCE[0]%/*}/nfsd.sh"
+# shellcheck source=holders.sh
+source "${BASH_SOURCE[0]%/*}/holders.sh"
 
-readonly BUSY_SECONDS=15 TERM_SECONDS=5
+readonly BUSY_SECONDS=15
 mountpoint=${OCF_RESKEY_mountpoint:-} fstype=${OCF_RESKEY_fstype:-} options=${OCF_RESKEY_options:-}
 
 has_option() { [[ ,$options, =~ ,($1)(=[^,]*)?, ]]; }
@@ -46,49 +48,56 @@ mount_from() {
   must "cannot mount $1" mount ${fstype:+-t "$fstype"} ${options:+-o "$options"} "$1" "$mountpoint"
 }
 
-# Prints the processes that use files below a directory. "fuser -m" would include all users of the source of a bind mount.
-# A process in another mount namespace may use the same path for something else, so it must have the same device mounted there.
-users_of() {
-  local pattern process
-  pattern=$(printf %s "$1" | sed 's/[][*?\\]/\\&/g')
-  {
-    find /proc/[0-9]*/{cwd,root,exe,fd} -maxdepth 1 -type l \( -lname "$pattern" -o -lname "$pattern/*" \)
-    grep -lF -- " $1/" /proc/[0-9]*/maps
-  } 2>/dev/null | cut -d/ -f3 | sort -u | while read -r process; do
-    if [[ /proc/$process/ns/mnt -ef /proc/self/ns/mnt ]] || grep -qsF " ${numbers[entry]} / $1 " "/proc/$process/mountinfo"; then
-      echo "$process"
-    fi
-  done
+# is_silent DIRECTORY: true for an NFS mount whose server does not respond. Uses "entry".
+is_silent() {
+  local seconds=2
+  [[ ${types[entry]} == nfs?(4) ]] || return 1
+  ! is_urgent || seconds=0.5
+  timeout "$seconds" stat -f -- "$1" &>/dev/null
+  (($? == 124))
 }
 
+# Fails the pending requests, and unmounts unless that is busy. Neither the path nor the helper nor the farewell may wait for the server.
+abort_requests() { timeout 0.5 umount --force --no-canonicalize --internal-only -- "$1"; }
+
+# unmount DIRECTORY [MAY_KILL]
 unmount() {
-  local output signal=TERM attempts=0 began=$SECONDS limit grace users
+  local output attempts=0 began=$SECONDS limit kill_at='' holders=() unmounter=umount
   limit=$(within_timeout "$BUSY_SECONDS")
-  grace=$((limit / 2 < TERM_SECONDS ? limit / 2 : TERM_SECONDS))
   while is_mounted "$1"; do
-    output=$(umount "$1" 2>&1) && ! is_mounted "$1" && return
-    ((attempts++ < 3 || SECONDS - began < limit)) ||
-      fail "cannot unmount $1: ${output//$'\n'/ } Stop the processes that use it; force_unmount=\"1\" kills them"
+    [[ $unmounter != umount ]] || ! is_silent "$1" || unmounter=abort_requests
+    output=$("$unmounter" "$1" 2>&1)
+    is_mounted "$1" || return 0
+    mapfile -t holders < <(users_of "$1" "${numbers[entry]}")
+    ((attempts++ < 3 || SECONDS - began < limit)) || fail "cannot unmount $1: ${output//$'\n'/ }$(describe_holders)"
     ((attempts > 1)) || expire_nfs_clients "${numbers[entry]}"
-    if is_true "$OCF_RESKEY_force_unmount" || [[ $OCF_RESKEY_force_unmount == safe ]]; then
-      [[ $fstype =~ ^(nfs|cifs|smb) ]] && umount -f "$1" && continue
+    if is_forced; then
+      [[ $fstype =~ ^(nfs|cifs|smb) && $unmounter == umount ]] && umount -f "$1" && continue
       ((attempts == 2)) && is_true "$OCF_RESKEY_nfsrestart" && restart_nfsd
-      mapfile -t users < <(users_of "$1")
-      ((${#users[@]} == 0)) || kill -s "$signal" "${users[@]}" 2>/dev/null
-      if is_urgent || ((SECONDS - began >= grace)); then signal=KILL; fi
     fi
+    evict "$limit" "$2"
     sleep 0.3
   done
 }
 
-# Unmounts a directory and the mounts below it, the newest first.
+# unmount_tree DIRECTORY [MAY_KILL]: also unmounts what is below it, the newest first. Those mounts may not be the service's.
 unmount_tree() {
   local target below=()
   read_mounts
   for target in "${targets[@]}"; do
     [[ $target != "$1"/* ]] || below=("$target" "${below[@]}")
   done
-  for target in "${below[@]}" "$1"; do unmount "$target"; done
+  for target in "${below[@]}"; do unmount "$target"; done
+  unmount "$@"
+}
+
+# Runs beside a slow stop of the service, until it is killed. Processes that write to a silent server can end only this way.
+agent_abort() {
+  while is_mounted "$mountpoint" && ! is_silent "$mountpoint"; do sleep 0.5; done
+  while is_mounted "$mountpoint"; do
+    abort_requests "$mountpoint" 2>/dev/null
+    sleep 0.05
+  done
 }
 
 write_test_file() {

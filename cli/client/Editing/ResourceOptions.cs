@@ -63,11 +63,10 @@ internal sealed class ResourceOptions
     {
         if (parsed.GetValue(_device) is { } device)
         {
-            Assignment[] mount =
-                [new("mountpoint", parsed.GetValue(_mountPoint) ?? parsed.GetValue(_directory)), new("force_unmount", "1")];
+            Assignment mount = new("mountpoint", parsed.GetValue(_mountPoint) ?? parsed.GetValue(_directory));
             yield return device.Split(":/", 2) is [[not '/', ..] host, var export]
-                ? ("netfs", [new("host", host), new("export", $"/{export}"), .. mount])
-                : ("fs", [new("device", device), .. mount]);
+                ? ("netfs", [new("host", host), new("export", $"/{export}"), mount])
+                : ("fs", [new("device", device), mount]);
         }
 
         if (parsed.GetValue(_address) is { } address)

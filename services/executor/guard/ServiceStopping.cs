@@ -5,6 +5,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
+using Quorate.Executor.Core.Trees;
 using Quorate.Executor.Guard.Containment;
 using Quorate.Executor.Guard.Verification;
 using Quorate.Hosting.Timing;
@@ -20,6 +21,9 @@ namespace Quorate.Executor.Guard;
 internal sealed class ServiceStopping(IResourceAgents runner, IContainment containment, BootClock clock, Log log) : IServiceStopping
 {
     private const int MonitorsAtOnceMax = 4;
+
+    /// <summary>The time in which <see cref="NfsAbort"/> can find a server silent, so that it acts when the grace ends.</summary>
+    private const long AbortLeadMilliseconds = 1_000;
 
     /// <summary>What a kill or a monitor gets even where the deadline is nearly over: less could never succeed.</summary>
     private static readonly TimeSpan StepTimeMin = TimeSpan.FromMilliseconds(100);
@@ -37,6 +41,33 @@ internal sealed class ServiceStopping(IResourceAgents runner, IContainment conta
 
     /// <inheritdoc/>
     public async Task<string?> StopAsync(JournalEntry entry, Func<EndingTimes> times)
+    {
+        using CancellationTokenSource isOver = new();
+        Task aborts = Task.WhenAll(NfsAbort.Of(entry.Tree).Select(abort => AbortAsync(entry.Service, abort, times, isOver.Token)));
+        try
+        {
+            return await StopAndProveAsync(entry, times);
+        }
+        finally
+        {
+            isOver.Cancel();
+            await aborts;
+        }
+    }
+
+    private async Task AbortAsync(ServiceName service, AgentInvocation abort, Func<EndingTimes> times, CancellationToken cancellation)
+    {
+        TimeSpan Wait() => clock.Until(times().GraceEnds - AbortLeadMilliseconds);
+        while (Wait() is var wait && wait > TimeSpan.Zero && !cancellation.IsCancellationRequested)
+        {
+            await clock.DelayAsync(wait < StepTimeMin ? wait : StepTimeMin, CancellationToken.None);
+        }
+
+        AgentInvocation urgent = abort with { Environment = abort.Environment.SetItem("OCF_QUORATE_URGENT", "1") };
+        await runner.RunAsync(service, null, urgent, TimeSpan.FromMilliseconds(abort.TimeoutMilliseconds), StepTimeMin, cancellation);
+    }
+
+    private async Task<string?> StopAndProveAsync(JournalEntry entry, Func<EndingTimes> times)
     {
         log.UncleanStop(entry.Service);
         HashSet<string> stopped = _stopped.GetOrCreateValue(entry);

@@ -74,9 +74,9 @@ public sealed class When_Debian_agents_run : IAsyncLifetime, IAsyncDisposable
     }
 
     [DebianAgentsFact]
-    public async Task A_busy_file_system_is_taken_from_its_users_where_that_is_configured()
+    public async Task A_busy_file_system_is_taken_from_its_users()
     {
-        string resources = Tmpfs("force_unmount='1'");
+        string resources = Tmpfs("");
         OperationEnded started = await _node.StartAsync(resources);
         int user = await _node.UseFileSystemAsync();
 
@@ -90,9 +90,9 @@ public sealed class When_Debian_agents_run : IAsyncLifetime, IAsyncDisposable
 
     [DebianAgentsFact]
     [Trait("Rule", "S9")]
-    public async Task A_busy_file_system_is_no_stopped_one_where_nothing_is_configured()
+    public async Task A_busy_file_system_is_no_stopped_one_where_force_unmount_is_off()
     {
-        string resources = Tmpfs("");
+        string resources = Tmpfs("force_unmount='0'");
         OperationEnded started = await _node.StartAsync(resources);
         int user = await _node.UseFileSystemAsync();
 
@@ -121,5 +121,5 @@ public sealed class When_Debian_agents_run : IAsyncLifetime, IAsyncDisposable
     }
 
     private string Tmpfs(string more) =>
-        $"<fs name='data' device='tmpfs' mountpoint='{_node.MountPoint}' fstype='tmpfs' {more}><action name='stop' timeout='8s'/></fs>";
+        $"<fs name='data' device='tmpfs' mountpoint='{_node.MountPoint}' fstype='tmpfs' {more}><action name='stop' timeout='4s'/></fs>";
 }

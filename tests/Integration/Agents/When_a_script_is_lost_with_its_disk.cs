@@ -63,7 +63,7 @@ public sealed class When_a_script_is_lost_with_its_disk
         Assert.Equal((OperationOutcome.Failed, "script:app", false), (stop.Outcome, stop.Resource, node.IsMounted));
     }
 
-    private static async Task<StopScenario> StartAsync(SecludedNode node, string script, string attributes = "")
+    private static async Task<StopScenario> StartAsync(SecludedNode node, string script, string attributes = "force_unmount='0'")
     {
         string device = await node.LoopDeviceAsync();
         await node.Node.StartAsync();

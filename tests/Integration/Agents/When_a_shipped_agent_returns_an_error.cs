@@ -54,7 +54,9 @@ public sealed class When_a_shipped_agent_returns_an_error
         await node.Node.StartAsync();
         await node.InsideAsync("mount", device, elsewhere);
         StopScenario service = StopScenario.Of(node.Node, $"""
-            <fs name='f' device='{device}' mountpoint='{node.MountPoint}' self_fence='1'><action name='stop' timeout='4'/></fs>
+            <fs name='f' device='{device}' mountpoint='{node.MountPoint}' self_fence='1' force_unmount='0'>
+              <action name='stop' timeout='4'/>
+            </fs>
             """);
 
         await service.RunAsync(NodeAction.Start);

@@ -85,6 +85,45 @@ public sealed class When_an_agent_misses_a_running_resource : IAsyncLifetime, IA
     }
 
     [DebianAgentsFact]
+    public async Task A_lazily_unmounted_file_system_is_not_stopped_until_the_kernel_releases_its_device()
+    {
+        _node.Node.Agent("Filesystem", "[ $1 != monitor ] || exit 7", "heartbeat");
+        string device = await _node.LoopDeviceAsync();
+        StopScenario service = await StartAsync($"""
+            <ocf name='a' agent='heartbeat:Filesystem' device='{device}' directory='{_node.MountPoint}'>
+              <action name='stop' timeout='2'/>
+            </ocf>
+            """);
+        await _node.InsideAsync("mount", device, _node.MountPoint);
+        int writer = await _node.UseFileSystemAsync();
+        await _node.InsideAsync("umount", "--lazy", _node.MountPoint);
+
+        OperationEnded busy = await service.RunAsync(NodeAction.Stop);
+        await _node.InsideAsync("kill", "-KILL", $"{writer}");
+        await service.SucceedAsync(NodeAction.Stop);
+
+        Assert.Equal(OperationOutcome.Failed, busy.Outcome);
+        Assert.Contains($"lazy unmount. It is used by {writer}", busy.Detail, StringComparison.Ordinal);
+    }
+
+    /// <summary>The script stands for a daemon that cannot end until its requests to the server are aborted.</summary>
+    [DebianAgentsFact]
+    public async Task A_silent_NFS_server_does_not_hold_up_a_lease_loss_even_if_the_mount_stays()
+    {
+        _node.Node.Agent("Filesystem", $"[ $1 != abort ] || rm {Root}/daemon", "heartbeat");
+        string script = _node.Script("app", $"""
+            case $1 in start) touch {Root}/daemon ;; stop) while [ -e {Root}/daemon ]; do sleep 0.05; done ;; esac
+            [ $1 != status ] || [ -e {Root}/daemon ] || exit 3
+            """);
+        StopScenario service = await StartAsync(
+            $"<netfs name='n' host='nas' export='/x' mountpoint='/n' no_unmount='1'><script name='app' file='{script}'/></netfs>");
+
+        await service.LoseLeaseAsync();
+
+        Assert.False(File.Exists($"{Root}/daemon"));
+    }
+
+    [DebianAgentsFact]
     public async Task A_mount_in_another_namespace_is_removed_unless_it_is_busy()
     {
         StopScenario service = await StartAsync(

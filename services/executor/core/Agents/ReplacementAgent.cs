@@ -9,7 +9,7 @@ namespace Quorate.Executor.Core.Agents;
 /// </remarks>
 public static class ReplacementAgent
 {
-    private const string Variable = "OCF_QUORATE_AGENT";
+    internal const string Variable = "OCF_QUORATE_AGENT";
 
     /// <summary>The replacement's name in the provider <c>quorate</c>; null if there is none.</summary>
     public static string? Of(AgentInvocation invocation) => invocation.Environment.GetValueOrDefault(Variable);

@@ -33,6 +33,10 @@ internal static class RequiredParameters
         ReplacementAgent.AddTo(variables, node);
         switch (agent.Type)
         {
+            case "Filesystem" when node.Type.Name == "fs" && node.Attributes.GetValueOrDefault("force_unmount", "").Length == 0:
+                // Only Quorate's agent can spare other services, so any other still gets force_unmount=false.
+                variables["OCF_QUORATE_KILL_HOLDERS"] = "1";
+                break;
             case "exportfs":
                 // The agent would copy the table of clients by itself, without mountd's lock; the rmtab service does it with.
                 variables.TryAdd($"{Prefix}rmtab_backup", "none");

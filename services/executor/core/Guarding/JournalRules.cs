@@ -14,7 +14,7 @@ public static class JournalRules
     public static readonly ImmutableArray<string> HarmlessActions =
     [
         "stop", "monitor", "status", "meta-data", "validate-all", InstallationRules.Action, Containers.ContainerTarget.LogsAction,
-        Starter.Action,
+        Starter.Action, Trees.NfsAbort.Action,
     ];
 
     /// <summary>Why an operation may not begin; null where it may.</summary>

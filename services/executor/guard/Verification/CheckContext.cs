@@ -56,6 +56,10 @@ internal sealed class CheckContext(
         ? runner.RunProgramAsync(service, run, command, left, KillLimit, cancellation)
         : Task.FromResult(new AgentResult { End = AgentEnd.TimedOut, Reason = "no time left" });
 
+    public Task<AgentResult> TryAsync(AgentInvocation agent) => Left is var left && left > TimeSpan.Zero
+        ? runner.RunAsync(service, agent, left, cancellation, KillLimit)
+        : Task.FromResult(new AgentResult { End = AgentEnd.TimedOut, Reason = "no time left" });
+
     /// <summary>Returns the command's standard output.</summary>
     /// <exception cref="IOException">The command failed.</exception>
     public async Task<string> ExecuteAsync(params string[] command)

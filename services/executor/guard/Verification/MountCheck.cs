@@ -27,12 +27,32 @@ internal static class MountCheck
 
         if (ExclusiveDevice(context) is not { } device)
         {
-            return Finding.Absent;
+            return await InspectDetachedAsync(context);
         }
 
         return mounts.Find(mount => DeviceOf(mount.Source) == device).Target is { } other
             ? new Finding(SystemState.Unknown, $"{device} is still mounted on {other}")
-            : Finding.Absent;
+            : await InspectDetachedAsync(context);
+    }
+
+    /// <summary>Finds a file system that was unmounted lazily. An agent does that, because opening the device may hang.</summary>
+    private static async Task<Finding> InspectDetachedAsync(CheckContext context)
+    {
+        if (SharedFileSystem.Is(context.Run) || !DeviceTag.PathOf(context["device"]).StartsWith('/'))
+        {
+            return Finding.Absent;
+        }
+
+        AgentResult result = await context.TryAsync(context.Run with
+        {
+            Provider = "quorate",
+            Type = "fs",
+            Action = "find-detached",
+            InClone = null,
+            Environment = context.Run.Environment.Remove(ReplacementAgent.Variable).SetItem("OCF_RESKEY_mountpoint", context["directory"]),
+        });
+        return result.ExitCode == (int)OcfExitCode.NotRunning ? Finding.Absent
+            : new Finding(result.IsSuccess ? SystemState.Present : SystemState.Unknown, result.Reason);
     }
 
     /// <summary>Finds a device that is unmounted here but still mounted in another mount namespace, such as a container's.</summary>

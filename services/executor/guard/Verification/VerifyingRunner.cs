@@ -184,7 +184,7 @@ internal sealed class VerifyingRunner(AgentRunner runner, IContainment containme
         Finding finding = isConclusive ? Finding.Inconclusive : await QueryAsync(context, wasStarted);
         return finding.State switch
         {
-            SystemState.Present when result.Reason.Length == 0 => Combine(result, finding),
+            SystemState.Present when result.Reason.Length == 0 || result.Reason == finding.Detail => Combine(result, finding),
             SystemState.Present => Combine(result, finding with { Detail = $"{finding.Detail} ({result.Reason})" }),
             SystemState.Absent when result.ExitCode == (int)OcfExitCode.NotInstalled => Combine(result, finding),
             _ => result,

@@ -17,6 +17,9 @@ internal sealed partial class TreeRunner
     private static readonly AgentResult TooLate = new() { End = AgentEnd.TimedOut, Reason =
         "another service was still mounting or unmounting the shared file system" };
 
+    /// <summary>How long a stop waits for a silent NFS server. Less than the usual stop timeouts of units and agents.</summary>
+    private static readonly TimeSpan AbortDelay = TimeSpan.FromSeconds(60);
+
     /// <summary>One at a time for each mount point, so that no start finds a file system mounted that is just being unmounted.</summary>
     private readonly ConcurrentDictionary<string, SemaphoreSlim> _turns = new(StringComparer.Ordinal);
 
@@ -85,6 +88,16 @@ internal sealed partial class TreeRunner
         finally
         {
             turn.Release();
+        }
+    }
+
+    /// <summary>Another service that uses the mount must not get write errors.</summary>
+    private async Task AbortAsync(ServiceName service, AgentInvocation abort, CancellationToken cancellation)
+    {
+        await clock.DelayAsync(AbortDelay, cancellation);
+        if (!OwnOf(service, [abort]).IsEmpty)
+        {
+            await guard.RunAsync(service, abort, cancellation);
         }
     }
 

@@ -53,8 +53,20 @@ internal sealed partial class TreeRunner(
             return refused;
         }
 
-        OperationResult ended =
-            await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation, progress);
+        using CancellationTokenSource isOver = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        Task aborts = Task.WhenAll(NfsAbort.Of(local.Tree).Select(abort => AbortAsync(order.Service, abort, isOver.Token)));
+        OperationResult ended;
+        try
+        {
+            ended = await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation, progress);
+        }
+        finally
+        {
+            // A lost guard fails the stop itself.
+            isOver.Cancel();
+            await aborts.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
+        }
+
         return await FinishAsync(order, local, ended, isStopProven: ended.IsRunning == false, cancellation);
     }
 

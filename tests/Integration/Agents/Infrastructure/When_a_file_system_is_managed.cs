@@ -114,7 +114,8 @@ public sealed class When_a_file_system_is_managed : IDisposable
         _node.Expect(0, Resource($"{Netfs}/>"), "start");
         _node.Expect(0, Resource($"{Netfs} fstype='cifs'/>"), "start");
 
-        Assert.Equal("-t nfs -o sync,soft,noac nas:/x /srv/n\n-t cifs -o guest //nas/x /srv/n", _node.Shell("cat /run/calls"));
+        Assert.Equal(
+            "-t nfs -o sync,hard,noac,nosharecache nas:/x /srv/n\n-t cifs -o guest //nas/x /srv/n", _node.Shell("cat /run/calls"));
         Assert.Empty(StopPlan.Of(Resource($"{Netfs} no_unmount='1'/>")));
     }
 

@@ -5,7 +5,7 @@
   </run>
   <tested>IPv4 and IPv6 on veth interfaces</tested>
   <note>The address is added to an interface that is up in its subnet; with `prefer_interface`, only to that interface, if the node
-    has it. If `ping` is installed, the start fails when another host answers at the address.</note>
+    has it. The start fails when another host answers at the address.</note>
   <note>A check fails when the interface is down or, unless `monitor_link="0"`, has no link. All depths check the same.</note>
   <note>`sleeptime` is a pause in seconds after the address is removed, limited by the stop timeout. The default is no pause (rgmanager:
     10 s).</note>

@@ -11,8 +11,7 @@
     defined in libvirt is started. Checks and stops do not need the file.</note>
   <note>A stop saves the guest in the directory `snapshot`, or else shuts it down. Shortly before the stop timeout the guest is destroyed;
     with `no_kill` the stop fails instead. A node that loses its lease ignores both attributes.</note>
-  <note>The memory image is `NAME.state`. rgmanager's image `NAME` is not restored. Rename it only if the guest has not run since it was
-    saved: an outdated image corrupts the guest's disks.</note>
+  <note>The memory image is `NAME.state`. An outdated one, rgmanager's and libvirt's managed save are not restored.</note>
   <note>`status_program` is a shell command. A start waits until it succeeds, and checks of depth 10 run it.</note>
   <note>`migration_uri` defaults to `qemu+ssh://%s/system` for QEMU. `%s` is the target node, or its host in `migration_mapping`
     (`node:host,node:host`). `migrate="pause"` omits `--live`, `tunnelled` adds `--tunnelled --p2p`, and `migrate_options` is passed to

@@ -38,6 +38,34 @@ public sealed class When_daemon_agents_run
     }
 
     [DebianAgentsFact]
+    public async Task Crash_recovery_of_MySQL_does_not_count_toward_startup_wait()
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        await node.ShellAsync(MySql + """
+
+            printf '%s\n' '#!/bin/bash' 'while ((SECONDS < 4)); do read -r </etc/passwd; sleep 0.1; done' \
+              'file=${*: -1}; echo $$ >${file#*=}; exec sleep 280' >/usr/local/sbin/mysqld
+            chmod +x /usr/local/sbin/mysqld; rm /usr/local/sbin/mysqld_safe
+            printf '%s\n' '#!/bin/sh' 'exec mysqld "$@"' | install /dev/stdin /usr/local/sbin/mysqld_safe
+            """);
+        node.Configure("<service name='s'><mysql name='m' config_file='/srv/my1.cnf' startup_wait='1'/></service>");
+
+        await node.ExpectAgentAsync(0, "mysql:m", "start");
+    }
+
+    [DebianAgentsFact]
+    public async Task Generated_shares_admit_no_guests()
+    {
+        await using DaemonNode node = await DaemonNode.StartAsync();
+        await node.ShellAsync("ln -s /bin/false /usr/local/sbin/smbd");
+        node.Configure("<service name='s'><fs name='f' device='/dev/x' mountpoint='/srv/f'/><smb name='absent'/></service>");
+
+        await node.ExpectAgentAsync(1, "smb:absent", "start");
+
+        Assert.Equal("guest ok = no", await node.ShellAsync("grep -h guest /run/quorate-daemons/*/shares.conf"));
+    }
+
+    [DebianAgentsFact]
     public async Task Each_database_has_its_own_pid_file_and_data_directory()
     {
         await using DaemonNode node = await DaemonNode.StartAsync();

@@ -13,7 +13,7 @@ public sealed class When_a_guest_is_managed : IDisposable
 
     public When_a_guest_is_managed()
     {
-        _node.Shell("echo '<domain><name>g</name></domain>' >/srv/g.xml");
+        _node.Shell("echo '<domain><name>g</name></domain>' >/srv/g.xml; echo \"file='/srv/disk'\" >/run/disk; touch /srv/disk");
         _node.Mock("virsh", """
             while [[ $1 == -* ]]; do shift; done
             case $1 in
@@ -23,6 +23,8 @@ public sealed class When_a_guest_is_managed : IDisposable
             shutdown) [ -e /run/stuck ] || rm /run/guest.$2 ;;
             destroy) rm /run/guest.$2 ;;
             save) mv /run/guest.$2 $3 ;;
+            dumpxml | save-image-dumpxml) printf "<disk device='disk'>\n<source %s/>\n</disk>\n" "$(cat /run/disk)" ;;
+            autostart) echo "$*" >/run/autostart ;;
             migrate) echo "[$*]"; exit 1 ;;
             esac
             """);
@@ -65,7 +67,40 @@ public sealed class When_a_guest_is_managed : IDisposable
         _node.Expect(0, vm, "stop");
         _node.Expect(0, vm, "start");
 
-        Assert.Equal("restore /srv/g.state", _node.Shell("test ! -e /srv/g.state; cat /run/started"));
+        Assert.Equal("restore /srv/g.state.used", _node.Shell("test -z \"$(find /srv -name 'g.state*')\"; cat /run/started"));
+    }
+
+    [SandboxFact]
+    public void A_local_image_is_discarded_once_the_guest_has_run_on_another_node()
+    {
+        ResourceNode vm = Tree("<vm name='g' snapshot='/srv'/>");
+        _node.Shell("touch /run/guest.g");
+        _node.Expect(0, vm, "stop");
+
+        _node.Shell("touch -d '1 minute' /srv/disk");
+        _node.Expect(0, vm, "start", "may have run on another node");
+
+        Assert.Equal("start g --force-boot", _node.Shell("test ! -e /srv/g.state; cat /run/started"));
+    }
+
+    [SandboxFact]
+    public void A_guest_on_a_block_device_is_shut_down_instead_of_saved_in_a_local_directory()
+    {
+        _node.Shell("touch /run/guest.g; echo \"dev='/dev/vg/g'\" >/run/disk");
+
+        _node.Expect(0, Tree("<vm name='g' snapshot='/srv'/>"), "stop", "is not saved");
+
+        _node.Shell("test ! -e /srv/g.state; test ! -e /run/guest.g");
+    }
+
+    [SandboxFact("/etc/libvirt/libvirt.conf")]
+    public void A_probe_turns_off_the_autostart_of_libvirt()
+    {
+        _node.Shell("mount -t tmpfs tmpfs /etc/libvirt; install -D /srv/g.xml /etc/libvirt/qemu/autostart/g.xml");
+
+        _node.Expect(7, Tree("<vm name='g'/>"), "monitor");
+
+        Assert.Equal("autostart --disable g", _node.Shell("cat /run/autostart"));
     }
 
     [SandboxFact]
@@ -75,7 +110,7 @@ public sealed class When_a_guest_is_managed : IDisposable
 
         _node.Expect(0, Tree("<vm name='g' snapshot='/srv'/>"), "start");
 
-        Assert.Equal("start g", _node.Shell("test -e /srv/g; cat /run/started"));
+        Assert.Equal("start g --force-boot", _node.Shell("test -e /srv/g; cat /run/started"));
     }
 
     [SandboxFact]

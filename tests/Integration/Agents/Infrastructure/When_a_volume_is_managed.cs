@@ -61,6 +61,24 @@ public sealed class When_a_volume_is_managed : IDisposable
         _node.Expect(7, drbd, "monitor");
     }
 
+    [SandboxFact]
+    public void A_DRBD_resource_that_is_down_after_a_boot_is_brought_up_once_and_not_promoted_without_its_peer()
+    {
+        ResourceNode drbd = Resource("<drbd name='d' resource='r0'><action name='start' timeout='2'/></drbd>");
+        _node.Mock("modprobe", "");
+        _node.Mock("drbdsetup", "echo exists -");
+        _node.Mock("drbdadm", "case $1 in role | cstate) cat /run/$1 ;; up) echo Secondary >/run/role ;; *) echo ${1^} >/run/role ;; esac");
+
+        _node.Expect(7, drbd, "monitor");
+        _node.Shell("grep Secondary /run/role; rm /run/role; echo WFConnection >/run/cstate");
+        _node.Expect(7, drbd, "monitor");
+        _node.Shell("test ! -e /run/role");
+
+        _node.Expect(1, drbd, "start", "has not reached its peer");
+        _node.Shell("echo Connected >/run/cstate");
+        _node.Expect(0, drbd, "start");
+    }
+
     private void CreateGroup(string activation)
     {
         string device = _node.LoopDevice();

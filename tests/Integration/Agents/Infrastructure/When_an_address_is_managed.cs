@@ -62,6 +62,7 @@ public sealed class When_an_address_is_managed : IDisposable
     {
         _node.Shell("ip netns add x; ip link set peer1 netns x; ip -n x addr add 192.0.2.50/24 dev peer1; ip -n x link set peer1 up");
         _node.Shell("ping -c 1 -w 10 -I a1 192.0.2.50");
+        _node.Mock("ping", "exit 127");
 
         _node.Expect(1, Resource("<ip address='192.0.2.50'/>"), "start", "another host");
     }

@@ -13,8 +13,14 @@ internal static class QuorumReader
     {
         XElement? cman = ClusterConfigurationReader.Section(root, "cman", problems);
         XElement? totem = ClusterConfigurationReader.Section(root, "totem", problems);
-        bool isTwoNode = IsTwoNode(cman, nodes, problems);
-        QuorumSettings ofNodes = new(nodes.Sum(node => node.Votes), isTwoNode, Token(totem, problems));
+        // The database decides which of two nodes continues, so that a single vote cannot cause split-brain.
+        bool isByDefault = nodes is [{ Votes: > 0 } first, var second] && first.Votes == second.Votes && root.Element("quorumd") is null
+            && cman?.Text("two_node") is null && cman?.Text("expected_votes") is null or "1";
+        bool isTwoNode = isByDefault || IsTwoNode(cman, nodes, problems);
+        QuorumSettings ofNodes = new(nodes.Sum(node => node.Votes), isTwoNode, Token(totem, problems))
+        {
+            IsTwoNodeByDefault = isByDefault,
+        };
         TieBreaker? tieBreaker = root.Element("quorumd") is { } quorumd
             ? TieBreakerReader.Read(quorumd, nodes.Length, ofNodes.VotesNeeded, ofNodes.Token, problems)
             : null;

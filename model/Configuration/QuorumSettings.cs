@@ -9,6 +9,9 @@ public sealed record QuorumSettings(int ExpectedVotes, bool IsTwoNode, TimeSpan?
     /// <summary>How many votes make quorum: more than half of the expected ones, 1 for two_node.</summary>
     public int VotesNeeded => IsTwoNode ? 1 : (ExpectedVotes / 2) + 1;
 
+    /// <summary>True if <see cref="IsTwoNode"/> follows from the nodes, because the file does not say how they make quorum.</summary>
+    internal bool IsTwoNodeByDefault { get; init; }
+
     /// <summary><c>quorumd</c>, whose votes are part of <see cref="ExpectedVotes"/>; null if there is none.</summary>
     public TieBreaker? TieBreaker { get; init; }
 }

@@ -25,7 +25,10 @@ public sealed class When_a_configuration_differs_around_its_services
         const string Present = """<clusternodes><clusternode name="b" nodeid="3" votes="2"/><clusternode name="a" nodeid="1" votes="2"/></clusternodes>""";
 
         Assert.Equal(
-            ["Changed node a: votes was 1, now 2", "Changed node b: nodeid was 2, now 3", "Changed quorum: expected votes was 3, now 4"],
+            [
+                "Changed node a: votes was 1, now 2", "Changed node b: nodeid was 2, now 3",
+                "Changed quorum: expected votes was 3, now 4; two_node was no, now yes",
+            ],
             Elements(Old, Present));
     }
 
@@ -91,7 +94,7 @@ public sealed class When_a_configuration_differs_around_its_services
                 "Changed rm: disabled was no, now yes; status_poll_interval was 10 s, now 30 s",
             ],
             Elements(
-                $"{nodes}<rm/>",
+                $"""{nodes}<cman two_node="0"/><rm/>""",
                 $"""{nodes}<cman two_node="1" expected_votes="2"/><totem token="20000"/><fence_daemon post_fail_delay="5" post_join_delay="30"/><rm disabled="1" status_poll_interval="30"/>"""));
     }
 

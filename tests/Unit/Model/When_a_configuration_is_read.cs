@@ -260,6 +260,11 @@ public sealed class When_a_configuration_is_read
     [InlineData("""<cman two_node="1"/>""", 3, "Q1014", false, 2), Trait("Message", "1014")]
     [InlineData("""<cman expected_votes="3"/><quorumd label="q"/>""", 2, "Q1015", false, 2), Trait("Message", "1015")]
     [InlineData("", 5, "", false, 3)]
+    [InlineData("", 2, "", true, 1)]
+    [InlineData("""<cman expected_votes="1"/>""", 2, "", true, 1)]
+    [InlineData("""<cman expected_votes="2"/>""", 2, "", false, 2)]
+    [InlineData("""<cman two_node="0"/>""", 2, "", false, 2)]
+    [InlineData("<quorumd/>", 2, "", false, 2)]
     public void Votes_make_quorum(string cman, int nodes, string code, bool isTwoNode, int needed)
     {
         string members = string.Concat(Enumerable.Range(1, nodes).Select(id => $"<clusternode name=\"n{id}\" nodeid=\"{id}\"/>"));

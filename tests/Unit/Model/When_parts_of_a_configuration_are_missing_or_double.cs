@@ -21,7 +21,8 @@ public sealed class When_parts_of_a_configuration_are_missing_or_double
 
     /// <summary>Half of two votes is no majority, which surprises whoever has never lost one of the two.</summary>
     [Theory]
-    [InlineData("", "Q1016", true), Trait("Message", "1016")]
+    [InlineData("""<cman two_node="0"/>""", "Q1016", true), Trait("Message", "1016")]
+    [InlineData("", "Q1016", false)]
     [InlineData("""<cman two_node="1" expected_votes="1"/>""", "Q1016", false)]
     public void Two_nodes_that_need_each_other_are_told_how_not_to(string cman, string code, bool isTold)
     {

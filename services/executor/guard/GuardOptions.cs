@@ -14,8 +14,8 @@ internal sealed record GuardOptions
           --agents DIR          where agents are looked up; may be repeated (default /usr/lib/ocf)
           --stop-deadline MS    after the lease's end all is proven stopped within this time, 500 to 600000 (default 5000)
           --escalate WHAT       what follows when it is not: none (go on stopping, start nothing) or reboot (default none)
-          --watchdog DEVICE     a watchdog that resets this machine when all else fails; none for none (default /dev/watchdog where it
-                                is there and free; with --serve none)
+          --watchdog DEVICE     a watchdog that resets this machine when all else fails; none for none (default the best one that
+                                is free; with --serve none)
           --watchdog-timeout S  unfed for so many seconds it resets; 1 to 600, counted in every takeover by time (default 5)
           --executor-timeout S  restart an executor that has no lease and is silent for this long; 1 to 600 (default 20)
           --containment WHAT    auto, cgroup or processes (default auto)
@@ -30,9 +30,6 @@ internal sealed record GuardOptions
     private const int WatchdogTimeoutDefault = 5;
     private const int WatchdogTimeoutMax = 600;
     private const int ExecutorTimeoutMax = 600;
-
-    /// <summary>The watchdog that is used where it is there and none is named.</summary>
-    public const string WatchdogDefault = "/dev/watchdog";
 
     public string StateDirectory { get; private set; } = "";
 

@@ -79,6 +79,12 @@ internal sealed class Log(Action<string, int, string> add)
     public void WatchdogLimited(string path, string reason) =>
         Add("warn", 1429, $"watchdog {path} does not replace a fence device: {reason}. Give this node a fence device if it has none");
 
+    public void KernelParameterSet(string name, string value) =>
+        Add("info", 1470, $"set kernel.{name}={value}, because softdog cannot reset a kernel that hangs with interrupts disabled");
+
+    public void KernelParameterNotSet(string name, string value, string problem) =>
+        Add("warn", 1471, $"cannot set kernel.{name}={value}, so a hung kernel may not reboot: {problem}. Set it with sysctl");
+
     public void ExecutorHangs(TimeSpan waited) =>
         Add("fail", 1430, $"the executor has no lease and has not responded for {waited.TotalSeconds:F0} s; restarting it");
 

@@ -155,27 +155,34 @@ async Task<int> GuardAsync(StateDirectory state, IContainment containment)
 // Only once its state was read: from the moment it is open, only a guard that works keeps this machine from being reset.
 void FeedWatchdog(Guard guard)
 {
-    string path = options.Watchdog ?? GuardOptions.WatchdogDefault;
-    if (options.UsesNoWatchdog || (options.Watchdog is null && !File.Exists(path)))
+    IEnumerable<string> paths = options.UsesNoWatchdog ? []
+        : options.Watchdog is { } named ? [named] : WatchdogChoice.Of(WatchdogTrust.ReadSystemFile).Where(File.Exists);
+    string? unusable = null;
+    foreach (string path in paths)
     {
-        return;
-    }
-
-    try
-    {
-        WatchdogDevice device = WatchdogDevice.Open(path, options.WatchdogTimeoutSeconds);
-        log.WatchdogArmed(path, device.Timeout, TimeSpan.FromSeconds(options.WatchdogTimeoutSeconds));
-        WatchdogTrust trust = device.ReadTrust();
-        if (trust.Limitation is { } limitation)
+        try
         {
-            log.WatchdogLimited(path, limitation);
-        }
+            WatchdogDevice device = WatchdogDevice.Open(path, options.WatchdogTimeoutSeconds);
+            log.WatchdogArmed(path, device.Timeout, TimeSpan.FromSeconds(options.WatchdogTimeoutSeconds));
+            WatchdogTrust trust = device.ReadTrust();
+            if (trust.Limitation is { } limitation)
+            {
+                log.WatchdogLimited(path, limitation);
+            }
 
-        guard.Feed(device, trust);
+            guard.Feed(device, trust);
+            LockupPanic.Enable(trust, "/proc/sys/kernel", log);
+            return;
+        }
+        catch (WatchdogException failure) when (options.Watchdog is null)
+        {
+            unusable ??= failure.Message;
+        }
     }
-    catch (WatchdogException failure) when (options.Watchdog is null)
+
+    if (unusable is not null)
     {
-        log.NoWatchdog(failure.Message);
+        log.NoWatchdog(unusable);
     }
 }
 

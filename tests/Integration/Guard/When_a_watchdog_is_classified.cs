@@ -25,4 +25,44 @@ public sealed class When_a_watchdog_is_classified
 
         Assert.Equal(new WatchdogPromise(isSelfFencing, watchdogMilliseconds, 5000 - watchdogMilliseconds), promise);
     }
+
+    [Theory]
+    [InlineData("", "", "watchdog")]
+    [InlineData("Software Watchdog:0x8180,iTCO_wdt:0x8180", "", "watchdog1 watchdog")]
+    [InlineData("Software Watchdog:0x8180,i6300ESB timer:0x8180", "", "watchdog1 watchdog")]
+    [InlineData("iTCO_wdt:0x8180,Software Watchdog:0x8180", "", "watchdog watchdog1")]
+    [InlineData("iamt_wdt:0x8580,Software Watchdog:0x8180", "", "watchdog1 watchdog")]
+    [InlineData("Software Watchdog:0x8180,iamt_wdt:0x8580", "", "watchdog")]
+    [InlineData("Software Watchdog:0x8180", "reset", "watchdog watchdog0")]
+    public void The_best_device_is_tried_first(string devices, string ipmiAction, string expected)
+    {
+        Dictionary<string, string> files = new() { [WatchdogTrust.IpmiAction] = ipmiAction };
+        foreach ((int number, string device) in devices.Split(',', StringSplitOptions.RemoveEmptyEntries).Index())
+        {
+            files[$"/sys/class/watchdog/watchdog{number}/identity"] = device.Split(':')[0] + "\n";
+            files[$"/sys/class/watchdog/watchdog{number}/options"] = device.Split(':')[1] + "\n";
+        }
+
+        IEnumerable<string> paths = WatchdogChoice.Of(path => files.GetValueOrDefault(path, ""));
+
+        Assert.Equal(expected, string.Join(' ', paths.Select(Path.GetFileName)));
+    }
+
+    [Theory]
+    [InlineData("Software Watchdog", "0", "1 10")]
+    [InlineData("Software Watchdog", "-1", "1 -1")]
+    [InlineData("iTCO_wdt", "0", "0 0")]
+    public void Only_softdog_makes_a_hard_lockup_reboot_the_machine(string identity, string panic, string expected)
+    {
+        DirectoryInfo kernel = Directory.CreateTempSubdirectory("quorate-sysctl-");
+        string[] files = [$"{kernel.FullName}/hardlockup_panic", $"{kernel.FullName}/panic"];
+        File.WriteAllText(files[0], "0");
+        File.WriteAllText(files[1], panic);
+
+        LockupPanic.Enable(WatchdogTrust.Of(identity, 0x8180, _ => ""), kernel.FullName, new((_, _, _) => { }));
+        string values = string.Join(' ', files.Select(File.ReadAllText));
+        kernel.Delete(recursive: true);
+
+        Assert.Equal(expected, values);
+    }
 }

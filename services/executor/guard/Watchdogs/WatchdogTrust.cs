@@ -6,18 +6,21 @@ namespace Quorate.Executor.Guard.Watchdogs;
 /// <remarks>Source: Documentation/watchdog/watchdog-api.rst and include/uapi/linux/watchdog.h of the Linux kernel.</remarks>
 internal sealed record WatchdogTrust(bool IsSelfFencing, string? Limitation)
 {
+    /// <summary>Linux's ipmi_watchdog implements magic close, but reports no flags.</summary>
+    public const string Ipmi = "IPMI";
+    public const string IpmiAction = "/sys/module/ipmi_watchdog/parameters/action";
+
     private const uint MagicClose = 0x0100;
     private const uint AlarmOnly = 0x0400;
     private const string Softdog = "Software Watchdog";
-
-    /// <summary>Linux's ipmi_watchdog implements magic close, but reports no flags.</summary>
-    private const string Ipmi = "IPMI";
-    private const string IpmiAction = "/sys/module/ipmi_watchdog/parameters/action";
 
     /// <summary>Identities of devices that hypervisors provide.</summary>
     private static readonly string[] Emulated = ["i6300ESB", "IB700", "xen_wdt", "diag288", "z Watchdog", "pseries-wdt"];
 
     private static readonly string[] Hypervisors = ["QEMU", "KVM", "VMware", "Virtual", "Xen", "Amazon EC2", "Google Compute", "OpenStack"];
+
+    /// <summary>True for softdog, which needs a processor that still takes interrupts.</summary>
+    public bool IsKernelTimer { get; private init; }
 
     /// <summary>Classifies a device by the result of WDIOC_GETSUPPORT.</summary>
     /// <param name="identity">The driver's identity; null if the driver does not report one.</param>
@@ -31,7 +34,8 @@ internal sealed record WatchdogTrust(bool IsSelfFencing, string? Limitation)
             new(false, $"'{identity}' does not reset the machine; load the module ipmi_watchdog with action=reset"),
         not Ipmi when (flags & MagicClose) == 0 =>
             new(false, $"'{identity}' has no magic close, so it can be disarmed when the guard dies"),
-        Softdog => new(true, $"'{identity}' is a kernel timer, which stops when the machine pauses or the kernel hangs"),
+        Softdog =>
+            new(true, $"'{identity}' is a kernel timer, which stops when the machine pauses or the kernel hangs") { IsKernelTimer = true },
         _ when ContainsAny(identity, Emulated) || IsVirtualMachine(readFile) =>
             new(true, $"'{identity}' is a device of a virtual machine, which stops when the machine pauses"),
         _ => new(true, null),

@@ -130,7 +130,8 @@ common_settings() { # ADDRESS_OF_THIS_MACHINE MACHINE_NUMBER
   printf '%s\n' "QUORATE_LAB_ID=$LAB_ID" "Quorate__ConfigurationFile=$DIR/cluster.conf" "Quorate__Bus=${bus/127.0.0.1/"$1"}"
   [[ -z $BUS_PREFIX ]] || printf '%s\n' "Quorate__BusPrefix=$BUS_PREFIX"
   [[ -z $others ]] || printf '%s\n' "Quorate__BusNodes=${others//127.0.0.1/"$1"}"
-  [[ -z $TTL ]] || printf '%s\n' "Quorate__TtlMilliseconds=$TTL"
+  # The setting would override a lease time that is applied later.
+  [[ -z $TTL ]] || grep -qs "<totem token=\"$TTL\"" "$DIR/cluster.conf" || printf '%s\n' "Quorate__TtlMilliseconds=$TTL"
   fault_injection
 }
 

@@ -19,4 +19,7 @@ public sealed record LeaseLossOrder
 
     /// <summary>With <c>keep</c>, the time from the expiry until the node stops its services. Null if there is no limit.</summary>
     public long? KeepMilliseconds { get; init; }
+
+    /// <summary>The lease time that the node is to change to. Null orders no change.</summary>
+    public long? TtlMilliseconds { get; init; }
 }

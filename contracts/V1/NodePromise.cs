@@ -20,4 +20,16 @@ public sealed record NodePromise
 
     /// <summary>True once the guard acts by <see cref="OnLeaseLoss"/> and has it on disk.</summary>
     public bool IsOnLeaseLossApplied { get; init; }
+
+    /// <summary>True if a hardware watchdog can enforce the end of a ride-through.</summary>
+    public bool CanEnforceRideThrough { get; init; }
+
+    /// <summary>With <c>keep</c>, the enforced time from the expiry until the stop deadline begins to count. Null if none is.</summary>
+    public long? RideThroughMilliseconds { get; init; }
+
+    /// <summary>
+    /// The lease time that the node asks for, 200 to 600000. None of its leases lasts longer from the sending of this heartbeat. Null
+    /// keeps the stored time.
+    /// </summary>
+    public long? TtlMilliseconds { get; init; }
 }

@@ -9,6 +9,9 @@ namespace Quorate.Model.Deltas;
 /// <summary>Describes a configuration change for <c>config diff</c>, dry runs, previews and the response to the change itself.</summary>
 public static class ChangeReport
 {
+    /// <summary>Begins the line which says that a setting overrides a new lease time. Only a scheduler knows that.</summary>
+    internal const string LeaseTimeStays = "the lease time stays at";
+
     private static readonly ImmutableArray<string> Counted = ["stop", "start", "reconfigure"];
 
     /// <summary>The services whose definition differs, then the others on which an operation would be performed.</summary>
@@ -46,12 +49,6 @@ public static class ChangeReport
         Reason = operation.Reason,
         Node = node,
     };
-
-    /// <summary>What the operator must do for the change to take effect.</summary>
-    internal static IEnumerable<string> ManualSteps(ClusterConfiguration current, ClusterConfiguration offered) =>
-        current.Quorum.Token == offered.Quorum.Token ? []
-            : ["totem/@token: the lease time is read from the local file at startup. Update the file of each quorum replica and scheduler, "
-                + "restart them one at a time, then restart the nodes"];
 
     private static IEnumerable<string> ElementsOf(ConfigurationDelta delta) =>
         delta.Elements.Select(element => $"{element.Element} is {element.Kind.ToString().ToLowerInvariant()}: {element.Reason}");

@@ -3,20 +3,20 @@ using Quorate.Model.Configuration;
 
 namespace Quorate.Model.Fencing;
 
-/// <summary>Which nodes may keep their services for a time without a lease: those that only a power-off can release.</summary>
+/// <summary>Which nodes may keep their services for a time without a lease: those whose fence devices cut the power.</summary>
 internal static class RideThrough
 {
-    /// <summary>What <c>quorate init</c> sets.</summary>
+    /// <summary>Applies where neither the file nor the installation sets a time.</summary>
     public const int SecondsDefault = 120;
 
     /// <summary>Applies the installation's time where the file has none.</summary>
-    public static ClusterConfiguration WithDefault(ClusterConfiguration configuration, int seconds) =>
+    public static ClusterConfiguration WithDefault(ClusterConfiguration configuration, int? seconds) =>
         configuration.Fencing.RideThrough is not null || seconds <= 0 ? configuration
-        : configuration with { Fencing = configuration.Fencing with { RideThrough = TimeSpan.FromSeconds(seconds) } };
+        : configuration with { Fencing = configuration.Fencing with { RideThrough = TimeSpan.FromSeconds(seconds ?? SecondsDefault) } };
 
-    /// <summary>As far as the file shows. A node with a hardware watchdog is also fenced by time, and must stop for that.</summary>
-    public static bool Suits(ClusterNode node, bool hasWatchdog) =>
-        node is { KeepsOnLeaseLoss: false, StopsOnLeaseLoss: false } && !hasWatchdog && AreAllPower(node.FenceMethods, MayCutPower);
+    /// <summary>As far as the file shows.</summary>
+    public static bool Suits(ClusterNode node) =>
+        node is { KeepsOnLeaseLoss: false, StopsOnLeaseLoss: false } && AreAllPower(node.FenceMethods, MayCutPower);
 
     /// <summary>Confirms <see cref="Suits"/> by the agents' metadata.</summary>
     /// <param name="classified">The node's methods.</param>

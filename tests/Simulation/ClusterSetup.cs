@@ -1,6 +1,7 @@
 using Quorate.Model.Configuration;
 using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
+using Quorate.Tests.Simulation.Leasing;
 
 namespace Quorate.Tests.Simulation;
 
@@ -12,6 +13,11 @@ internal sealed record ClusterSetup(ClusterConfiguration Configuration, bool IsS
     {
         bool isSelfFencing = world.Chance.PerThousand(550);
         ClusterConfiguration plain = RandomConfiguration.Of(world.Chance, hasDevices: world.Chance.PerThousand(isSelfFencing ? 300 : 650));
+        if (world.HasChangingTerms)
+        {
+            return new(TermChanges.With(plain, ttl: 2_000, rideThrough: 4_000), isSelfFencing, Ttl: 2_000, QuorumReplicas: 3);
+        }
+
         return new(
             world.HasClones ? CloneConfiguration.Draw(world, plain) : plain, isSelfFencing,
             world.Chance.OneOf([2_000, 2_000, 2_000, 600]), world.HasFailsafe && world.Chance.PerThousand(700) ? 3 : 2);

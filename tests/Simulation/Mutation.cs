@@ -45,6 +45,15 @@ internal enum Mutation
     /// <summary>S7: time fences nodes with a fence device too, whose machine may stand still with its guard.</summary>
     TimeFencesBesideDevices,
 
+    /// <summary>S7: time fences a node with a watchdog before its ride-through is over.</summary>
+    RideThroughIgnored,
+
+    /// <summary>S7: the watchdog is fed although the stop deadline after a ride-through has passed.</summary>
+    RideThroughUnenforced,
+
+    /// <summary>S4: a shorter lease time is stored while a longer lease is still running.</summary>
+    TtlLoweredAtOnce,
+
     /// <summary>S8: an order for another incarnation is carried out, and every life of a node reads one queue.</summary>
     IncarnationUnchecked,
 

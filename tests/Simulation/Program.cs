@@ -63,7 +63,7 @@ internal static class Program
             [
                 (1, seeds - (seeds / 2)), (Schedule.FirstFailsafeSeed, seeds / 2), (Schedule.FirstFailoverSeed, seeds / 5),
                 (Schedule.FirstWitnessSeed, seeds / 5), (Schedule.FirstPairSeed, seeds / 5), (Schedule.FirstCloneSeed, seeds / 5),
-                (Schedule.FirstRepairSeed, seeds / 5), (Schedule.FirstHonestySeed, seeds / 5),
+                (Schedule.FirstRepairSeed, seeds / 5), (Schedule.FirstHonestySeed, seeds / 5), (Schedule.FirstTermsSeed, seeds / 5),
                 (Schedule.FirstSiteSeed, seeds / 5), (Schedule.FirstRideThroughSeed, seeds / 5),
                 (Schedule.FirstBrokenAgentSeed, seeds / 5), (Schedule.FirstMiswiredSeed, seeds / 5), (Schedule.FirstUpkeepSeed, seeds / 5),
             ]

@@ -4,6 +4,7 @@ using Quorate.Tests.Simulation.Engine;
 using Quorate.Tests.Simulation.Failover;
 using Quorate.Tests.Simulation.Failsafe;
 using Quorate.Tests.Simulation.Honesty;
+using Quorate.Tests.Simulation.Leasing;
 using Quorate.Tests.Simulation.Pair;
 using Quorate.Tests.Simulation.Repair;
 using Quorate.Tests.Simulation.Sites;
@@ -19,6 +20,9 @@ internal static class Schedule
 
     /// <summary>From this seed to the first with failsafe, nodes search before a start. Even seeds move guests by hand.</summary>
     public const ulong FirstSearchSeed = 500_001;
+
+    /// <summary>From this seed to the first with clones, the lease time and the ride-through time change amid the faults.</summary>
+    public const ulong FirstTermsSeed = 1_250_001;
 
     /// <summary>From this seed to the first of the database servers, the cluster has clones. Odd seeds have failsafe.</summary>
     public const ulong FirstCloneSeed = 1_500_001;
@@ -62,6 +66,8 @@ internal static class Schedule
     private const int LookEvery = 500;
     private const int EventsMax = 400_000;
     private const int EventsMin = 500;
+
+    public static bool HasChangingTerms(ulong seed) => seed is >= FirstTermsSeed and < FirstCloneSeed;
 
     public static bool HasClones(ulong seed) => seed is (>= FirstCloneSeed and < FirstFailoverSeed) or >= FirstHonestySeed;
 
@@ -107,6 +113,11 @@ internal static class Schedule
         world.After(trouble, null, () =>
         {
             faults.Begin();
+            if (world.HasChangingTerms)
+            {
+                new TermChanges(cluster).InjectUntil(healing);
+            }
+
             Action inject = failsafe is not null ? failsafe.Inject
                 : world is { HasSearch: true, HasClones: false } && seed % 2 == 0 ? new HandMigration(cluster).Inject
                 : faults.Inject;

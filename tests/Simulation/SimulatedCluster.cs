@@ -28,7 +28,6 @@ internal sealed class SimulatedCluster
     private const int OutboxPause = 20;
     private const int OutboxBatch = 10;
 
-    private readonly int _ttl;
     private readonly Dictionary<Host, long> _skews = [];
     private readonly SortedSet<(NodeName, int)> _brokenDevices = [];
     private readonly QuorumReplica?[] _quorum;
@@ -37,7 +36,7 @@ internal sealed class SimulatedCluster
     public SimulatedCluster(World world, ClusterSetup? setup = null, Site? site = null)
     {
         (World, Site) = (world, site);
-        (Configuration, IsSelfFencing, _ttl, int replicas) = setup ?? ClusterSetup.Draw(world);
+        (Configuration, IsSelfFencing, Ttl, int replicas) = setup ?? ClusterSetup.Draw(world);
         Configurations[Configuration.Digest] = Configuration;
         QuorumHosts = replicas == 3 ? [Host.Q1, Host.Q2, Host.Q3] : [Host.Q1, Host.Q2];
         _quorum = new QuorumReplica?[QuorumHosts.Length];
@@ -101,7 +100,7 @@ internal sealed class SimulatedCluster
     public Dictionary<Host, ReplicaInstallation> Installations { get; }
 
     /// <summary>The lease length that replicas start with, in milliseconds.</summary>
-    public int Ttl => _ttl;
+    public int Ttl { get; private set; }
 
     public ImmutableArray<NodeMachine> Machines { get; }
 
@@ -158,7 +157,7 @@ internal sealed class SimulatedCluster
             return;
         }
 
-        _quorum[index] = new QuorumReplica(this, QuorumHosts[index], QuorumTiming.For(TimeSpan.FromMilliseconds(ttl ?? _ttl)));
+        _quorum[index] = new QuorumReplica(this, QuorumHosts[index], QuorumTiming.For(TimeSpan.FromMilliseconds(ttl ?? Ttl)));
         _quorum[index]!.Start(); // Set in the line before.
     }
 
@@ -180,6 +179,15 @@ internal sealed class SimulatedCluster
         Configuration = RandomConfiguration.AsVersion(Configuration, version);
         Configurations[Configuration.Digest] = Configuration;
         World.Tell($"version {version} of the configuration");
+    }
+
+    /// <summary>A new version with the same services.</summary>
+    public void ChangeTerms(int ttl, int rideThrough)
+    {
+        ClusterConfiguration next = RandomConfiguration.AsVersion(Configuration, Configuration.Version + 1);
+        (Configuration, Ttl) = (TermChanges.With(next with { Services = Configuration.Services }, ttl, rideThrough), ttl);
+        Configurations[Configuration.Digest] = Configuration;
+        World.Tell($"version {Configuration.Version} has a lease of {ttl} ms and a ride-through of {rideThrough} ms");
     }
 
     public NodeMachine MachineOf(NodeName node) => Machines.Single(machine => machine.Name == node);

@@ -102,6 +102,7 @@ public sealed class When_everything_goes_wrong
         Schedule.FirstSiteSeed, 60, "plan: Pair", "plan: Witness", "plan: Three", "is off: Fenced", "is off: ShutDown", "in vain",
         "maintenance is on", "requested (stop failure", "operator: confirms")]
     [InlineData(Schedule.FirstRideThroughSeed, 30, "plan: Pair", "plan: Witness", "plan: Three", "the switch restarts")]
+    [InlineData(Schedule.FirstTermsSeed, 12, "has a lease of 600 ms", "has a lease of 6000 ms", "its watchdog resets it")]
     [InlineData(Schedule.FirstBrokenAgentSeed, 10, "is broken, and does no Status", "proves nothing", "Syntax error")]
     [InlineData(Schedule.FirstMiswiredSeed, 12, "a spare outlet", "switches the machine", "a service runs twice", "#1124")]
     [InlineData(Schedule.FirstUpkeepSeed, 16, "is rolled back", "has an older copy", "operator: replaces", "is starved")]

@@ -62,8 +62,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         }
 
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
-            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services),
-                .. ChangeReport.ManualSteps(old, next)]
+            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services)]
             : [];
         if (IsDryRun)
         {
@@ -81,7 +80,9 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         try
         {
             CommandReply reply = await Api.ApplyConfigurationAsync(command, cancellation);
-            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes] } : reply);
+            IEnumerable<string> notes =
+                (reply.Reasons ?? []).Where(line => line.StartsWith(ChangeReport.LeaseTimeStays, StringComparison.Ordinal));
+            return Report(reply.Code == 0 ? reply with { Reasons = [$"Applied version {Version + 1}.", .. changes, .. notes] } : reply);
         }
         catch (NoAnswerException failure) when (failure is not AccessRefusedException)
         {

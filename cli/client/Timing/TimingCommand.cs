@@ -130,12 +130,26 @@ internal static class TimingCommand
         }
     }
 
+    /// <summary>For each node that does not keep its services without a limit.</summary>
+    private static TimeSpan[] RideThroughTimes(ClusterConfiguration configuration)
+    {
+        int? seconds = MachineFiles.RideThroughSeconds(path => File.Exists(path) ? File.ReadAllText(path) : "");
+        TimeSpan time = RideThrough.WithDefault(configuration, seconds).Fencing.RideThrough.GetValueOrDefault();
+        return [.. configuration.Nodes.Where(node => !node.KeepsOnLeaseLoss).Select(node => RideThrough.Suits(node) ? time : default)];
+    }
+
     private static void PrintWorstCases(
         QuorumTiming timing, TimeSpan watchdog, ClusterConfiguration configuration, TextWriter output,
         Action<string, string, TimeSpan> line)
     {
         WorstCase worst = WorstCase.Of(timing, configuration.Fencing, watchdog);
         bool hasDevices = configuration.Nodes.Any(node => node.HasFenceDevice);
+        TimeSpan[] kept = RideThroughTimes(configuration);
+        if (watchdog > TimeSpan.Zero && kept.DefaultIfEmpty().Max() is { Ticks: > 0 } longest)
+        {
+            worst = worst with { FencedByTime = worst.FencedByTime + longest + QuorumTiming.MarginFor(longest) };
+        }
+
         output.WriteLine("At worst, after a node died");
         line("lost", "it is declared lost", worst.Lost);
         // Where a node can be cut off, its guard alone is not believed (rule S7).
@@ -160,13 +174,6 @@ internal static class TimingCommand
         }
 
         output.WriteLine("At worst, after a node lost its network connection");
-        TimeSpan rideThrough = configuration.Fencing.RideThrough
-            ?? TimeSpan.FromSeconds(MachineFiles.RideThroughSeconds(path => File.Exists(path) ? File.ReadAllText(path) : ""));
-        TimeSpan[] kept =
-        [
-            .. configuration.Nodes.Where(node => !node.KeepsOnLeaseLoss)
-                .Select(node => RideThrough.Suits(node, watchdog > TimeSpan.Zero) ? rideThrough : TimeSpan.Zero),
-        ];
         line("stopBegins", "it begins to stop its services", worst.StopBegins + kept.DefaultIfEmpty().Max());
         if (kept.Length > 0)
         {

@@ -111,8 +111,8 @@ public sealed class QuorateOptions
     /// <summary>Executor: the shortest time between two searches for copies outside cluster control, from 1 to 86400 seconds.</summary>
     public int StrayCheckIntervalSeconds { get; set; } = 30;
 
-    /// <summary>Quorum and scheduler: the ride-through time where cluster.conf has none; 0 is off.</summary>
-    public int RideThroughSeconds { get; set; }
+    /// <summary>Quorum and scheduler: the ride-through time where cluster.conf has none; 0 is off, and null is 120.</summary>
+    public int? RideThroughSeconds { get; set; }
 
     /// <summary>Quorum: the file in which quorate-pair records a fence. If set, all nodes keep their services without a lease.</summary>
     public string PairFenceFile { get; set; } = "";

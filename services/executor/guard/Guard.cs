@@ -86,12 +86,11 @@ internal sealed class Guard
 
     private Incarnation Incarnation => _state.Incarnation ?? new Incarnation("none");
 
-    /// <summary>Feeds an armed watchdog. Call it before <see cref="Start"/>, so that each incarnation's guarantee includes it.</summary>
-    public void Feed(IWatchdogDevice watchdog, WatchdogTrust trust)
+    /// <summary>Takes an armed watchdog, before <see cref="Start"/> so that each guarantee includes it. The caller feeds it.</summary>
+    public WatchdogFeeding Use(IWatchdogDevice watchdog, WatchdogTrust trust)
     {
         _watchdog = WatchdogPromise.Of(trust, watchdog.Timeout);
-        _feeding = new WatchdogFeeding(watchdog, () => _incarnationEnding.IsOverdue, _log);
-        _feeding.Start();
+        return _feeding = new WatchdogFeeding(watchdog, () => _incarnationEnding.IsOverdue, _log);
     }
 
     /// <summary>Returns when no other thread has the lock, which every request and the expiry of a lease need.</summary>
@@ -208,24 +207,24 @@ internal sealed class Guard
             {
                 _incarnationEnding.Extend(deadline);
             }
-            else if (renewed.OnLeaseLoss == OnLeaseLoss.Stop)
+            else if (renewed.PromisedStop is { } stop)
             {
-                _incarnationEnding.Arm(deadline);
+                _incarnationEnding.Arm(stop);
             }
         }
     }
 
     /// <summary>Enforces another lease loss policy. Call it under the lock, after <see cref="GuardState.RefusePolicy"/>.</summary>
-    public void Enforce(OnLeaseLoss policy)
+    public void Enforce(OnLeaseLoss policy, long? rideThrough)
     {
-        _state = _state with { OnLeaseLoss = policy };
-        if (policy != OnLeaseLoss.Stop)
+        _state = _state with { OnLeaseLoss = policy, RideThrough = rideThrough };
+        if (_state.PromisedStop is { } stop)
+        {
+            _incarnationEnding.Arm(stop);
+        }
+        else if (policy != OnLeaseLoss.Stop)
         {
             _incarnationEnding.Relax();
-        }
-        else if (_state.LeaseDeadline > 0)
-        {
-            _incarnationEnding.Arm(_state.LeaseDeadline);
         }
 
         _log.OnLeaseLossSet(policy);

@@ -113,10 +113,10 @@ internal sealed class GuardRequests(Guard guard, GuardParts parts, ServiceJourna
         {
             // Cancelled with its executor: the next one was told what was done until then.
             string? refusal = cancellation.IsCancellationRequested ? "it was cancelled"
-                : guard.State.RefusePolicy(set.Incarnation, set.OnLeaseLoss, parts.Clock.Now);
+                : guard.State.RefusePolicy(set, parts.Clock.Now);
             if (refusal is null && acts)
             {
-                guard.Enforce(set.OnLeaseLoss);
+                guard.Enforce(set.OnLeaseLoss, set.RideThroughMilliseconds);
             }
 
             return refusal;

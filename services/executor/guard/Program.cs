@@ -170,7 +170,7 @@ void FeedWatchdog(Guard guard)
                 log.WatchdogLimited(path, limitation);
             }
 
-            guard.Feed(device, trust);
+            guard.Use(device, trust).Start();
             LockupPanic.Enable(trust, "/proc/sys/kernel", log);
             return;
         }

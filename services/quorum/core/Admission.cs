@@ -1,5 +1,6 @@
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
+using Quorate.Model.Configuration;
 using Quorate.Model.Failsafe;
 
 namespace Quorate.Quorum.Core;
@@ -13,6 +14,7 @@ public static class Admission
 {
     private const int IncarnationLengthMax = 64;
     private const int ProvenEndedMax = 100;
+    private const long RideThroughMillisecondsMax = int.MaxValue * 1000L;
 
     /// <summary>Decides what one heartbeat earns (rules S1, S3, S4, S5).</summary>
     public static AdmissionDecision Decide(AdmissionSituation situation)
@@ -65,6 +67,11 @@ public static class Admission
             _ when QuorumTiming.ProblemsOfPromise(promise.StopDeadlineMilliseconds, promise.WatchdogMilliseconds) is [var problem, ..] => problem,
             _ when promise is { IsSelfFencing: true, OnLeaseLoss: not (null or OnLeaseLoss.Stop) } =>
                 "a node cannot self-fence and also keep its services without a lease, but the heartbeat says both",
+            _ when promise.TtlMilliseconds is < ConfigurationLimits.LeaseMillisecondsMin or > ConfigurationLimits.LeaseMillisecondsMax =>
+                $"a lease time is {ConfigurationLimits.LeaseMillisecondsMin} to {ConfigurationLimits.LeaseMillisecondsMax} ms",
+            _ when promise is { RideThroughMilliseconds: <= 0 or > RideThroughMillisecondsMax }
+                or { RideThroughMilliseconds: not null, OnLeaseLoss: not OnLeaseLoss.Keep } =>
+                $"a ride-through is 1 to {RideThroughMillisecondsMax} ms, and needs the mode keep",
             _ when provenEnded.Contains(heartbeat.Incarnation) => "the heartbeat lists its own incarnation as ended",
             _ => null,
         };
@@ -76,8 +83,12 @@ public static class Admission
         bool isGranted = IsPermitted(row, heartbeat, arbiter);
         TimeSpan stopDeadline = TimeSpan.FromMilliseconds(heartbeat.Promise.StopDeadlineMilliseconds);
         TimeSpan watchdog = TimeSpan.FromMilliseconds(heartbeat.Promise.WatchdogMilliseconds);
+        TimeSpan ttl = heartbeat.Promise.TtlMilliseconds is { } asked ? TimeSpan.FromMilliseconds(asked) : row.Ttl;
         return row with
         {
+            // The wait for a withdrawn lease counts from the withdrawal, not from the heartbeat.
+            Ttl = isGranted || ttl > row.Ttl ? ttl : row.Ttl,
+            RideThrough = heartbeat.Promise.RideThroughMilliseconds is { } limit ? TimeSpan.FromMilliseconds(limit) : null,
             Sequence = heartbeat.Sequence,
             GrantedSequence = isGranted ? heartbeat.Sequence : row.GrantedSequence,
             FailsafeReplicas = isGranted && heartbeat.FailsafeReplicas is { } ids ? ReplicaSet.Of(ids) : row.FailsafeReplicas,

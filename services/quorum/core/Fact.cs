@@ -30,4 +30,9 @@ public readonly record struct Fact(FactKind Kind, NodeName Node, Incarnation Inc
 
     /// <summary>The row's lease was taken back by dissolving quorum.</summary>
     public static Fact Withdrawn(LeaseRow row) => new(FactKind.Withdrawn, row.Node, row.Incarnation, row.GrantedSequence);
+
+    /// <summary>The row is lost or withdrawn, and no majority can extend its lease any more (rule S15).</summary>
+    /// <remarks>A loss begins a new fact, because the wait for a lost row does not include the lease time.</remarks>
+    internal static Fact Unrenewable(LeaseRow row) =>
+        new(FactKind.Unrenewable, row.Node, row.Incarnation, row.State == LeaseState.Lost ? 0 : row.GrantedSequence);
 }

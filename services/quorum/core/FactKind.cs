@@ -16,4 +16,6 @@ public enum FactKind
     Fencing,
 
     Distrusted,
+
+    Unrenewable,
 }

@@ -26,18 +26,23 @@ public static class LeaseLossPolicy
     /// <param name="configuration">The active one.</param>
     /// <param name="arbiter">Whether maintenance mode is on.</param>
     /// <param name="powerFencing">Where it is unknown the mode stays, so that no other replica's order is undone.</param>
+    /// <param name="hasOlderReplica">A replica of 0.5.0 is active. It orders a node with a watchdog to stop, and stores no limit.</param>
+    /// <param name="ttl">The lease time to change to; null if the replica's is fixed.</param>
     internal static LeaseLossOrder? OrderFor(
-        NodeHeartbeat heartbeat, ClusterConfiguration configuration, ArbiterState arbiter, PowerFencing? powerFencing)
+        NodeHeartbeat heartbeat, ClusterConfiguration configuration, ArbiterState arbiter, PowerFencing? powerFencing,
+        bool hasOlderReplica, TimeSpan? ttl)
     {
         if (string.IsNullOrEmpty(heartbeat.Node.Value) || configuration.FindNode(heartbeat.Node) is not { } node)
         {
             return null;
         }
 
-        LeaseLossOrder order = OrderFor(node, arbiter, configuration.Version);
+        LeaseLossOrder order = OrderFor(node, arbiter, configuration.Version)
+            with { TtlMilliseconds = hasOlderReplica ? null : (long?)ttl?.TotalMilliseconds };
         TimeSpan time = configuration.Fencing.RideThrough.GetValueOrDefault();
         bool ridesThrough = order.OnLeaseLoss == OnLeaseLoss.Stop && time > TimeSpan.Zero
-            && heartbeat.Promise is { } promise && RideThrough.Suits(node, promise.WatchdogMilliseconds > 0)
+            && heartbeat.Promise is { } promise && RideThrough.Suits(node)
+            && (promise.WatchdogMilliseconds == 0 || (promise.CanEnforceRideThrough && !hasOlderReplica))
             && (powerFencing?.Of(node.Name, configuration) ?? promise.OnLeaseLoss == OnLeaseLoss.Keep);
         return ridesThrough ? order with { OnLeaseLoss = OnLeaseLoss.Keep, KeepMilliseconds = (long)time.TotalMilliseconds } : order;
     }

@@ -26,7 +26,7 @@ public sealed record LeaseRow
     /// <summary>The formation (<see cref="ArbiterState.FormedAt"/>) in which leases were granted; 0 when none ever was. Never moves to another formation (rule S1).</summary>
     public required long GrantedIn { get; init; }
 
-    /// <summary>The length of every lease of this incarnation, fixed when it was admitted (rule S4).</summary>
+    /// <summary>No granted lease lasts longer from the sending of the stored heartbeat. It falls only with a grant (rule S4).</summary>
     public required TimeSpan Ttl { get; init; }
 
     /// <summary>How long after expiry the node may take to stop all; the longest it ever named (rule S4).</summary>
@@ -39,6 +39,9 @@ public sealed record LeaseRow
     /// True while its guard destroys what it cannot stop, for every lease it may still hold: only then does time count as fencing (rule S7).
     /// </summary>
     public required bool IsSelfFencing { get; init; }
+
+    /// <summary>How long after expiry it keeps its services, if its watchdog enforces that; otherwise null (rule S7).</summary>
+    internal TimeSpan? RideThrough { get; init; }
 
     /// <summary>The replicas whose majority may extend the lease without the database; changes only with a grant (rule S15).</summary>
     public ReplicaSet FailsafeReplicas { get; init; }

@@ -32,9 +32,9 @@ public static class TimeFencing
     {
         // Never given a lease, it never had permission to run anything; but a database that went back may have forgotten one (S14).
         { State: LeaseState.Lost, GrantedIn: 0 } when arbiter.IsTrusted => TimeSpan.Zero,
-        _ when !EndsByTime(row, hasFenceDevice) => null,
-        { State: LeaseState.Lost } => row.StopDeadline + row.Watchdog,
-        _ when row.IsWithdrawn(arbiter) => LongestAfterWithdrawal(row),
+        _ when !EndsByTime(row, hasFenceDevice) && RideThroughWait(row) == TimeSpan.Zero => null,
+        { State: LeaseState.Lost } => RideThroughWait(row) + row.StopDeadline + row.Watchdog,
+        _ when row.IsWithdrawn(arbiter) => RideThroughWait(row) + LongestAfterWithdrawal(row),
         _ => null,
     };
 
@@ -44,7 +44,7 @@ public static class TimeFencing
     /// <summary>The nodes that would count as fenced by now if their failsafe reports had arrived in time (rule S15).</summary>
     public static IEnumerable<NodeName> FindAwaitingReports(
         Watch watch, Reading reading, ClusterConfiguration configuration, QuorumTiming timing) => reading.Rows
-        .Where(row => reading.MissingReports.ContainsKey(row.Node) && watch.HeldFor(FactOf(row))
+        .Where(row => reading.MissingReports.ContainsKey(row.Node) && watch.HeldFor(LossOf(row))
             >= WaitFor(row, reading.Arbiter, HasFenceDevice(row, reading, configuration)) + WorstCase.DelayAfterOutage(timing))
         .Select(row => row.Node);
 
@@ -76,10 +76,17 @@ public static class TimeFencing
         configuration.FindNode(row.Node) is { HasFenceDevice: true }
         || reading.Fences.Any(fence => fence.Node == row.Node && fence.Incarnation == row.Incarnation);
 
-    private static Fact FactOf(LeaseRow row) => row.State == LeaseState.Lost ? Fact.Lost(row) : Fact.Withdrawn(row);
+    /// <summary>The lease's margin does not cover the clocks' drift during a ride-through, which therefore has its own.</summary>
+    private static TimeSpan RideThroughWait(LeaseRow row) =>
+        row is { RideThrough: { } limit, Watchdog.Ticks: > 0 } ? limit + QuorumTiming.MarginFor(limit) : TimeSpan.Zero;
+
+    /// <summary>A failsafe report does not include the ride-through, which can follow the last extension.</summary>
+    private static Fact FactOf(LeaseRow row) => row is { RideThrough: not null, GrantedIn: not 0 } ? Fact.Unrenewable(row) : LossOf(row);
+
+    private static Fact LossOf(LeaseRow row) => row.State == LeaseState.Lost ? Fact.Lost(row) : Fact.Withdrawn(row);
 
     private static string ReasonFor(LeaseRow row) => row.GrantedIn == 0
         ? "lost, and was never given a lease"
         : "its guard has ended all services (self-fencing): "
-            + $"{(row.StopDeadline + row.Watchdog).TotalMilliseconds:0} ms passed after its lease expired";
+            + $"{(RideThroughWait(row) + row.StopDeadline + row.Watchdog).TotalMilliseconds:0} ms passed after its lease expired";
 }

@@ -29,8 +29,8 @@ public sealed record Watch
         foreach (Fact fact in FactsOf(reading, configuration))
         {
             // A heartbeat was sent before its renewal was seen, so silence that counts from the renewal still outlasts the lease.
-            // A formation cannot end and return, so it has lasted through a gap.
-            since[fact] = !isContinuous && fact.Kind != FactKind.Formed ? reading.EndedAt
+            // A formation cannot end and return, nor can a lease reopen, so these have lasted through a gap.
+            since[fact] = !isContinuous && fact.Kind is not (FactKind.Formed or FactKind.Unrenewable) ? reading.EndedAt
                 : Since.TryGetValue(fact, out TimeSpan seen) ? seen
                 : reading.RenewedAt.TryGetValue(fact, out TimeSpan renewed) && renewed > BeganAt ? renewed
                 : reading.EndedAt;
@@ -82,6 +82,12 @@ public sealed record Watch
             if (row.IsWithdrawn(reading.Arbiter) && !row.MayBeSilent(reading.Arbiter))
             {
                 yield return Fact.Withdrawn(row);
+            }
+
+            if (row.RideThrough is not null && reading.Arbiter.IsTrusted && !reading.MissingReports.ContainsKey(row.Node)
+                && (row.State == LeaseState.Lost || row.MustComeAnew(reading.Arbiter)))
+            {
+                yield return Fact.Unrenewable(row);
             }
         }
 

@@ -14,7 +14,7 @@ namespace Quorate.Quorum.Service;
 
 /// <summary>Stores and publishes the next membership, in the transaction that changes the leases.</summary>
 internal sealed class Generations(
-    ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, TimeProvider time, ILogger<MembershipTicker> logger)
+    ActiveConfiguration configuration, ReplicaTiming timing, ReplicaView view, TimeProvider time, ILogger<MembershipTicker> logger)
 {
     private const string OrderingKey = "quorum";
 
@@ -35,7 +35,7 @@ internal sealed class Generations(
         FenceWarnings = FenceWarnings,
         FenceEvidence = view.FenceEvidence,
         EnoughVotesFor = null,
-        Timing = timing,
+        Timing = timing.Current,
         HighestGenerationSeen = view.Highest.Generation,
         Now = time.GetUtcNow(),
     };

@@ -3,6 +3,7 @@ using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
+using Quorate.Model.Configuration;
 using Quorate.Quorum.Core;
 using Quorate.Quorum.Service.Configuration;
 using Quorate.Quorum.Service.Peers;
@@ -19,9 +20,9 @@ internal sealed class HeartbeatIntake : BackgroundService
     private const int AttemptsMax = 3;
 
     private readonly HeartbeatQueue _waiting;
-    private readonly IQuorumStore _store;
+    private readonly ReservedStore _store;
     private readonly ActiveConfiguration _configuration;
-    private readonly QuorumTiming _timing;
+    private readonly ReplicaTiming _timing;
     private readonly ReplicaView _view;
     private readonly ISilenceWitness _witness;
     private readonly Func<bool> _isBusAlive;
@@ -36,11 +37,11 @@ internal sealed class HeartbeatIntake : BackgroundService
     private volatile BuslessNodes _busless = BuslessNodes.None;
 
     public HeartbeatIntake(
-        IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, ReplicaView view, Func<bool> isBusAlive,
+        IQuorumStore store, ActiveConfiguration configuration, ReplicaTiming timing, ReplicaView view, Func<bool> isBusAlive,
         ISilenceWitness witness, TimeProvider time, ILogger<HeartbeatIntake> logger)
     {
         _waiting = new HeartbeatQueue(timing, view, time);
-        _store = store.Reserve(HeartbeatQueue.OverlapMax, timing.Ttl);
+        _store = new ReservedStore(store, HeartbeatQueue.OverlapMax, timing);
         _configuration = configuration;
         _timing = timing;
         _view = view;
@@ -55,6 +56,8 @@ internal sealed class HeartbeatIntake : BackgroundService
     /// <summary>How long a heartbeat waits for those that the other nodes sent at the same time, to share their commit.</summary>
     public TimeSpan GatherTime { get; set; }
 
+    private TimeSpan BusGrace => _timing.Longest.BusGrace;
+
     /// <summary>Waits for what the heartbeat earned; null when it could not be stored or too many wait already.</summary>
     public async Task<HeartbeatAnswer?> AskAsync(NodeHeartbeat heartbeat, CancellationToken cancellationToken)
     {
@@ -64,9 +67,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
 
         // Until then what this replica remembers was not compared with the database, which may be an old one (rule S14).
-        await _view.WaitForFirstLookAsync(_timing.Ttl, _time, cancellationToken);
+        await _view.WaitForFirstLookAsync(_timing.Longest.Ttl, _time, cancellationToken);
         PendingHeartbeat pending = new(!IsUsual(heartbeat) ? heartbeat
-            : _busless.Mark(heartbeat, _view.Rows.GetValueOrDefault(heartbeat.Node), _time.GetElapsedTime(0), _timing.BusGrace));
+            : _busless.Mark(heartbeat, _view.Rows.GetValueOrDefault(heartbeat.Node), _time.GetElapsedTime(0), BusGrace));
         if (!_waiting.TryAdd(pending))
         {
             _logger.TooManyHeartbeats(HeartbeatQueue.WaitingMax);
@@ -76,13 +79,13 @@ internal sealed class HeartbeatIntake : BackgroundService
         try
         {
             // What waited for a whole lease over the bus would look deaf beside its successors.
-            return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
+            return await pending.AnsweredAsync().WaitAsync(_timing.Longest.Ttl / 2, _time, cancellationToken);
         }
         catch (TimeoutException)
         {
             // If its commit has begun, the grant is still worth the rest of the ttl. On a slow disk, all grants are this late.
             pending.Abandon();
-            return await pending.AnsweredAsync().WaitAsync(_timing.Ttl / 2, _time, cancellationToken);
+            return await pending.AnsweredAsync().WaitAsync(_timing.Longest.Ttl / 2, _time, cancellationToken);
         }
         catch (OperationCanceledException)
         {
@@ -137,7 +140,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         }
 
         // Who was given no answer is not to blame for hearing none: every observation begins anew, as that of silence does (S2).
-        if (_time.GetElapsedTime(began) > _timing.HeartbeatInterval)
+        if (_time.GetElapsedTime(began) > _timing.Current.HeartbeatInterval)
         {
             Volatile.Write(ref _hadGap, true);
         }
@@ -170,16 +173,16 @@ internal sealed class HeartbeatIntake : BackgroundService
 
         _busWorksSince = _isBusAlive() ? _busWorksSince ?? _time.GetTimestamp() : null;
         TimeSpan now = _time.GetElapsedTime(0);
-        _busEvidence = BusEvidence.Note(_busEvidence, heartbeat, now, _timing.BusGrace);
+        _busEvidence = BusEvidence.Note(_busEvidence, heartbeat, now, BusGrace);
         LeaseRow? stored = _view.Rows.GetValueOrDefault(heartbeat.Node);
         TimeSpan? busWorkedFor = BuslessNodes.Excludes(heartbeat, stored) ? null
-            : _busWorksSince is { } since ? _time.GetElapsedTime(since) : _busEvidence?.WorkedFor(now, _timing.BusGrace);
-        TimeSpan ttl = stored?.Ttl ?? _timing.Ttl;
-        (Hearing next, string? deafness) = _hearing.Judge(heartbeat, ttl > _timing.Ttl ? ttl : _timing.Ttl, _timing.BusGrace, busWorkedFor);
+            : _busWorksSince is { } since ? _time.GetElapsedTime(since) : _busEvidence?.WorkedFor(now, BusGrace);
+        TimeSpan ttl = _timing.Longest.Ttl;
+        (Hearing next, string? deafness) = _hearing.Judge(heartbeat, stored?.Ttl > ttl ? stored.Ttl : ttl, BusGrace, busWorkedFor);
         // Without another node as evidence, this replica's own bus counts, but only after a longer silence.
         TimeSpan? workedAt =
-            new[] { _busEvidence?.Until, busWorkedFor >= _timing.BusGrace / 2 ? now - (_timing.BusGrace / 2) : null }.Max();
-        (_hearing, _busless) = (next, _busless.Note(heartbeat, now - next.BusSilence(heartbeat), workedAt, _timing.BusGrace));
+            new[] { _busEvidence?.Until, busWorkedFor >= BusGrace / 2 ? now - (BusGrace / 2) : null }.Max();
+        (_hearing, _busless) = (next, _busless.Note(heartbeat, now - next.BusSilence(heartbeat), workedAt, BusGrace));
         return deafness;
     }
 
@@ -189,7 +192,7 @@ internal sealed class HeartbeatIntake : BackgroundService
             usual.ToLookup(pending => (pending.Heartbeat.Node, pending.Heartbeat.Incarnation));
         // Of one life the newest counts.
         List<NodeHeartbeat> newest = [.. lives.Select(life => life.MaxBy(pending => pending.Heartbeat.Sequence)!.Heartbeat)];
-        await using IQuorumConnection connection = await _store.OpenAsync(cancellationToken);
+        await using IQuorumConnection connection = await _store.Current.OpenAsync(cancellationToken);
         Renewals renewals = await connection.Leases.RenewAsync(newest);
         foreach (LeaseRow row in renewals.Renewed)
         {
@@ -233,7 +236,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         {
             AdmissionDecision refused = Admission.Decide(SituationOf(heartbeat, null, null, _view.Arbiter, null));
             TellRefused(heartbeat, refused.Reason);
-            return AnswerOf(heartbeat, refused, _timing.Ttl, _view.Arbiter, stored: null);
+            return AnswerOf(heartbeat, refused, _timing.Configured.Ttl, _view.Arbiter, stored: null);
         }
 
         for (int attempt = 1; ; attempt++)
@@ -251,7 +254,7 @@ internal sealed class HeartbeatIntake : BackgroundService
 
     private async Task<HeartbeatAnswer?> DecideOnceAsync(NodeHeartbeat heartbeat, string? deafness, CancellationToken cancellationToken)
     {
-        await using IQuorumConnection work = await _store.BeginAsync(cancellationToken);
+        await using IQuorumConnection work = await _store.Current.BeginAsync(cancellationToken);
         ILeaseStore store = work.Leases;
         ArbiterState arbiter = (await store.ReadStateAsync()).State;
         LeaseRow? current = await store.FindCurrentAsync(heartbeat.Node);
@@ -284,7 +287,8 @@ internal sealed class HeartbeatIntake : BackgroundService
             TellRefused(heartbeat, decision.Reason);
         }
 
-        return AnswerOf(heartbeat, decision, own?.Ttl ?? _timing.Ttl, arbiter, StoredBy(decision, own))
+        LeaseRow? stored = StoredBy(decision, own);
+        return AnswerOf(heartbeat, decision, stored?.Ttl ?? _timing.Configured.Ttl, arbiter, stored)
             with { IsIncarnationOver = own is { State: not LeaseState.Live }, IsFenced = own is { State: LeaseState.Fenced } };
     }
 
@@ -317,7 +321,7 @@ internal sealed class HeartbeatIntake : BackgroundService
         Own = own,
         Current = current,
         Arbiter = arbiter,
-        Timing = _timing,
+        Timing = _timing.Configured,
         Deafness = deafness,
         Now = _time.GetUtcNow(),
     };
@@ -360,6 +364,9 @@ internal sealed class HeartbeatIntake : BackgroundService
         HasHeuristics = _configuration.Current.Quorum.TieBreaker is { Heuristics.IsEmpty: false },
         StoredOnLeaseLoss = stored?.OnLeaseLoss,
         StoredFailsafeReplicas = stored?.FailsafeReplicas.Ids.ToArray(),
-        LeaseLossOrder = LeaseLossPolicy.OrderFor(heartbeat, _configuration.Current, arbiter, _view.PowerFencing),
+        LeaseLossOrder = OrderFor(heartbeat, _configuration.Current, arbiter),
     };
+
+    private LeaseLossOrder? OrderFor(NodeHeartbeat heartbeat, ClusterConfiguration active, ArbiterState arbiter) => LeaseLossPolicy
+        .OrderFor(heartbeat, active, arbiter, _view.PowerFencing, _configuration.HasOlderReplica, _timing.TtlToOrder(active));
 }

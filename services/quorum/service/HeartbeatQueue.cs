@@ -9,7 +9,7 @@ namespace Quorate.Quorum.Service;
 /// A batch normally waits for the one before it. On a slow database they overlap, because that wait would use up the rest of the lease.
 /// They do so only while a node needs that, because the additional sessions can overload the database.
 /// </remarks>
-internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, TimeProvider time)
+internal sealed class HeartbeatQueue(ReplicaTiming timing, ReplicaView view, TimeProvider time)
 {
     public const int WaitingMax = 4_096;
 
@@ -35,7 +35,7 @@ internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, Time
         {
             while (await _waiting.Reader.WaitToReadAsync(cancellation))
             {
-                using IDisposable? round = LoopWatchdog.Watch("the renewal of leases", timing.Ttl * LoopWatchdog.LeasesPerRound);
+                using IDisposable? round = LoopWatchdog.Watch("the renewal of leases", timing.Current.Ttl * LoopWatchdog.LeasesPerRound);
                 await Task.Delay(gatherTime(), TimeProvider.System, cancellation);
                 _running.Enqueue(store(TakeBatch()));
                 await WaitForTurnAsync(cancellation);
@@ -63,10 +63,10 @@ internal sealed class HeartbeatQueue(QuorumTiming timing, ReplicaView view, Time
 
     private async Task WaitForTurnAsync(CancellationToken cancellation)
     {
-        bool overlaps = view.CommitTime > timing.HeartbeatInterval && view.NeedsTimelyGrants;
+        bool overlaps = view.CommitTime > timing.Current.HeartbeatInterval && view.NeedsTimelyGrants;
         if (overlaps)
         {
-            await Task.Delay(timing.Ttl / OverlapMax, time, cancellation);
+            await Task.Delay(timing.Current.Ttl / OverlapMax, time, cancellation);
         }
 
         while (_running.TryPeek(out Task? oldest) && (!overlaps || oldest.IsCompleted || _running.Count == OverlapMax))

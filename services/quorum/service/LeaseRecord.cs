@@ -11,7 +11,7 @@ internal sealed class LeaseRecord
 {
     public const string Columns =
         "quorum_lease.node, quorum_lease.incarnation, quorum_lease.state, quorum_lease.sequence, quorum_lease.granted_sequence, quorum_lease.granted_in, "
-        + "quorum_lease.failsafe_replicas, "
+        + "quorum_lease.failsafe_replicas, quorum_lease.ride_through_milliseconds, quorum_lease.ride_through_sequence, "
         + "quorum_lease.ttl_milliseconds, quorum_lease.stop_deadline_milliseconds, quorum_lease.watchdog_milliseconds, quorum_lease.is_self_fencing, "
         + "quorum_lease.on_lease_loss, quorum_lease.is_on_lease_loss_applied, quorum_lease.is_handing_over, quorum_lease.since, quorum_lease.reason, "
         + "quorum_lease.problems, quorum_lease.can_search, quorum_lease.is_adopting, quorum_lease.boot";
@@ -35,6 +35,10 @@ internal sealed class LeaseRecord
     public long StopDeadlineMilliseconds { get; set; }
 
     public long WatchdogMilliseconds { get; set; }
+
+    public long RideThroughMilliseconds { get; set; }
+
+    public long RideThroughSequence { get; set; }
 
     public long IsSelfFencing { get; set; }
 
@@ -72,6 +76,8 @@ internal sealed class LeaseRecord
         Ttl = TimeSpan.FromMilliseconds(TtlMilliseconds),
         StopDeadline = TimeSpan.FromMilliseconds(StopDeadlineMilliseconds),
         Watchdog = TimeSpan.FromMilliseconds(WatchdogMilliseconds),
+        RideThrough =
+            RideThroughMilliseconds > 0 && RideThroughSequence == Sequence ? TimeSpan.FromMilliseconds(RideThroughMilliseconds) : null,
         IsSelfFencing = IsSelfFencing != 0,
         OnLeaseLoss = Enum.Parse<OnLeaseLoss>(OnLeaseLoss, ignoreCase: true),
         IsOnLeaseLossApplied = IsOnLeaseLossApplied != 0,

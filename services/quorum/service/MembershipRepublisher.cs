@@ -9,10 +9,10 @@ namespace Quorate.Quorum.Service;
 /// It has its own task, because a broker that hangs must not keep a replica from its beat.
 /// </summary>
 internal sealed class MembershipRepublisher(
-    QuorumTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
+    ReplicaTiming timing, ReplicaView view, IBusSender bus, TimeProvider time) : BackgroundService
 {
     /// <summary>Normally the outbox is first, so that a change arrives after the messages that explain it.</summary>
-    private TimeSpan OutboxLead => timing.TickInterval / 2;
+    private TimeSpan OutboxLead => timing.Current.TickInterval / 2;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
@@ -23,7 +23,7 @@ internal sealed class MembershipRepublisher(
             while (true)
             {
                 MembershipChanged? membership;
-                using (time.CreateTimer(Repeat, null, timing.RepublishInterval - OutboxLead, Timeout.InfiniteTimeSpan))
+                using (time.CreateTimer(Repeat, null, timing.Current.RepublishInterval - OutboxLead, Timeout.InfiniteTimeSpan))
                 {
                     membership = await view.Announcements.Reader.ReadAsync(stoppingToken);
                 }

@@ -23,16 +23,16 @@ namespace Quorate.Quorum.Service;
 /// read, together with the messages it causes, so that several replicas may come to the same conclusion and only one acts.
 /// </summary>
 internal sealed class MembershipTicker(
-    IQuorumStore store, ActiveConfiguration configuration, QuorumTiming timing, QuorateOptions options, FailsafeReporter failsafe,
+    IQuorumStore store, ActiveConfiguration configuration, ReplicaTiming timing, QuorateOptions options, FailsafeReporter failsafe,
     ReplicaView view, FencingWorker fencing, MaintenanceAnswers maintenance, ISilenceWitness witness, TimeProvider time,
     Generations generations, ILogger<MembershipTicker> logger)
     : BackgroundService
 {
-    private readonly IQuorumStore _beats = store.Reserve(connectionsMax: 2, timing.Ttl);
+    private readonly ReservedStore _beats = new(store, connectionsMax: 2, timing);
     private readonly long _begun = failsafe.Begun;
     private readonly OffReportReview _offReports = new(store, view, logger);
     private Watch _watch = Watch.Nothing;
-    private FenceDeferral _deferral = new(options.Replica, timing);
+    private FenceDeferral _deferral = new(options.Replica, timing.Current);
     private ITimer? _plannedFencing;
     private TimeSpan _interval;
     private TimeSpan? _nextDueAt;
@@ -52,7 +52,7 @@ internal sealed class MembershipTicker(
         {
             while (true)
             {
-                using IDisposable? round = LoopWatchdog.Watch("failure detection", timing.Ttl * LoopWatchdog.LeasesPerRound);
+                using IDisposable? round = LoopWatchdog.Watch("failure detection", timing.Current.Ttl * LoopWatchdog.LeasesPerRound);
                 await TickSafelyAsync(stoppingToken);
                 await view.WaitForTickAsync(Pause(), time, stoppingToken);
             }
@@ -66,7 +66,7 @@ internal sealed class MembershipTicker(
     /// <summary>Until the next tick, or until a wait ends: a node is lost and fenced when its time is over, not up to a tick later.</summary>
     private TimeSpan Pause()
     {
-        TimeSpan interval = _isFailing ? timing.TickInterval : _interval;
+        TimeSpan interval = _isFailing ? timing.Current.TickInterval : _interval;
         TimeSpan untilDue = !_isFailing && _nextDueAt is { } due ? due - Monotonic : interval;
         return untilDue >= interval ? interval : untilDue <= PauseMin ? PauseMin : untilDue;
     }
@@ -97,17 +97,18 @@ internal sealed class MembershipTicker(
         (Reading reading, MembershipChanged? membership, IReadOnlyList<MaintenanceRequest> requests) = await BeatAsync(cancellationToken);
         _plannedFencing?.Dispose();
         view.Note(ArbiterSight.Of(reading.Arbiter));
-        _watch = _watch.Next(reading, configuration.Current, timing);
+        timing.Follow(configuration.Current, reading.Rows, failsafe.Leases);
+        _watch = _watch.Next(reading, configuration.Current, timing.Current);
         failsafe.WarnOfOverdue(_watch, reading, configuration.Current);
         LoopWatchdog.RestartWithin(TimeFencing.StandstillMax(reading, configuration.Current));
         view.DistrustedFor = _watch.HeldFor(Fact.Distrusted(reading.Arbiter));
         view.Leases = new SeenLeases(_begun, reading.EndedAt, LeaseEnds.Find(_watch, reading));
-        _interval = requests.Count > 0 ? timing.TickInterval : TickRate.IntervalAfter(reading, timing);
+        _interval = requests.Count > 0 ? timing.Current.TickInterval : TickRate.IntervalAfter(reading, timing.Current);
         _nextDueAt = new[]
         {
             Silence.NextAt(_watch, reading),
             TimeFencing.NextAt(_watch, reading, configuration.Current),
-            FencingDue.NextAt(_watch, reading, configuration.Current, timing),
+            FencingDue.NextAt(_watch, reading, configuration.Current, timing.Current),
         }.Min();
         DateTimeOffset now = time.GetUtcNow();
         ImmutableArray<LeaseRow> fenced = TimeFencing.FindDue(_watch, reading, configuration.Current, now);
@@ -121,7 +122,8 @@ internal sealed class MembershipTicker(
             view.Show(reading.Arbiter, membership, reading.Rows);
         }
 
-        _deferral = _deferral.Next(FencingDue.Find(_watch, reading, configuration.Current, timing), view.FailingFenceChecks, Monotonic);
+        _deferral = (_deferral with { Timing = timing.Current })
+            .Next(FencingDue.Find(_watch, reading, configuration.Current, timing.Current), view.FailingFenceChecks, Monotonic);
         fencing.Offer(_deferral.Ready);
         await _offReports.RunAsync(Monotonic, cancellationToken);
         await maintenance.AnswerAsync(requests, cancellationToken);
@@ -130,7 +132,7 @@ internal sealed class MembershipTicker(
     private async Task<(Reading Reading, MembershipChanged? Membership, IReadOnlyList<MaintenanceRequest> Requests)> BeatAsync(CancellationToken cancellationToken)
     {
         ArbiterSight highest = view.Highest;
-        await using IQuorumConnection work = await _beats.BeginAsync(cancellationToken);
+        await using IQuorumConnection work = await _beats.Current.BeginAsync(cancellationToken);
         StateRow state = await work.Leases.BeatAsync(options.Replica, time.GetUtcNow());
         ArbiterState beaten = state.State;
         bool hasGoneBack = beaten.IsTrusted && highest.IsAheadBefore(beaten);
@@ -149,6 +151,7 @@ internal sealed class MembershipTicker(
 
         TimeSpan beganAt = Monotonic;
         TickRows rows = await work.ReadTickAsync();
+        configuration.HasOlderReplica = rows.OlderReplicas > 0;
         if (rows.ConfigurationDigest != configuration.Current.Digest)
         {
             await work.RefreshAsync(configuration);
@@ -158,7 +161,7 @@ internal sealed class MembershipTicker(
         await ReadFenceDevicesAsync(work, rows);
         IReadOnlyList<MaintenanceRequest> requests = rows.MaintenanceRequests > 0 ? await work.ReadMaintenanceRequestsAsync() : [];
         generations.HasLegacyReplica = configuration.Current.Quorum.TieBreaker is not null
-            && await work.Leases.HasLegacyReplicaAsync(time.GetUtcNow() - timing.Ttl);
+            && await work.Leases.HasLegacyReplicaAsync(time.GetUtcNow() - timing.Current.Ttl);
         Reading reading = new()
         {
             BeganAt = beganAt,
@@ -175,7 +178,7 @@ internal sealed class MembershipTicker(
     /// <summary>A commit that fails counts as a whole ttl: a renewal has the same timeout, and would have failed too.</summary>
     private async Task CommitTimedAsync(IQuorumConnection work, CancellationToken cancellationToken)
     {
-        (TimeSpan began, TimeSpan duration) = (Monotonic, timing.Ttl);
+        (TimeSpan began, TimeSpan duration) = (Monotonic, timing.Current.Ttl);
         try
         {
             await work.CommitSharedAsync(cancellationToken);
@@ -183,7 +186,7 @@ internal sealed class MembershipTicker(
         }
         finally
         {
-            view.NoteCommit(duration, timing.Ttl);
+            view.NoteCommit(duration, timing.Current.Ttl);
         }
     }
 
@@ -252,7 +255,7 @@ internal sealed class MembershipTicker(
 
         TimeSpan now = Monotonic;
         (TimeSpan dueAt, ImmutableArray<FencingClaim> claims) =
-            FencingDue.AfterLoss(_watch, reading with { EndedAt = now }, stored, configuration.Current, timing);
+            FencingDue.AfterLoss(_watch, reading with { EndedAt = now }, stored, configuration.Current, timing.Current);
         if (_deferral.Next(claims, view.FailingFenceChecks, dueAt).Ready is [_, ..] ready)
         {
             _plannedFencing = time.CreateTimer(_ => fencing.Offer(ready), null, dueAt - now, Timeout.InfiniteTimeSpan);

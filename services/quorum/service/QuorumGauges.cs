@@ -7,14 +7,14 @@ using Quorate.Quorum.Core;
 namespace Quorate.Quorum.Service;
 
 /// <summary>The membership and the leases in numbers, as this replica last saw them; only the ttl while it cannot look.</summary>
-internal sealed class QuorumGauges(ReplicaView view, QuorumTiming timing, TimeProvider time) : IGaugeSource
+internal sealed class QuorumGauges(ReplicaView view, ReplicaTiming timing, TimeProvider time) : IGaugeSource
 {
     public ImmutableArray<MetricDefinition> Gauges =>
         [MetricCatalogue.LeaseMargin, MetricCatalogue.LeaseTime, MetricCatalogue.Nodes, MetricCatalogue.Quorate];
 
     public Task<IReadOnlyList<GaugeValue>> ReadAsync(CancellationToken cancellationToken)
     {
-        GaugeValue ttl = new(MetricCatalogue.LeaseTime, timing.Ttl.TotalSeconds);
+        GaugeValue ttl = new(MetricCatalogue.LeaseTime, timing.Current.Ttl.TotalSeconds);
         if (view.BeatFailure is not null || view.Membership is not { } membership || view.Leases is not { } seen)
         {
             return Task.FromResult<IReadOnlyList<GaugeValue>>([ttl]);
@@ -23,7 +23,7 @@ internal sealed class QuorumGauges(ReplicaView view, QuorumTiming timing, TimePr
         TimeSpan now = time.GetElapsedTime(seen.Begun);
         // A look that hangs has not failed yet; what it counts as otherwise, a gap in the beat, it counts as here (rule S2).
         return Task.FromResult<IReadOnlyList<GaugeValue>>(
-            now - seen.LookedAt > timing.BeatGap ? [ttl] : [ttl, .. Of(membership), .. Of(seen, now)]);
+            now - seen.LookedAt > timing.Current.BeatGap ? [ttl] : [ttl, .. Of(membership), .. Of(seen, now)]);
     }
 
     private static IEnumerable<GaugeValue> Of(MembershipChanged membership)

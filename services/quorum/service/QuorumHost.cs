@@ -70,7 +70,7 @@ public static class QuorumHost
         services.AddQuorateDatabase(options, QuorumTables.Prefix, QuorumTables.Migrations, database);
         services.AddSingleton(new ActiveConfiguration(cluster, text, isPair: options.PairFenceFile.Length > 0, options.RideThroughSeconds));
         services.AddHostedService<ConfigurationStartup>();
-        services.AddSingleton(timing);
+        services.AddSingleton(new ReplicaTiming(timing, followsConfiguration: options.TtlMilliseconds is null));
         PositionFile file = new(options.StateDirectory);
         ArbiterSight remembered = file.Read();
         services.AddSingleton<IQuorumStore, SqlQuorumStore>();

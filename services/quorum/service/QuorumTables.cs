@@ -87,5 +87,10 @@ internal static class QuorumTables
         "ALTER TABLE quorum_fence ADD COLUMN is_drill INTEGER NOT NULL DEFAULT 0",
         // What has been seen of a node's power devices, as a JSON list.
         "CREATE TABLE quorum_fence_evidence (node TEXT PRIMARY KEY, devices TEXT NOT NULL)",
+        "ALTER TABLE quorum_lease ADD COLUMN ride_through_milliseconds BIGINT NOT NULL DEFAULT 0",
+        // The ride-through counts only while this equals sequence. A replica of 0.5.0 renews a lease without updating either.
+        "ALTER TABLE quorum_lease ADD COLUMN ride_through_sequence BIGINT NOT NULL DEFAULT 0",
+        // Equals beat for a replica of 0.6.0 or later.
+        "ALTER TABLE quorum_replica_beat ADD COLUMN lease_terms_beat BIGINT NOT NULL DEFAULT 0",
     ];
 }

@@ -9,7 +9,7 @@ namespace Quorate.Quorum.Service;
 
 /// <summary>Publishes the database position for the other replicas (rule S14), and this replica's condition for status views.</summary>
 internal sealed class ReplicaReporter(
-    QuorumTiming timing, QuorateOptions options, ReplicaView view, FailsafeKeeper failsafe, IBusSender bus, TimeProvider time)
+    ReplicaTiming timing, QuorateOptions options, ReplicaView view, FailsafeKeeper failsafe, IBusSender bus, TimeProvider time)
     : BackgroundService
 {
     private const int ReportsPerTtl = 3;
@@ -27,7 +27,7 @@ internal sealed class ReplicaReporter(
         try
         {
             await view.FirstLook.WaitAsync(stoppingToken);
-            TimeSpan interval = timing.Ttl / ReportsPerTtl;
+            TimeSpan interval = timing.Current.Ttl / ReportsPerTtl;
             ArbiterSeen? previous = null;
             while (true)
             {
@@ -53,8 +53,8 @@ internal sealed class ReplicaReporter(
         TimeSpan? age = view is { BeatFailure: null, Leases: { } seen } ? time.GetElapsedTime(seen.Begun) - seen.LookedAt : null;
         return new ReplicaStatus
         {
-            TtlMilliseconds = (long)timing.Ttl.TotalMilliseconds,
-            DatabaseAgeMilliseconds = age <= timing.BeatGap ? (long)age.Value.TotalMilliseconds : null,
+            TtlMilliseconds = (long)timing.Current.Ttl.TotalMilliseconds,
+            DatabaseAgeMilliseconds = age <= timing.Current.BeatGap ? (long)age.Value.TotalMilliseconds : null,
             Extensions = [.. Extensions(failsafe.Ledger, time.GetElapsedTime(failsafe.Begun))],
         };
     }

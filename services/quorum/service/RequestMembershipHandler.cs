@@ -9,7 +9,7 @@ namespace Quorate.Quorum.Service;
 
 /// <summary>Publishes the membership for a scheduler that starts, and looks at the database for one that asks for that (rule S14).</summary>
 internal sealed class RequestMembershipHandler(
-    ReplicaView view, QuorumTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, FenceCheckRequests fenceChecks,
+    ReplicaView view, ReplicaTiming timing, QuorateOptions options, IBusSender bus, TimeProvider time, FenceCheckRequests fenceChecks,
     IQuorumStore store, ILogger<RequestMembershipHandler> logger) : IMessageHandler<RequestMembership>
 {
     /// <summary>Heartbeats share this handler's queue, so only some requests may wait for a slow disk.</summary>
@@ -50,7 +50,7 @@ internal sealed class RequestMembershipHandler(
         try
         {
             (ArbiterSight highest, ArbiterState seen) = (view.Highest, view.Arbiter);
-            ArbiterState stored = await ReadAsync(cancellationToken).WaitAsync(timing.HeartbeatInterval, time, cancellationToken);
+            ArbiterState stored = await ReadAsync(cancellationToken).WaitAsync(timing.Current.HeartbeatInterval, time, cancellationToken);
             return stored.IsTrusted && !highest.IsAheadOf(stored)
                 && (stored.Era, stored.FormedAt, stored.IsQuorate) == (seen.Era, seen.FormedAt, seen.IsQuorate);
         }
@@ -74,7 +74,7 @@ internal sealed class RequestMembershipHandler(
         bool isPatient = view.BeatFailure is null && view.AwaitedLooks.Count < AwaitedMax && view.AwaitedLooks.TryAdd(id, true);
         try
         {
-            await look.WaitAsync(isPatient ? SlowLookTime : timing.HeartbeatInterval, time, cancellationToken);
+            await look.WaitAsync(isPatient ? SlowLookTime : timing.Current.HeartbeatInterval, time, cancellationToken);
             return true;
         }
         catch (TimeoutException)

@@ -10,11 +10,16 @@ namespace Quorate.Quorum.Service;
 /// <summary>What every tick reads, in one round trip: the leases, and which of the other tables need to be read.</summary>
 internal sealed class TickRows
 {
+    /// <summary>A replica of 0.5.0 that is silent for so long delays nothing. Safety does not depend on it.</summary>
+    private const string GoneAfterMilliseconds = "60000";
+
     private const string Query = $"""
         {LeaseStore.SelectCurrent};
         SELECT (SELECT digest FROM quorum_configuration ORDER BY version DESC LIMIT 1) AS configuration_digest,
             (SELECT COUNT(*) FROM quorum_fence WHERE state <> 'done') AS open_fences,
             (SELECT COUNT(*) FROM quorum_replica_beat WHERE fence_warnings <> '[]') AS fence_warnings,
+            (SELECT COUNT(*) FROM quorum_replica_beat WHERE lease_terms_beat <> beat
+                AND beaten_at > (SELECT MAX(beaten_at) FROM quorum_replica_beat) - {GoneAfterMilliseconds}) AS older_replicas,
             (SELECT COUNT(*) FROM quorum_maintenance WHERE result IS NULL) AS maintenance_requests;
         SELECT node, devices FROM quorum_fence_evidence
         """;
@@ -22,6 +27,9 @@ internal sealed class TickRows
     public ImmutableArray<LeaseRow> Leases { get; set; }
 
     public string? ConfigurationDigest { get; set; }
+
+    /// <summary>The active replicas of 0.5.0.</summary>
+    public long OlderReplicas { get; set; }
 
     public long OpenFences { get; set; }
 

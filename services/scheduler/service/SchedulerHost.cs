@@ -58,7 +58,8 @@ public static class SchedulerHost
             builder.WebHost.UseUrls(options.Urls);
         }
         IServiceCollection services = builder.Services;
-        services.AddSingleton(SchedulerTiming.From(options, ConfigurationLoader.ReadFile(options.ConfigurationFile).Configuration!));
+        var file = ConfigurationLoader.ReadFile(options.ConfigurationFile).Configuration!; // ReadFile throws without one.
+        services.AddSingleton(provider => SchedulerTiming.From(options, file, provider.GetRequiredService<ConfigurationHolder>()));
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase);
         ApiAccess.Add(services, options);
         services.AddSingleton<IStartupFilter, DashboardRoutes>();

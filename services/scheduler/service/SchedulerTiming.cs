@@ -1,27 +1,30 @@
 using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
+using Quorate.Scheduler.Service.Configuration;
 
 namespace Quorate.Scheduler.Service;
 
 /// <summary>How often the scheduler looks by itself.</summary>
-/// <param name="Sweep">Between two sweeps: one ttl (rule S13).</param>
-/// <param name="Tick">Between two looks for due deadlines.</param>
-/// <param name="LockPatience">How long the lock of the evaluation is waited for before #33 is raised; it is then tried again.</param>
-internal sealed record SchedulerTiming(TimeSpan Sweep, TimeSpan Tick, TimeSpan LockPatience)
+/// <param name="ttl">Returns the lease time.</param>
+internal sealed class SchedulerTiming(Func<TimeSpan> ttl)
 {
     public static readonly TimeSpan LockPatienceMax = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan TtlDefault = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SweepMin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan TickDefault = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SweepMax = TimeSpan.FromMilliseconds(ConfigurationLimits.LeaseMillisecondsMax);
 
-    /// <summary>From the settings, else from the configuration's token, else from the default.</summary>
-    public static SchedulerTiming From(QuorateOptions options, ClusterConfiguration configuration)
-    {
-        TimeSpan ttl = options.TtlMilliseconds is { } milliseconds
-            ? TimeSpan.FromMilliseconds(milliseconds)
-            : configuration.Quorum.Token ?? TtlDefault;
-        TimeSpan sweep = ttl < SweepMin ? SweepMin : ttl;
-        return new SchedulerTiming(sweep, TickDefault, sweep < LockPatienceMax ? sweep : LockPatienceMax);
-    }
+    /// <summary>Between two sweeps: one ttl (rule S13).</summary>
+    public TimeSpan Sweep => new(Math.Clamp(ttl().Ticks, SweepMin.Ticks, SweepMax.Ticks));
+
+    /// <summary>Between two looks for due deadlines.</summary>
+    public TimeSpan Tick { get; } = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>How long the lock of the evaluation is waited for before #33 is raised; it is then tried again.</summary>
+    public TimeSpan LockPatience => Sweep < LockPatienceMax ? Sweep : LockPatienceMax;
+
+    /// <summary>From the settings, else from the token of the active configuration, else from the default.</summary>
+    public static SchedulerTiming From(QuorateOptions options, ClusterConfiguration file, ConfigurationHolder active) => new(() =>
+        options.TtlMilliseconds is { } milliseconds ? TimeSpan.FromMilliseconds(milliseconds)
+        : (active.IsLoaded ? active.Current : file).Quorum.Token ?? TtlDefault);
 }

@@ -52,7 +52,9 @@ public sealed class When_an_engine_is_away(When_an_engine_is_away.Story story, I
 
         protected override IReadOnlyList<string> Options => ["--fence"];
 
-        protected override IReadOnlyDictionary<string, string?>? Environment => Observer.OwnEngines;
+        /// <summary>Ride-through would keep the services without failsafe.</summary>
+        protected override IReadOnlyDictionary<string, string?>? Environment =>
+            new Dictionary<string, string?>(Observer.OwnEngines) { ["Quorate__RideThroughSeconds"] = "0" };
 
         protected override async Task HappenAsync()
         {

@@ -33,12 +33,11 @@ public sealed class When_the_command_line_edits() : A_scheduler(null)
     }
 
     [Fact]
-    public async Task A_new_lease_time_names_the_restarts_that_it_needs()
+    public async Task A_new_lease_time_names_the_setting_that_overrides_it()
     {
         await StartAsync(Web);
 
-        await ExpectAsync(0, "restart the nodes", "config edit", editor: "sed -i 's|<clusternodes|<totem token=\"4000\"/>&|'");
-        await ExpectAsync(0, "restart the nodes", "config rollback --dry-run");
+        await ExpectAsync(0, "stays at 1000 ms", "config edit", editor: "sed -i 's|<clusternodes|<totem token=\"4000\"/>&|'");
     }
 
     [Fact]

@@ -115,7 +115,7 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
         await using GuardProcess guard = await ServeAsync();
 
         await Assert.ThrowsAsync<GuardRefusedException>(
-            () => guard.Client.SetOnLeaseLossAsync(new Incarnation("00"), OnLeaseLoss.Keep, CancellationToken.None));
+            () => guard.Client.SetOnLeaseLossAsync(new Incarnation("00"), OnLeaseLoss.Keep, null, CancellationToken.None));
     }
 
     /// <summary>The time for stopping begins when it is asked to end, not when the lease ended long ago: stops run, and nothing escalates.</summary>
@@ -163,7 +163,8 @@ public sealed class When_a_lease_is_held : IAsyncLifetime
     }
 
     private static Task SetAsync(GuardProcess guard, OnLeaseLoss onLeaseLoss) =>
-        guard.Client.SetOnLeaseLossAsync(guard.Client.Incarnation, onLeaseLoss, CancellationToken.None).WaitAsync(GuardedNode.Patience);
+        guard.Client.SetOnLeaseLossAsync(guard.Client.Incarnation, onLeaseLoss, null, CancellationToken.None)
+            .WaitAsync(GuardedNode.Patience);
 
     private Task UntilLoggedAsync(string number, string what) =>
         GuardedNode.UntilAsync(() => _node.Log.Any(line => line.Contains(number, StringComparison.Ordinal)), what);

@@ -13,7 +13,7 @@ public sealed class When_etcd_writes_slowly
     public async Task Attempts_to_release_the_leader_key_wait_longer_until_the_primary_responds()
     {
         SilentStore store = new();
-        LeaderReleaser releaser = new(store, QuorumTiming.For(TimeSpan.FromSeconds(3)), NullLogger<LeaderReleaser>.Instance);
+        LeaderReleaser releaser = new(store, new(QuorumTiming.For(TimeSpan.FromSeconds(3))), NullLogger<LeaderReleaser>.Instance);
 
         foreach (string? lost in Enumerable.Repeat("a:5432", 7).Append(null).Append("a:5432"))
         {

@@ -16,7 +16,7 @@ public sealed class When_the_membership_is_republished
     {
         (ReplicaView view, Recorder bus, SteppedTime time) = (new(), new(), new());
         using CancellationTokenSource stop = new();
-        using MembershipRepublisher republisher = new(Timing, view, bus, time);
+        using MembershipRepublisher republisher = new(new(Timing), view, bus, time);
         Show(view, generation: 1);
         Task running = republisher.RunAsync(stop.Token);
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using Dapper;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Database;
@@ -72,6 +73,24 @@ public sealed class When_two_replicas_store_leases(RealEngines engines) : IClass
 
             Assert.Equal(isRenewed ? 1 : 0, renewed.Count);
         });
+    }
+
+    [Fact]
+    [Trait("Rule", "S7")]
+    public async Task A_renewal_by_a_replica_of_0_5_0_voids_the_stored_ride_through()
+    {
+        await using IDatabase database = await MigratedAsync();
+        NodeHeartbeat beat = Beat(1, "a", 11);
+        beat = beat with { Promise = beat.Promise with { RideThroughMilliseconds = 9_000 } };
+        await using DbConnection connection = await database.OpenAsync();
+        LeaseStore store = new(connection, null, database.Dialect);
+        await store.AdmitAsync(Row(1, "a"));
+
+        LeaseRow stored = Assert.Single((await store.RenewAsync([beat])).Renewed);
+        await connection.ExecuteAsync("UPDATE quorum_lease SET sequence = 12");
+
+        Assert.Equal(TimeSpan.FromSeconds(9), stored.RideThrough);
+        Assert.Null(Assert.Single(await store.ReadCurrentAsync()).RideThrough);
     }
 
     /// <summary>The usual renewal asks no core: its statement has to say the same, also about what a node does when its lease runs out.</summary>

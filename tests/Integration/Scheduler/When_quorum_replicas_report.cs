@@ -13,7 +13,7 @@ public sealed class When_quorum_replicas_report
     private readonly ManualTimeProvider _time = new();
     private readonly QuorumReports _reports;
 
-    public When_quorum_replicas_report() => _reports = new QuorumReports(new SchedulerTiming(Ttl, Ttl, Ttl), _time);
+    public When_quorum_replicas_report() => _reports = new QuorumReports(new SchedulerTiming(() => Ttl), _time);
 
     [Theory]
     [InlineData(1, true, "up")]

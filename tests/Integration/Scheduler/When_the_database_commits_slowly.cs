@@ -43,7 +43,7 @@ public sealed class When_the_database_commits_slowly(RealEngines servers) : A_sc
     public void The_lock_is_awaited_for_longer_before_that_is_an_error(int commitMilliseconds, int seconds)
     {
         TimeSpan ttl = TimeSpan.FromSeconds(3);
-        DatabaseSpeed speed = new(new SchedulerTiming(ttl, ttl, ttl), new FakeTimeProvider());
+        DatabaseSpeed speed = new(new SchedulerTiming(() => ttl), new FakeTimeProvider());
 
         speed.Note(new QuorumDouble().Seen() with { CommitMilliseconds = commitMilliseconds });
 

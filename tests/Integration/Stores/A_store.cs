@@ -315,6 +315,8 @@ public abstract class A_store : IAsyncLifetime
             StopDeadlineMilliseconds = isStronger ? 500 : 900,
             WatchdogMilliseconds = isStronger ? 100 : 300,
             IsSelfFencing = isStronger,
+            TtlMilliseconds = witness is null ? null : isStronger ? 500 : 2_000,
+            RideThroughMilliseconds = isStronger ? null : 9_000,
         },
         HighestArbiter = witness,
     };

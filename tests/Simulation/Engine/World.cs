@@ -40,7 +40,10 @@ internal sealed class World(ulong seed, Mutation mutation, bool hasSlowEvaluator
     public bool HasClones { get; init; } = Schedule.HasClones(seed);
 
     /// <summary>True when the replicas classify the fence devices as fabric devices.</summary>
-    public bool HasFabric { get; init; } = seed < Schedule.FirstSiteSeed && seed % 3 != 0;
+    public bool HasFabric { get; init; } = seed < Schedule.FirstSiteSeed && seed % 3 != 0 && !Schedule.HasChangingTerms(seed);
+
+    /// <summary>True where the lease time follows the configuration, and nodes with a fence device have a hardware watchdog.</summary>
+    public bool HasChangingTerms { get; init; } = Schedule.HasChangingTerms(seed);
 
     public bool IsTold => transcript is not null;
 

@@ -25,13 +25,14 @@ internal sealed class ReleasingReplica : IPatroniStore
         (_cluster, _world) = (cluster, cluster.World);
         Life = _world.NewProcess($"quorum {host}", host, machine);
         SimulatedTime time = new(_world, Life, () => SimulatedCluster.Epoch);
-        _witness = new SilenceWitness(DatabaseCluster.Timing, new QuorateOptions { Replica = $"{Life}" }, Silence, _world.Now, time);
+        _witness = new(new(DatabaseCluster.Timing), new QuorateOptions { Replica = $"{Life}" }, Silence, _world.Now, time);
         PeerNetwork peers = new(
             _world, cluster.Network, Life, cluster.Replicas.Length,
             peer => cluster.Replicas[peer] is { } other ? (other.Life, other._witness) : null);
         LeaderReleaser releaser = new(
-            _world.Breaks(Mutation.NeverReleases) ? null : this, DatabaseCluster.Timing, new ReplicaLog<LeaderReleaser>(_world, Life));
-        _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, DatabaseCluster.Timing, time).RunAsync(default));
+            _world.Breaks(Mutation.NeverReleases) ? null : this, new(DatabaseCluster.Timing),
+            new ReplicaLog<LeaderReleaser>(_world, Life));
+        _world.Begin(Life, () => new PeerPoller(peers, _witness, releaser, new(DatabaseCluster.Timing), time).RunAsync(default));
         _world.After(_world.Chance.Between(1, ProbeInterval), Life, Probe);
     }
 

@@ -37,9 +37,10 @@ internal sealed class QuorumReplica : IBusSender
     private readonly Func<CancellationToken, Task>?[] _loops;
     private long _clockJump;
 
-    public QuorumReplica(SimulatedCluster cluster, Host host, QuorumTiming timing)
+    public QuorumReplica(SimulatedCluster cluster, Host host, QuorumTiming first)
     {
-        (_cluster, _world, Timing) = (cluster, cluster.World, timing);
+        (_cluster, _world, Timing) = (cluster, cluster.World, first);
+        ReplicaTiming timing = new(first, followsConfiguration: _world.HasChangingTerms);
         SiteMachine? machine = cluster.Site?.MachineOf(host);
         Life = _world.NewProcess($"quorum {cluster.QuorumHosts.IndexOf(host) + 1}", host, machine?.Daemons);
         ReplicaInstallation installation = cluster.Installations[host];
@@ -54,12 +55,13 @@ internal sealed class QuorumReplica : IBusSender
                 node => node.Name, node => (bool?)(node.HasFenceDevice && (!_world.HasFabric || _world.Breaks(Mutation.StartInFailsafe))))),
         };
         view.Note(cluster.SavedPositions.GetValueOrDefault(host));
-        _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, timing) };
+        _store = new QuorumStore(cluster, Life, view, _isOldVersion) { Mutations = new(cluster, installation.Id, first) };
 
-        // Two mutations change a clock once the keeper has noted its start: one dates extensions back, one makes the process seem old.
+        // Mutations change a clock once the keeper has noted its start: two date extensions back, one makes the process seem old.
         long lag = 0;
         FailsafeKeeper keeper = new(disk, new SimulatedTime(_world, Life, time.GetUtcNow, () => Monotonic() - lag), Log<FailsafeKeeper>());
-        lag = _world.Breaks(Mutation.ExtendedNodeIsSilent) ? (long)StoreMutations.ExtensionLag.TotalMilliseconds : 0;
+        lag = _world.Breaks(Mutation.ExtendedNodeIsSilent) ? (long)StoreMutations.ExtensionLag.TotalMilliseconds
+            : _world.Breaks(Mutation.ReportTooEarly) ? Hour : 0;
         _clockJump = _world.Breaks(Mutation.RestartSkipsWait) ? Hour : 0;
         FailsafeReporter failsafe = new(keeper, timing, Log<FailsafeReporter>());
         _witness = new SilenceWitness(timing, options, static () => null, keeper.Begun, time);
@@ -97,7 +99,7 @@ internal sealed class QuorumReplica : IBusSender
         ];
 
         RestraintKeeper restraints = new(orders, view, Log<RestraintKeeper>());
-        QuorumTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? timing with { Ttl = StoreMutations.NoWait } : timing;
+        ReplicaTiming acceptance = _world.Breaks(Mutation.AcceptanceTooEarly) ? new(first with { Ttl = StoreMutations.NoWait }) : timing;
         FailsafeReporter reports = _world.Breaks(Mutation.AcceptanceWithoutReports)
             ? new(keeper, timing, Log<FailsafeReporter>()) // Never ticked, so it misses no report.
             : failsafe;
@@ -183,7 +185,11 @@ internal sealed class QuorumReplica : IBusSender
     }
 
     // The release before failsafe does not know these two fields.
-    private NodeHeartbeat Received(NodeHeartbeat heartbeat) => _isOldVersion ? heartbeat with { FailsafeReplicas = null } : heartbeat;
+    private NodeHeartbeat Received(NodeHeartbeat heartbeat) => heartbeat with
+    {
+        FailsafeReplicas = _isOldVersion ? null : heartbeat.FailsafeReplicas,
+        Promise = _world.Breaks(Mutation.TtlLoweredAtOnce) ? heartbeat.Promise with { TtlMilliseconds = _cluster.Ttl } : heartbeat.Promise,
+    };
 
     private HeartbeatAnswer Sent(HeartbeatAnswer answer) => _isOldVersion ? answer with { StoredFailsafeReplicas = null }
         : _world.Breaks(Mutation.FencedNodeWaits) ? answer with { IsFenced = false } : answer;

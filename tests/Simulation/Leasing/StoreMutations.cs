@@ -24,7 +24,7 @@ internal sealed class StoreMutations(SimulatedCluster cluster, string replica, Q
         : _world.Breaks(Mutation.TimeFencesAnyNode) ? row with { IsSelfFencing = true }
         // Only a watchdog lets time fence a node that has a device.
         : _world.Breaks(Mutation.TimeFencesBesideDevices) ? row with { Watchdog = row.Watchdog + TimeSpan.FromMilliseconds(1) }
-        : _world.Breaks(Mutation.ReportTooEarly) && row.State == LeaseState.Lost ? row with { Ttl = NoWait }
+        : _world.Breaks(Mutation.RideThroughIgnored) && row.RideThrough is not null ? row with { RideThrough = TimeSpan.FromTicks(1) }
         : _world.Breaks(Mutation.ExtendedNodeIsSilent) && (row.State == LeaseState.Lost || row.IsWithdrawn(cluster.Arbiter))
             ? row with { Ttl = row.Ttl + ExtensionLag }
         : _world.Breaks(Mutation.ClosedLeaseExtended) && row.State == LeaseState.Lost && IsReported(row)

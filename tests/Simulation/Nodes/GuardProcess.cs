@@ -2,6 +2,7 @@ using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Guard;
 using Quorate.Executor.Guard.Clones;
 using Quorate.Executor.Guard.Session;
+using Quorate.Executor.Guard.Watchdogs;
 using Quorate.Hosting.Timing;
 using Quorate.Tests.Simulation.Clones;
 using Quorate.Tests.Simulation.Engine;
@@ -86,6 +87,11 @@ internal sealed class GuardProcess : IGuardSystem
             : _world.Breaks(Mutation.FailedPromotionForgotten) ? new ForgetfulRunner(NewRunner)
             : NewRunner();
         _guard = new Guard(new GuardParts(options, log, this, disk, disk, agents, runner));
+        if (_machine.Watchdog is { } watchdog)
+        {
+            Feed(_guard.Use(watchdog, new WatchdogTrust(IsSelfFencing: true, Limitation: null)), watchdog);
+        }
+
         ExecutorSupervisor supervisor = new(_guard, StartExecutor, agents, Clock, log);
         _guard.KillExecutor = supervisor.Kill;
         _guard.Start();
@@ -93,6 +99,13 @@ internal sealed class GuardProcess : IGuardSystem
         _guard.Settle();
         _world.Note($"{Life}: exits");
         Exit();
+    }
+
+    private void Feed(WatchdogFeeding feeding, SimulatedWatchdog watchdog)
+    {
+        feeding.FeedOnce();
+        _ = _world.Breaks(Mutation.RideThroughUnenforced) && watchdog.Feed();
+        _world.After((long)feeding.Interval.TotalMilliseconds, Life, () => Feed(feeding, watchdog));
     }
 
     private ExecutorChild StartExecutor()

@@ -101,6 +101,11 @@ internal sealed class NodeMachine
     /// <summary>The newest executor, whichever guard started it.</summary>
     public ExecutorProcess? Executor { get; set; }
 
+    /// <summary>A second executor of the same name finds the device in use.</summary>
+    public SimulatedWatchdog? Watchdog =>
+        Cluster.World.HasChangingTerms && _first is null && Cluster.Configuration.FindNode(Name) is { HasFenceDevice: true }
+            ? field ??= new(this) : null;
+
     public CloneAgent CloneAgent => field ??= new(this);
 
     /// <summary>On disk: the text of the attribute file.</summary>

@@ -25,7 +25,7 @@ internal sealed class SchedulerReplica : IBusSender, IFailureMessages
     private const TaskCreationOptions Inline = TaskCreationOptions.None;
 
     private static readonly ServiceStateMachine Machine = new();
-    private static readonly SchedulerTiming Timing = new(TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(2));
+    private static readonly SchedulerTiming Timing = new(() => TimeSpan.FromSeconds(2));
 
     private readonly SimulatedCluster _cluster;
     private readonly World _world;

@@ -15,6 +15,7 @@ namespace Quorate.Tests.Simulation.Scenarios;
 internal sealed class Scenario
 {
     private const int Ttl = 3_000;
+    private const int RideThrough = 20_000;
     private const int SettledAt = 10_000;
 
     private readonly World _world;
@@ -29,10 +30,11 @@ internal sealed class Scenario
             // The search before a start would find the copy that a forgotten hold leaves behind.
             HasSearch = mutation != Mutation.HoldForgotten,
             Chance = new Chance(seed: null), HasFailsafe = !options.Contains("no-failsafe"),
-            HasClones = options.Contains("clone"), HasFabric = options.Contains("fabric"),
+            HasClones = options.Contains("clone"), HasFabric = options.Contains("fabric"), HasChangingTerms = options.Contains("terms"),
         };
         var configuration = RandomConfiguration.Fixed(options.Contains("fence-devices"), options.Contains("guest"));
         configuration = _world.HasClones ? CloneConfiguration.Fixed(_world, configuration) : configuration;
+        configuration = _world.HasChangingTerms ? TermChanges.With(configuration, Ttl, RideThrough) : configuration;
         SimulatedCluster cluster = new(_world, new ClusterSetup(configuration, !options.Contains("no-reboot"), Ttl, QuorumReplicas: 3));
         cluster.Machines[0].Rate = options.Contains("slow-clock") ? 0.96 : 1;
         cluster.Start();

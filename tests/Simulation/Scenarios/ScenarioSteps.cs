@@ -38,6 +38,7 @@ internal sealed class ScenarioSteps(SimulatedCluster cluster)
             case ["kill", .. var hosts]: Array.ForEach(hosts, host => _world.Kill(LifeOf(host))); break;
             case ["start-replicas"]: cluster.StartReplicas(); break;
             case ["start-replicas", var ttl]: cluster.StartReplicas(NumberOf(ttl)); break;
+            case ["apply", "ttl", var ttl, "ride-through", var time]: new TermChanges(cluster).Apply(NumberOf(ttl), NumberOf(time)); break;
             case ["replace", var host]: cluster.Installations[HostOf(host)] = new($"{host}b"); Restart(HostOf(host)); break;
             case ["downgrade", var host]: cluster.Installations[HostOf(host)].IsOldVersion = true; Restart(HostOf(host)); break;
             case ["forget-leases", var host]: cluster.Installations[HostOf(host)].Leases = []; Restart(HostOf(host)); break;

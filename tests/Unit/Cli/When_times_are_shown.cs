@@ -52,6 +52,7 @@ public sealed class When_times_are_shown : IDisposable
             watchdog: watchdog);
 
         Assert.Equal(isShown, output.Contains("self-fencing by its guard", StringComparison.Ordinal));
+        Assert.Equal(isShown, output.Contains("155000 ms  self-fencing", StringComparison.Ordinal));
         Assert.Contains("its first fence agent runs", output, StringComparison.Ordinal);
         Assert.Contains("20000 ms  the same if the device has failed", output, StringComparison.Ordinal);
     }

@@ -137,6 +137,29 @@ public sealed class When_something_else_is_to_be_done_on_lease_loss
         Assert.True(ended.WithHeld(true).WithHeld(false).At(2002).HasEnded);
     }
 
+    [Fact]
+    [Trait("Rule", "S7")]
+    public void The_limit_of_a_ride_through_is_withdrawn_before_the_guard_changes_it()
+    {
+        LeaseLossState riding = (Stored() with { CanLimit = true }).WithAnswer(Riding(200, 5_000)).WithApplied(OnLeaseLoss.Keep, 5_000);
+
+        LeaseLossState told = riding.WithSent(300).WithAnswer(Riding(300, 9_000)).WithSent(400);
+        LeaseLossState refused = told.WithAnswer(Riding(400, 9_000) with { Verdict = HeartbeatVerdict.Refused });
+        LeaseLossState stored = told.WithAnswer(Riding(400, 9_000));
+
+        Assert.Equal((5_000, null, null), (riding.SaidLimit, told.SaidLimit, stored.SaidLimit));
+        Assert.Equal((null, null, OnLeaseLoss.Keep), (told.ToAsk, refused.ToAsk, stored.ToAsk));
+        Assert.Equal(9_000, stored.WithAsked(OnLeaseLoss.Keep).WithApplied(OnLeaseLoss.Keep, 9_000).SaidLimit);
+    }
+
+    private static HeartbeatAnswer Riding(long sequence, long limit) => Answer(sequence, OnLeaseLoss.Keep, OnLeaseLoss.Keep) with
+    {
+        LeaseLossOrder = new()
+        {
+            OnLeaseLoss = OnLeaseLoss.Keep, Era = 1, MaintenanceChange = 0, ConfigurationVersion = 1, KeepMilliseconds = limit,
+        },
+    };
+
     private static LeaseLossState Stored() => Stopping
         .WithAnswer(Answer(100, OnLeaseLoss.Stop, OnLeaseLoss.Keep)).WithSent(200).WithAnswer(Answer(200, OnLeaseLoss.Keep, OnLeaseLoss.Keep));
 

@@ -5,12 +5,18 @@ using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 using Quorate.Model.Resources;
 using Quorate.Quorum.Core;
+using Quorate.Quorum.Core.Fencing;
 
 namespace Quorate.Tests.Unit.Quorum;
 
 [Trait("Rule", "S7")]
 public sealed class When_a_node_may_ride_through
 {
+    private static readonly LeaseRow Riding = Cluster.Leased("n1", "a", 1) with
+    {
+        IsSelfFencing = false, OnLeaseLoss = OnLeaseLoss.Keep, RideThrough = TimeSpan.FromSeconds(10),
+    };
+
     [Theory]
     [InlineData("ipmilan", "", "", "Keep 120000")]
     [InlineData("kdump ipmilan", "", "", "Keep 120000")]
@@ -25,15 +31,57 @@ public sealed class When_a_node_may_ride_through
     public void It_does_if_only_a_power_off_releases_it(string agents, string node, string daemon, string expected) =>
         Assert.Equal(expected, Order(RideThrough.WithDefault(Read(agents, node, daemon), 120)));
 
+    [Theory]
+    [InlineData(null, "Keep 120000")]
+    [InlineData(0, "Stop ")]
+    public void It_is_on_unless_the_installation_turns_it_off(int? setting, string expected) =>
+        Assert.Equal(expected, Order(RideThrough.WithDefault(Read("ipmilan", "", ""), setting)));
+
+    [Theory]
+    [InlineData(true, false, OnLeaseLoss.Keep)]
+    [InlineData(true, true, OnLeaseLoss.Stop)]
+    [InlineData(false, false, OnLeaseLoss.Stop)]
+    public void With_a_watchdog_it_waits_for_the_upgrade_of_the_guard_and_all_replicas(bool canEnforce, bool hasOlder, OnLeaseLoss expected)
+    {
+        ClusterConfiguration configuration = Read("ipmilan", "", "ride_through='9'");
+        NodeHeartbeat beat = Cluster.Beat("n1", "a", 1) with { Promise = Cluster.Promise with { CanEnforceRideThrough = canEnforce } };
+
+        LeaseLossOrder? order =
+            LeaseLossPolicy.OrderFor(beat, configuration, Cluster.Quorate, Classified(configuration, true), hasOlder, ttl: null);
+
+        Assert.Equal(expected, order?.OnLeaseLoss);
+    }
+
+    [Theory]
+    [InlineData(200, 11_600, false)]
+    [InlineData(200, 11_700, true)]
+    [InlineData(0, 30_000, false)]
+    public void Time_fences_after_the_ride_through_only_with_a_watchdog(int watchdog, int milliseconds, bool isFenced)
+    {
+        LeaseRow lost = Riding.As(LeaseState.Lost) with { Watchdog = TimeSpan.FromMilliseconds(watchdog) };
+
+        (Watch watch, Reading reading) = Watch.Nothing.Watching(0, milliseconds, Cluster.Quorate, lost);
+
+        Assert.Equal(isFenced, TimeFencing.FindDue(watch, reading, Read("ipmilan", "", ""), Cluster.Noon).Any());
+    }
+
     [Fact]
-    public void An_existing_cluster_keeps_its_behavior() => Assert.Equal("Stop ", Order(Read("ipmilan", "", "")));
+    public void The_time_of_a_withdrawn_lease_does_not_count_for_the_lost_one()
+    {
+        ArbiterState formedAgain = Cluster.Quorate with { FormedAt = 5 };
+        (Watch watch, _) = Watch.Nothing.Watching(0, 1_000, formedAgain, Riding);
+
+        (watch, Reading reading) = watch.Watching(1_100, 12_000, formedAgain, Riding.As(LeaseState.Lost));
+
+        Assert.Empty(TimeFencing.FindDue(watch, reading, Read("ipmilan", "", ""), Cluster.Noon));
+    }
 
     [Theory]
     [InlineData(true, OnLeaseLoss.Keep, 5_000, "Stop ")]
     [InlineData(false, OnLeaseLoss.Keep, 0, "Stop ")]
     [InlineData(null, OnLeaseLoss.Stop, 0, "Stop ")]
     [InlineData(null, OnLeaseLoss.Keep, 0, "Keep 9000")]
-    public void A_watchdog_or_the_metadata_can_forbid_it(bool? cutsPower, OnLeaseLoss mode, int watchdog, string expected) =>
+    public void An_older_guard_or_the_metadata_can_forbid_it(bool? cutsPower, OnLeaseLoss mode, int watchdog, string expected) =>
         Assert.Equal(expected, Order(Read("own", "", "ride_through='9'"), cutsPower, mode, watchdog));
 
     [Theory]
@@ -51,10 +99,12 @@ public sealed class When_a_node_may_ride_through
     {
         LeaseLossOrder? order = LeaseLossPolicy.OrderFor(
             Cluster.Beat("n1", "a", 1) with { Promise = Cluster.Promise with { WatchdogMilliseconds = watchdog, OnLeaseLoss = mode } },
-            configuration, Cluster.Quorate,
-            new(configuration.Digest, configuration.Nodes.ToImmutableDictionary(node => node.Name, _ => cutsPower)));
+            configuration, Cluster.Quorate, Classified(configuration, cutsPower), hasOlderReplica: false, ttl: null);
         return $"{order?.OnLeaseLoss} {order?.KeepMilliseconds}";
     }
+
+    private static PowerFencing Classified(ClusterConfiguration configuration, bool? cutsPower) =>
+        new(configuration.Digest, configuration.Nodes.ToImmutableDictionary(node => node.Name, _ => cutsPower));
 
     private static ClusterConfiguration Read(string agents, string node, string daemon)
     {

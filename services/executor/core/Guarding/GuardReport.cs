@@ -48,6 +48,12 @@ public abstract record GuardReport
         /// <summary>What this guard does when the lease runs out.</summary>
         public OnLeaseLoss OnLeaseLoss { get; init; }
 
+        /// <summary>True if the guard has a hardware watchdog, and knows <see cref="RideThroughMilliseconds"/>.</summary>
+        public bool CanEnforceRideThrough { get; init; }
+
+        /// <summary>With keep, how long after the expiry the stop deadline begins to count; null if it does not. Not on disk.</summary>
+        public long? RideThroughMilliseconds { get; init; }
+
         /// <summary>CLOCK_BOOTTIME in milliseconds when this was written.</summary>
         public required long BootTimeMilliseconds { get; init; }
 

@@ -130,6 +130,9 @@ public abstract record GuardRequest
         public required long Id { get; init; }
 
         public required OnLeaseLoss OnLeaseLoss { get; init; }
+
+        /// <inheritdoc cref="GuardReport.Hello.RideThroughMilliseconds"/>
+        public long? RideThroughMilliseconds { get; init; }
     }
 
     /// <summary>

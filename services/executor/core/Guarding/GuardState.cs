@@ -46,7 +46,13 @@ internal sealed record GuardState(Incarnation? Incarnation, OnLeaseLoss OnLeaseL
     /// <summary>When the services stop unless the lease is renewed; null if they do not.</summary>
     public long? StopsAt => LeaseDeadline == 0 ? null
         : OnLeaseLoss == OnLeaseLoss.Stop ? LeaseDeadline
-        : OnLeaseLoss == OnLeaseLoss.Keep && KeepMilliseconds > 0 ? LeaseDeadline + KeepMilliseconds : null;
+        : OnLeaseLoss == OnLeaseLoss.Keep && (RideThrough ?? KeepMilliseconds) is > 0 and var keep ? LeaseDeadline + keep : null;
+
+    /// <summary>The limit of the mode keep that is stored with the lease. No lease changes it.</summary>
+    public long? RideThrough { get; init; }
+
+    /// <summary><see cref="StopsAt"/> if the other nodes rely on it, so that the stop deadline counts even if the guard hangs.</summary>
+    public long? PromisedStop => OnLeaseLoss == OnLeaseLoss.Stop || RideThrough is not null ? StopsAt : null;
 
     private long KeepMilliseconds { get; init; }
 
@@ -64,9 +70,10 @@ internal sealed record GuardState(Incarnation? Incarnation, OnLeaseLoss OnLeaseL
         : incarnation != Incarnation ? $"incarnation {incarnation} is not the current one"
         : null;
 
-    /// <summary>A change to or from stopping needs a lease that has not expired.</summary>
-    public string? RefusePolicy(Incarnation incarnation, OnLeaseLoss policy, long now) => Refuse(incarnation)
-        ?? (HasExpired(now) && (policy == OnLeaseLoss.Stop || OnLeaseLoss == OnLeaseLoss.Stop) ? "the lease has run out" : null);
+    /// <summary>A change to or from stopping, and a new limit, need a lease that has not expired.</summary>
+    public string? RefusePolicy(GuardRequest.SetOnLeaseLoss set, long now) => Refuse(set.Incarnation)
+        ?? (HasExpired(now) && (set.OnLeaseLoss == OnLeaseLoss.Stop || OnLeaseLoss == OnLeaseLoss.Stop || set.RideThroughMilliseconds > 0)
+            ? "the lease has run out" : null);
 
     /// <summary>Null if the lease is ignored. A lease only grows, and an expired one returns only if services were kept running.</summary>
     public GuardState? Renew(GuardRequest.Lease lease, long now) =>
@@ -95,7 +102,8 @@ internal sealed record GuardState(Incarnation? Incarnation, OnLeaseLoss OnLeaseL
     };
 
     /// <summary>The instant from which the stop deadline counts; 0 for now, as after a lease that was held beyond its end.</summary>
-    public long StopCountsFrom(long now) => OnLeaseLoss != OnLeaseLoss.Stop && LeaseDeadline < now ? 0 : LeaseDeadline;
+    public long StopCountsFrom(long now) => PromisedStop is { } promised && promised <= now ? promised
+        : OnLeaseLoss != OnLeaseLoss.Stop && LeaseDeadline < now ? 0 : LeaseDeadline;
 
     /// <summary>Stopping is over: the next incarnation begins, unless the guard is leaving.</summary>
     public GuardState Finish(Incarnation next) => IsLeaving

@@ -6,7 +6,7 @@ namespace Quorate.Executor.Core.Leases;
 /// <summary>
 /// How a node comes to do what the arbiter wants when its lease runs out, without the arbiter ever counting on more than the guard keeps
 /// (rules S4, S7). Anything weaker than stop is said in heartbeats first, and done once an answer proves that it is stored; stop is done
-/// first, and said then.
+/// first, and said then. The limit of a ride-through is withdrawn before the guard changes it, and said again afterwards.
 /// </summary>
 public sealed record LeaseLossState
 {
@@ -36,10 +36,26 @@ public sealed record LeaseLossState
     public bool IsSuspended => Applied == OnLeaseLoss.Maintenance && Order is null or { OnLeaseLoss: OnLeaseLoss.Maintenance };
 
     /// <inheritdoc cref="LeaseState.IsKeptUntilFenced"/>
-    internal bool IsKeptUntilFenced => Applied == OnLeaseLoss.Keep && Order is { OnLeaseLoss: OnLeaseLoss.Keep, KeepMilliseconds: null };
+    internal bool IsKeptUntilFenced =>
+        Applied == OnLeaseLoss.Keep && AppliedLimit is null && Order is { OnLeaseLoss: OnLeaseLoss.Keep, KeepMilliseconds: null };
+
+    /// <summary>True if the guard has a hardware watchdog to enforce a limit with.</summary>
+    internal bool CanLimit { get; init; }
+
+    /// <summary>The ride-through that the guard enforces, in milliseconds.</summary>
+    internal long? AppliedLimit { get; init; }
+
+    internal long? WantedLimit => CanLimit && Order is { OnLeaseLoss: OnLeaseLoss.Keep } ? Order.KeepMilliseconds : null;
+
+    /// <summary>The ride-through that heartbeats name. Time fences the node only while they do (rule S7).</summary>
+    internal long? SaidLimit => Asked is null && WantedLimit == AppliedLimit ? AppliedLimit : null;
+
+    /// <summary>True if the guard stops the services by a deadline that the other nodes know.</summary>
+    internal bool HasDeadline => Applied == OnLeaseLoss.Stop || AppliedLimit is not null;
 
     /// <summary>What the guard is to be asked now; null where there is nothing to ask, or nothing yet.</summary>
-    public OnLeaseLoss? ToAsk => Order?.OnLeaseLoss is { } wanted && wanted != Applied && Asked is null && (wanted == OnLeaseLoss.Stop || (wanted == Said && IsStored))
+    public OnLeaseLoss? ToAsk => Order?.OnLeaseLoss is { } wanted && (wanted, WantedLimit) != (Applied, AppliedLimit) && Asked is null
+        && (wanted == OnLeaseLoss.Stop || (wanted == Said && IsStored))
         ? wanted : null;
 
     /// <summary>What a guard that says hello does already.</summary>
@@ -54,8 +70,11 @@ public sealed record LeaseLossState
         LeaseLossState state = this with
         {
             Order = answer.LeaseLossOrder is { } order && !IsOlder(order, Order) ? order : Order,
-            IsStored = IsStored || (answer.Sequence >= SaidFrom && answer.StoredOnLeaseLoss == Said),
+            // A refused heartbeat leaves the row as it was, which may be the same mode with its limit.
+            IsStored = IsStored || (answer.Sequence >= SaidFrom && answer.StoredOnLeaseLoss == Said
+                && (AppliedLimit is null || answer.Verdict != HeartbeatVerdict.Refused)),
         };
+        state = state.SaidLimit == SaidLimit ? state : state with { SaidFrom = null, IsStored = false };
         return state.Order?.OnLeaseLoss switch
         {
             null => state,
@@ -69,9 +88,9 @@ public sealed record LeaseLossState
     public LeaseLossState WithAsked(OnLeaseLoss asked) => this with { Asked = asked };
 
     /// <summary>The guard does it from now on, and has it on disk.</summary>
-    public LeaseLossState WithApplied(OnLeaseLoss applied)
+    public LeaseLossState WithApplied(OnLeaseLoss applied, long? limit = null)
     {
-        LeaseLossState state = this with { Applied = applied, Asked = null };
+        LeaseLossState state = this with { Applied = applied, AppliedLimit = limit, Asked = null };
         return applied == OnLeaseLoss.Stop ? state.Saying(OnLeaseLoss.Stop) : state;
     }
 

@@ -82,6 +82,9 @@ public sealed record LeaseState
     /// <summary>True while services stay without a time limit, as in a pair. Time never fences such a node.</summary>
     internal bool IsKeptUntilFenced { get; init; }
 
+    /// <summary>Null until a replica has ordered a lease time.</summary>
+    internal WantedTtl? Wanted { get; private init; }
+
     private bool ExtensionPermitsStart { get; init; }
 
     /// <summary>The deadline by grants alone; 0 before the first.</summary>
@@ -132,6 +135,14 @@ public sealed record LeaseState
         return sent.Count > SentMax ? state with { Sent = sent.Remove(oldest), Extensions = Extensions.Remove(oldest) } : state;
     }
 
+    /// <summary>Takes the lease time of the newest order. A shorter one sets the pace at once, and a longer one with its grant.</summary>
+    internal LeaseState WithWanted(long? milliseconds) =>
+        milliseconds is not { } wanted || wanted == Wanted?.Milliseconds || wanted < TtlMin.TotalMilliseconds ? this : this with
+        {
+            Wanted = WantedTtl.After(Wanted, wanted, Sent.Keys),
+            Ttl = wanted < Ttl.TotalMilliseconds ? TimeSpan.FromMilliseconds(wanted) : Ttl,
+        };
+
     /// <summary>What the guard said that it does from now on. Its word counts: while it holds the incarnation, that has not ended.</summary>
     public LeaseState WithHeld(bool isHeld) => this with { IsHeld = isHeld, HasEnded = HasEnded && !isHeld };
 
@@ -150,6 +161,7 @@ public sealed record LeaseState
             return state;
         }
 
+        answer = answer with { TtlMilliseconds = Math.Min(answer.TtlMilliseconds, Wanted?.MaxFor(answer.Sequence) ?? long.MaxValue) };
         if (answer.Verdict == HeartbeatVerdict.Extended)
         {
             return state.WithExtension(answer, sentAt, now);

@@ -22,6 +22,8 @@ internal static class Greeting
             IsSelfFencing = parts.Options.IsRebooting || watchdog.IsSelfFencing,
             WatchdogMilliseconds = watchdog.WatchdogMilliseconds,
             OnLeaseLoss = state.OnLeaseLoss,
+            CanEnforceRideThrough = watchdog.WatchdogMilliseconds > 0,
+            RideThroughMilliseconds = state.RideThrough,
             BootTimeMilliseconds = parts.Clock.Now,
             LeaseDeadlineMilliseconds = state.LeaseDeadline,
             Containment = parts.Containment.Name,

@@ -119,10 +119,16 @@ public sealed class GuardClient : IAsyncDisposable
     /// <summary>Has the guard do this from now on when the lease runs out; when it returns, it does, and it is on disk.</summary>
     /// <param name="incarnation">For which this was announced; the next one has announced nothing yet.</param>
     /// <param name="onLeaseLoss">What to do.</param>
+    /// <param name="rideThrough">The limit to enforce, in milliseconds.</param>
     /// <param name="cancellation">Ends the wait; it may be done all the same.</param>
     /// <exception cref="GuardRefusedException">See <see cref="GuardRequest.SetOnLeaseLoss"/>.</exception>
-    public Task SetOnLeaseLossAsync(Incarnation incarnation, OnLeaseLoss onLeaseLoss, CancellationToken cancellation) =>
-        AskAsync(id => new GuardRequest.SetOnLeaseLoss { Id = id, Incarnation = incarnation, OnLeaseLoss = onLeaseLoss }, cancellation);
+    public Task SetOnLeaseLossAsync(Incarnation incarnation, OnLeaseLoss onLeaseLoss, long? rideThrough, CancellationToken cancellation) =>
+        AskAsync(
+            id => new GuardRequest.SetOnLeaseLoss
+            {
+                Id = id, Incarnation = incarnation, OnLeaseLoss = onLeaseLoss, RideThroughMilliseconds = rideThrough,
+            },
+            cancellation);
 
     /// <summary>Has everything stopped and proven; the guard then goes on as a new incarnation (a new hello, or a new executor).</summary>
     public Task<GuardReport.Ended> EndIncarnationAsync(string reason, CancellationToken cancellation) =>

@@ -131,11 +131,18 @@ internal sealed class HeartbeatLoop(
             rejected($"its services may already run on other nodes, because {answer.Reason}");
         }
 
+        LeaseState before = lease.Current;
         if (lease.Take(answer, overBus))
         {
             parts.Logger.Admitted(greeting.Node.Value, greeting.Incarnation.Value, answer.Generation, answer.TtlMilliseconds);
             starts.Grant();
             TellInventory();
+        }
+
+        if (before.IsAdmitted && lease.Current is { Wanted: not null } after && after.Ttl < before.Ttl)
+        {
+            // The pause that is running was chosen for the longer lease.
+            _hurry.Raise();
         }
 
         if (_failsafe.Review())
@@ -207,6 +214,10 @@ internal sealed class HeartbeatLoop(
             IsSelfFencing = greeting.IsSelfFencing && loss.Said == OnLeaseLoss.Stop,
             OnLeaseLoss = loss.Said,
             IsOnLeaseLossApplied = loss.Said == loss.Applied,
+            CanEnforceRideThrough = loss.CanLimit,
+            RideThroughMilliseconds = loss.SaidLimit,
+            TtlMilliseconds =
+                state.Wanted?.Request(Math.Max(state.DeadlineMilliseconds ?? 0, greeting.LeaseDeadlineMilliseconds), state.Sent[sequence]),
         },
         FailsafeReplicas = state.Failsafe.Promise?.Current.Ids.ToArray(),
         ProvenEnded = greeting.ProvenEnded,

@@ -21,7 +21,8 @@ internal sealed class LeaseKeeper(
     private Task _asking = Task.CompletedTask;
     private readonly Lock _gate = new();
     private LeaseState _state = LeaseState.None.WithHeld(greeting.OnLeaseLoss != OnLeaseLoss.Stop);
-    private LeaseLossState _loss = LeaseLossState.Of(greeting.OnLeaseLoss);
+    private LeaseLossState _loss = LeaseLossState.Of(greeting.OnLeaseLoss)
+        with { CanLimit = greeting.CanEnforceRideThrough, AppliedLimit = greeting.RideThroughMilliseconds };
     private HeartbeatAnswer? _newest;
     private long _lastSequence;
     private bool _isWithdrawn;
@@ -103,6 +104,7 @@ internal sealed class LeaseKeeper(
             }
 
             _loss = _loss.WithAnswer(answer);
+            _state = _state.WithWanted(_loss.Order?.TtlMilliseconds);
             isAdmission = !before.IsAdmitted && _state.IsAdmitted;
             if (_state.DeadlineMilliseconds is { } deadline && deadline != before.DeadlineMilliseconds && !_state.HasEnded)
             {
@@ -124,7 +126,7 @@ internal sealed class LeaseKeeper(
             if (toAsk is { } what)
             {
                 _loss = _loss.WithAsked(what);
-                _asking = AskAsync(what);
+                _asking = AskAsync(what, _loss.WantedLimit);
             }
         }
 
@@ -171,13 +173,13 @@ internal sealed class LeaseKeeper(
         (answer?.Verdict, answer?.ConfigurationDigest, answer?.HasHeuristics, answer?.HasUnfencing);
 
     /// <summary>One at a time, and no heartbeat waits for it: the guard's disk may hang.</summary>
-    private async Task AskAsync(OnLeaseLoss what)
+    private async Task AskAsync(OnLeaseLoss what, long? limit)
     {
         try
         {
             // Not under the gate, which its caller holds.
             await Task.Yield();
-            await guard.SetOnLeaseLossAsync(greeting.Incarnation, what, work);
+            await guard.SetOnLeaseLossAsync(greeting.Incarnation, what, limit, work);
         }
         catch (Exception refusal) when (refusal is GuardRefusedException or IOException or OperationCanceledException)
         {
@@ -193,7 +195,7 @@ internal sealed class LeaseKeeper(
         lock (_gate)
         {
             before = _loss.Applied;
-            _loss = _loss.WithApplied(what);
+            _loss = _loss.WithApplied(what, limit);
             _state = _state.WithHeld(what != OnLeaseLoss.Stop);
         }
 

@@ -255,7 +255,7 @@ internal sealed partial class ExecutorSession : IIncarnationInbox, IDisposable
     private void End(OperationEnded result)
     {
         _reports.Of(result.Service).End(result);
-        if (result.RequestsFencing && _greeting.IsSelfFencing && _lease.OnLoss.Applied == OnLeaseLoss.Stop)
+        if (result.RequestsFencing && _greeting.IsSelfFencing && _lease.OnLoss.HasDeadline)
         {
             // The guard stops all services and resets the node unless that succeeds. The end of the incarnation replaces the response.
             EndIncarnation($"self_fence: cannot stop {result.Service}: {result.Detail}", isQuorumLost: false);

@@ -67,9 +67,9 @@ internal static class MachineFiles
     public static TimeSpan Lease(Func<string, string> read) =>
         EngineSettings.LeaseOf(read(MachinePaths.ClusterConf), read("/etc/quorate/environment"));
 
-    /// <summary>The cluster's default, from a file that any user can read; 0 on a machine that is not set up.</summary>
-    public static int RideThroughSeconds(Func<string, string> read) => read(DropInOf("node")).Split(RideThroughVariable) is [_, var rest]
-        && int.TryParse(rest.Split('\n')[0], CultureInfo.InvariantCulture, out int seconds) ? seconds : 0;
+    /// <summary>The cluster's default, from a file that any user can read; null if it has none.</summary>
+    public static int? RideThroughSeconds(Func<string, string> read) => read(DropInOf("node")).Split(RideThroughVariable) is [_, var rest]
+        && int.TryParse(rest.Split('\n')[0], CultureInfo.InvariantCulture, out int seconds) ? seconds : null;
 
     public static string DropInOf(string unit) => $"/etc/systemd/system/quorate-{unit}.service.d/10-setup.conf";
 

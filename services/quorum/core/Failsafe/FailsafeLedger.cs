@@ -25,6 +25,10 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
     /// <summary>When this process last extended the lease of each node.</summary>
     public ImmutableDictionary<NodeName, TimeSpan> ExtendedAt { get; init; } = ImmutableDictionary<NodeName, TimeSpan>.Empty;
 
+    /// <summary>When the extensions of each node permit nothing any more. The lease time may have become shorter since.</summary>
+    private ImmutableDictionary<NodeName, TimeSpan> ExtensionsEndAt { get; init; } =
+        Leases.GroupBy(lease => lease.Node).ToImmutableDictionary(same => same.Key, same => same.Max(lease => lease.Wait));
+
     /// <summary>True when reports matter for this reading, so that they have to be loaded.</summary>
     public static bool NeedsReports(Reading reading) =>
         !reading.Arbiter.IsTrusted || KnownLease.In(reading).Any(lease => lease is { IsOpen: false, Replicas.IsEmpty: false });
@@ -54,7 +58,7 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
 
     /// <summary>Responds to a heartbeat that could not be committed; the answer is null when the lease must not be extended.</summary>
     public (FailsafeLedger Next, HeartbeatAnswer? Answer) Extend(NodeHeartbeat heartbeat, TimeSpan now) => FindOpen(heartbeat) is { } lease
-        ? (this with { ExtendedAt = ExtendedAt.SetItem(lease.Node, now) }, new HeartbeatAnswer
+        ? (WithExtension(lease, now), new HeartbeatAnswer
         {
             Node = lease.Node,
             Incarnation = lease.Incarnation,
@@ -86,7 +90,8 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
         return [.. subjects.Select(subject => new FailsafeReport(subject, Replica)).Except(stored)];
 
         // Without an entry the wait counts from this replica's start: its previous process may have extended the lease until then.
-        bool HasExpired(KnownLease lease) => reading.EndedAt - ExtendedAt.GetValueOrDefault(lease.Node) >= lease.Wait;
+        bool HasExpired(KnownLease lease) => reading.EndedAt - ExtendedAt.GetValueOrDefault(lease.Node) >= lease.Wait
+            && reading.EndedAt >= ExtensionsEndAt.GetValueOrDefault(lease.Node);
     }
 
     /// <summary>Adds to a reading what this replica extended, and which leases a majority may still extend.</summary>
@@ -106,6 +111,13 @@ public sealed record FailsafeLedger(string Replica, ImmutableArray<KnownLease> L
 
         return reading with { ExtendedAt = ExtendedAt, MissingReports = missing };
     }
+
+    private FailsafeLedger WithExtension(KnownLease lease, TimeSpan now) => this with
+    {
+        ExtendedAt = ExtendedAt.SetItem(lease.Node, now),
+        ExtensionsEndAt = now + lease.Wait > ExtensionsEndAt.GetValueOrDefault(lease.Node)
+            ? ExtensionsEndAt.SetItem(lease.Node, now + lease.Wait) : ExtensionsEndAt,
+    };
 
     private FailsafeLedger With(ImmutableArray<KnownLease> leases) =>
         leases.SequenceEqual(Leases) ? this : this with { Leases = leases, Version = Version + 1 };

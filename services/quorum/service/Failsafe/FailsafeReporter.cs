@@ -10,7 +10,7 @@ using Quorate.Quorum.Service.Store;
 namespace Quorate.Quorum.Service.Failsafe;
 
 /// <summary>Stores this replica's failsafe reports and reads those of the others (rule S15). Called by the membership ticker.</summary>
-internal sealed class FailsafeReporter(FailsafeKeeper keeper, QuorumTiming timing, ILogger<FailsafeReporter> logger) : IDegradation
+internal sealed class FailsafeReporter(FailsafeKeeper keeper, ReplicaTiming timing, ILogger<FailsafeReporter> logger) : IDegradation
 {
     private ImmutableSortedDictionary<NodeName, ReplicaSet> _overdue = ImmutableSortedDictionary<NodeName, ReplicaSet>.Empty;
 
@@ -20,6 +20,9 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, QuorumTiming timin
 
     /// <summary>The timestamp from which the instants of a reading must count.</summary>
     public long Begun => keeper.Begun;
+
+    /// <inheritdoc cref="FailsafeLedger.Leases"/>
+    public ImmutableArray<KnownLease> Leases => keeper.Ledger.Leases;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Degradations =>
@@ -48,7 +51,8 @@ internal sealed class FailsafeReporter(FailsafeKeeper keeper, QuorumTiming timin
     /// <summary>Logs, once, each takeover that only missing reports delay.</summary>
     public void WarnOfOverdue(Watch watch, Reading reading, ClusterConfiguration configuration)
     {
-        ImmutableSortedDictionary<NodeName, ReplicaSet> overdue = TimeFencing.FindAwaitingReports(watch, reading, configuration, timing)
+        ImmutableSortedDictionary<NodeName, ReplicaSet> overdue = TimeFencing
+            .FindAwaitingReports(watch, reading, configuration, timing.Current)
             .ToImmutableSortedDictionary(node => node, node => reading.MissingReports[node]);
         foreach ((NodeName node, ReplicaSet replicas) in overdue.Except(_overdue))
         {

@@ -62,6 +62,8 @@ internal sealed class FailsafeResponder(
     /// </remarks>
     internal static TimeSpan CommitWait(NodeHeartbeat heartbeat, TimeSpan ttl)
     {
+        // While the lease time changes, the node may be using a shorter one than this replica has read.
+        ttl = heartbeat.Promise.TtlMilliseconds is { } asked && asked < ttl.TotalMilliseconds ? TimeSpan.FromMilliseconds(asked) : ttl;
         TimeSpan interval = QuorumTiming.For(ttl).HeartbeatInterval;
         return heartbeat.NewestBusAnswer == 0 && interval > RestartedExecutorWaitMax ? RestartedExecutorWaitMax : interval;
     }

@@ -16,7 +16,7 @@ internal interface IServerSurvey
     Task<ServerFacts?> ReadAsync(string target, CancellationToken cancellation);
 }
 
-internal sealed class ServerSurvey(IDatabase database, QuorumTiming timing, IPatroniStore? store = null) : IServerSurvey
+internal sealed class ServerSurvey(IDatabase database, ReplicaTiming timing, IPatroniStore? store = null) : IServerSurvey
 {
     /// <summary>A command is surveyed inside its transaction, which the database ends if it is idle for long.</summary>
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromSeconds(1);
@@ -25,5 +25,5 @@ internal sealed class ServerSurvey(IDatabase database, QuorumTiming timing, IPat
         [.. (database as PostgresDatabase)?.Hosts.Select(host => host.Split(':')[0]) ?? []];
 
     public async Task<ServerFacts?> ReadAsync(string target, CancellationToken cancellation) => store is EtcdPatroniStore etcd
-        ? await etcd.SurveyAsync(target, timing.BeatGap < TimeoutMax ? timing.BeatGap : TimeoutMax, cancellation) : null;
+        ? await etcd.SurveyAsync(target, timing.Current.BeatGap < TimeoutMax ? timing.Current.BeatGap : TimeoutMax, cancellation) : null;
 }

@@ -21,7 +21,7 @@ internal interface IPatroniStore
 /// <param name="store">Null if Quorate did not set up the database.</param>
 /// <param name="timing">Of this replica.</param>
 /// <param name="logger">Receives each release, and each obstacle once.</param>
-internal sealed class LeaderReleaser(IPatroniStore? store, QuorumTiming timing, ILogger<LeaderReleaser> logger)
+internal sealed class LeaderReleaser(IPatroniStore? store, ReplicaTiming timing, ILogger<LeaderReleaser> logger)
 {
     private const int TimeoutHeartbeatsMax = 5;
 
@@ -40,7 +40,7 @@ internal sealed class LeaderReleaser(IPatroniStore? store, QuorumTiming timing, 
 
         // A request that etcd has forwarded to its lost leader gets no response, so it is repeated soon. Later ones wait longer,
         // because on a slow disk no write would end in time.
-        TimeSpan timeout = timing.HeartbeatInterval * Math.Max(_failures, 1);
+        TimeSpan timeout = timing.Current.HeartbeatInterval * Math.Max(_failures, 1);
         string? obstacle;
         try
         {

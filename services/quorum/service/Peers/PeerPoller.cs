@@ -13,7 +13,7 @@ internal interface IPeers
 }
 
 /// <summary>Asks the other replicas what they hear, while a node or the database primary is silent.</summary>
-internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderReleaser releaser, QuorumTiming timing, TimeProvider time)
+internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderReleaser releaser, ReplicaTiming timing, TimeProvider time)
     : BackgroundService
 {
     /// <summary>Keeps the connections open, so that a failover does not begin with TLS handshakes.</summary>
@@ -50,7 +50,7 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
                     work[^1] = releaser.ReviewAsync(witness.FindLostPrimary(), stoppingToken);
                 }
 
-                await Task.Delay(own.Primary is null ? timing.TickInterval : timing.TickInterval / Hurry, time, stoppingToken);
+                await Task.Delay(timing.Current.TickInterval / (own.Primary is null ? 1 : Hurry), time, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -62,7 +62,7 @@ internal sealed class PeerPoller(IPeers peers, SilenceWitness witness, LeaderRel
     private async Task AskAsync(int peer, string self, CancellationToken cancellation)
     {
         TimeSpan askedAt = witness.Now;
-        if (await peers.AskAsync(peer, timing.BeatGap, cancellation) is not { } report)
+        if (await peers.AskAsync(peer, timing.Current.BeatGap, cancellation) is not { } report)
         {
             witness.Miss(peer);
         }

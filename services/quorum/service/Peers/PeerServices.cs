@@ -1,6 +1,5 @@
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
-using Quorate.Quorum.Core;
 using Quorate.Quorum.Core.Peers;
 using Quorate.Quorum.Service.Failsafe;
 
@@ -15,7 +14,7 @@ internal static class PeerServices
         {
             PostgresDatabase? database = provider.GetRequiredService<IDatabase>() as PostgresDatabase;
             return new SilenceWitness(
-                provider.GetRequiredService<QuorumTiming>(), options, () => SilenceOf(database?.LastPrimary),
+                provider.GetRequiredService<ReplicaTiming>(), options, () => SilenceOf(database?.LastPrimary),
                 provider.GetRequiredService<FailsafeKeeper>().Begun, provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<ISilenceWitness>(static provider => provider.GetRequiredService<SilenceWitness>());
@@ -27,7 +26,7 @@ internal static class PeerServices
         }
 
         services.AddSingleton(static provider => new LeaderReleaser(
-            provider.GetService<IPatroniStore>(), provider.GetRequiredService<QuorumTiming>(),
+            provider.GetService<IPatroniStore>(), provider.GetRequiredService<ReplicaTiming>(),
             provider.GetRequiredService<ILogger<LeaderReleaser>>()));
         services.AddHostedService<PeerPoller>();
     }

@@ -22,10 +22,10 @@ internal interface ISilenceWitness
 /// <param name="begun">The timestamp from which this replica's monotonic clock counts.</param>
 /// <param name="time">The clock.</param>
 internal sealed class SilenceWitness(
-    QuorumTiming timing, QuorateOptions options, Func<PrimarySilence?> primary, long begun, TimeProvider time) : ISilenceWitness
+    ReplicaTiming timing, QuorateOptions options, Func<PrimarySilence?> primary, long begun, TimeProvider time) : ISilenceWitness
 {
     private readonly Lock _gate = new();
-    private volatile SilenceLog _log = new(timing);
+    private volatile SilenceLog _log = new(timing.Current);
 
     public TimeSpan Now => time.GetElapsedTime(begun);
 
@@ -41,14 +41,14 @@ internal sealed class SilenceWitness(
 
     /// <summary>The address of the primary if it is silent for long enough to two replicas.</summary>
     public string? FindLostPrimary() =>
-        primary() is { } own && !_log.WasJustIsolated(Now) && LeaderRelease.IsDue(own, _log.FindRecentReports(Now), timing)
+        primary() is { } own && !_log.WasJustIsolated(Now) && LeaderRelease.IsDue(own, _log.FindRecentReports(Now), timing.Current)
             ? own.Address : null;
 
     private SilenceLog Change(Func<SilenceLog, SilenceLog> change)
     {
         lock (_gate)
         {
-            return _log = change(_log);
+            return _log = change(_log with { Timing = timing.Current });
         }
     }
 }

@@ -11,7 +11,7 @@ namespace Quorate.Quorum.Service.Position;
 
 /// <summary>Accepts a database that lost committed data, at an operator's request (rule S14).</summary>
 internal sealed class AcceptArbiterConsumer(
-    IQuorumStore store, OrderKeeper orders, ReplicaView view, ActiveConfiguration configuration, QuorumTiming timing, TimeProvider time,
+    IQuorumStore store, OrderKeeper orders, ReplicaView view, ActiveConfiguration configuration, ReplicaTiming timing, TimeProvider time,
     FailsafeReporter failsafe, ILoggerFactory logs)
     : OrderConsumer<AcceptArbiter>(store, logs.CreateLogger("Quorate.Quorum.Service.Arbiter.AcceptArbiterConsumer"))
 {
@@ -22,7 +22,7 @@ internal sealed class AcceptArbiterConsumer(
         {
             ArbiterSight highest = view.Highest;
             ArbiterAcceptanceDecision decision = ArbiterAcceptance.Decide(
-                message, stored, highest, [.. await leases.ReadCurrentAsync()], view.DistrustedFor, configuration.Current, timing);
+                message, stored, highest, [.. await leases.ReadCurrentAsync()], view.DistrustedFor, configuration.Current, timing.Longest);
             decision = ArbiterAcceptance.AwaitReports(decision, failsafe.Missing);
             // The row was read under its lock and cannot have changed since.
             if (decision.NewEra is { } era && await leases.AcceptAsync(stored.Era, era))

@@ -7,7 +7,7 @@ namespace Quorate.Quorum.Service.Position;
 /// Writes down how far the database was seen to count, every heartbeat interval and at the end. A task of its own: a disk that hangs must not
 /// keep a replica from its beat. What the file misses in between, the nodes' heartbeats know.
 /// </summary>
-internal sealed class PositionKeeper(IPositionFile file, ReplicaView view, QuorumTiming timing, TimeProvider time, ILoggerFactory logs)
+internal sealed class PositionKeeper(IPositionFile file, ReplicaView view, ReplicaTiming timing, TimeProvider time, ILoggerFactory logs)
     : BackgroundService, IDegradation
 {
     private readonly ILogger _logger = logs.CreateLogger("Quorate.Quorum.Service.Arbiter.ArbiterKeeper");
@@ -37,7 +37,7 @@ internal sealed class PositionKeeper(IPositionFile file, ReplicaView view, Quoru
         {
             while (true)
             {
-                await Task.Delay(timing.HeartbeatInterval, time, stoppingToken);
+                await Task.Delay(timing.Current.HeartbeatInterval, time, stoppingToken);
                 await WriteAsync();
             }
         }

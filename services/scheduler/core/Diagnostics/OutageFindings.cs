@@ -22,13 +22,12 @@ internal static class OutageFindings
 
     private static (string Effect, string? Remedy) Describe(ClusterConfiguration configuration, NodeEvidence node)
     {
-        bool suits = configuration.FindNode(node.Node.Name) is { } configured
-            && RideThrough.Suits(configured, node.Inspection is { HasWatchdog: true });
+        bool suits = configuration.FindNode(node.Node.Name) is { } configured && RideThrough.Suits(configured);
         long seconds = (long)configuration.Fencing.RideThrough.GetValueOrDefault().TotalSeconds;
         return node.Node.OnLeaseLoss == OnLeaseLoss.Keep
             ? (suits && seconds > 0 ? $"keep running for at least {seconds} s" : "keep running", null)
             : ("stop when the lease expires", !suits ? null
-                : seconds > 0 ? "If this lasts, check that the fence agents are known to cut the power, which ride-through needs."
+                : seconds > 0 ? "If this lasts, finish any upgrade, and check that the fence agents are known to cut the power."
                 : $"To keep them running, add <fence_daemon ride_through=\"{RideThrough.SecondsDefault}\"/> with: quorate config edit");
     }
 }

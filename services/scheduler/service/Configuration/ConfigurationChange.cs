@@ -4,6 +4,7 @@ using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Outbox;
+using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
 using Quorate.Model.Editing;
@@ -22,7 +23,7 @@ namespace Quorate.Scheduler.Service.Configuration;
 /// <remarks>Source: rgmanager.md 2.9; messages #5 to #8.</remarks>
 internal sealed class ConfigurationChange(
     DecisionWriter writer, ConfigurationHolder holder, EvaluationSignals signals, CommandAuthor author, TimeProvider time,
-    ILogger<ConfigurationChange> logger)
+    QuorateOptions options, ILogger<ConfigurationChange> logger)
 {
     /// <summary>The command, as the history calls it.</summary>
     public const string Command = "apply-configuration";
@@ -188,6 +189,9 @@ internal sealed class ConfigurationChange(
         SimulationView? future =
             review is { View.IsUnchanged: false } && review.BaseDigest == current.Digest ? review.View.Simulation : null;
         IEnumerable<string> changes = future?.Changes ?? ChangesOf(current, offered, outcomes: null);
+        changes = options.TtlMilliseconds is { } setting && offered.Quorum.Token != current.Quorum.Token
+            ? changes.Prepend($"{ChangeReport.LeaseTimeStays} {setting} ms until Quorate__TtlMilliseconds is removed from the replicas")
+            : changes;
         return (ResultCode.Success, [.. Bounded([outcome, .. changes], ReasonsMax), .. nodeFindings, .. FindingsOf(read)],
             new NewVersion(offered, text));
     }
@@ -216,7 +220,7 @@ internal sealed class ConfigurationChange(
     /// <summary>What lies between two configurations, a sentence each.</summary>
     public static IEnumerable<string> ChangesOf(
         ClusterConfiguration current, ClusterConfiguration offered, IReadOnlyList<SimulatedServiceView>? outcomes) =>
-        ChangeReport.Headings(ConfigurationDelta.Between(current, offered), outcomes).Concat(ChangeReport.ManualSteps(current, offered));
+        ChangeReport.Headings(ConfigurationDelta.Between(current, offered), outcomes);
 
     private static async Task<string?> ObjectionAsync(UnitOfWork work, ClusterConfiguration current, ClusterConfiguration offered, CancellationToken ct)
     {

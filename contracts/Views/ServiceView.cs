@@ -48,4 +48,7 @@ public sealed record ServiceView
 
     /// <summary>Whether it should get traffic, by the last state that the scheduler knows; null if it is off. Not serialized.</summary>
     internal bool? IsServing { get; init; }
+
+    /// <summary>Until when it gets no traffic nevertheless, unless it passes its checks; null if that is not so. Not serialized.</summary>
+    internal DateTimeOffset? DoubtedUntil { get; init; }
 }

@@ -109,6 +109,9 @@ internal sealed class ClusterApi : IDisposable
     public Task<IReadOnlyList<ConfigurationView>> GetConfigurationsAsync(CancellationToken cancellation) =>
         AskAsync(_client.GetConfigurationHistoryAsync(cancellation));
 
+    public Task<ServiceView?> GetServiceAsync(ServiceName service, CancellationToken cancellation) =>
+        FindAsync(_client.GetServiceAsync(service.Value, cancellation));
+
     public Task<PlacementView?> GetWhyAsync(ServiceName service, CancellationToken cancellation) =>
         FindAsync($"{ApiPath.Of(service)}/why", ApiJson.Default.PlacementView, cancellation);
 

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
+using Quorate.Contracts.Views;
 using Quorate.Model;
 using Quorate.Scheduler.Core.Diagnostics;
 
@@ -37,6 +38,12 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
             ? outcome with { Lines = [.. outcome.Lines, $"  warning: the scheduler ignored {string.Join(", ", ignored)}"] }
             : outcome;
     }
+
+    /// <summary>Turns a successful stop into a warning if a node has reported a copy that the cluster does not control.</summary>
+    public static CommandReply WithCopies(CommandReply stopped, ServiceView? service) =>
+        service is { Health: ServiceHealth.Unknown, Freshness: Freshness.Fresh, HealthReason: { } reason, Owner: null }
+            ? stopped with { Result = ResultCode.Warning, Code = (int)ResultCode.Warning, Reasons = [.. stopped.Reasons ?? [], reason] }
+            : stopped;
 
     /// <summary>Prints the response as JSON, or else as <see cref="Print()"/> does, and returns the exit status.</summary>
     public int Print(bool asJson)

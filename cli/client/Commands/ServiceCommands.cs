@@ -114,6 +114,11 @@ internal static class ServiceCommands
             using ClusterApi api = ClusterApi.FromEnvironment();
             string route = verb == "stop" ? "stop-hold" : asked;
             CommandReply reply = await ProgressLine.WhileAsync(api.OrderAsync(name, route, request, wait, cancellation), api, name);
+            if (asked is "disable" or "stop" && reply.Result == ResultCode.Success)
+            {
+                reply = Outcome.WithCopies(reply, await api.GetServiceAsync(name, cancellation));
+            }
+
             return Outcome.Of($"{(flag is null ? asked : $"{verb} {flag}")} {name}", reply, wait, request.Node)
                 .Print(waiting.IsJson(parsed));
         });

@@ -32,6 +32,8 @@ internal static class CommandPostponement
     private static bool Conflicts(ServiceRecord service, CommandKind kind, NodeName? node) => kind switch
     {
         CommandKind.Enable => !service.IsIdle || service.Journey is { Intent: not (Intent.Start or Intent.Recover) },
+        // The service is leaving its node already, and a later move could take it back.
+        CommandKind.Relocate when node is null => service.Journey?.Intent is not (Intent.Recover or Intent.Failback or Intent.Migrate),
         CommandKind.Ban => service.Journey is { } journey && (service.Owner == node || journey.Target == node),
         _ => kind is CommandKind.Restart or CommandKind.RestartResource or CommandKind.Relocate or CommandKind.Migrate
             or CommandKind.Freeze or CommandKind.Convalesce,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Quorate.Contracts;
 using Quorate.Model.Configuration;
 using Quorate.Model.Resources;
 
@@ -32,6 +33,11 @@ internal static class DefaultRestartLimit
             .. situation.Membership.Nodes.Select(node => node.Name).Where(node =>
                 node != situation.Service.Owner && NodeFailures.Has(situation.Service, node, situation.Membership, situation.Now)),
         ]) is not null;
+
+    /// <summary>True for a node that the service has had to leave lately. A follower has no choice of its own.</summary>
+    public static bool Avoids(Placement.Case @case, NodeName node) =>
+        @case is { Record.FailedOn: not null, Definition: { Tree.HasDefaultRestartLimit: true, Hosts.IsEmpty: true } }
+        && NodeFailures.Has(@case.Record, node, @case.Membership, @case.Board.Situation.Now);
 
     private static ImmutableArray<DateTimeOffset> Recent(ServiceSituation situation) =>
         situation.Service.RestartTimes.RemoveAll(time => situation.Now - time >= FailureWindow.DefaultRestarts.Within);

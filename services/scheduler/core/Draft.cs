@@ -202,7 +202,8 @@ internal sealed class Draft(ServiceSituation situation)
             StoppedFor = null,
             Owner = node,
             OwnerIncarnation = incarnation,
-            RanWithout = PartialServices.RanWithout(Next),
+            // A resource that was added or changed since may need what was left stopped.
+            RanWithout = Plan is { IsChangedSinceLastRun: true } ? null : PartialServices.RanWithout(Next),
             IsPartial = false,
             NotStarted = null,
             IsRemoved = false,

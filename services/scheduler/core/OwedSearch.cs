@@ -26,6 +26,10 @@ public sealed record OwedSearch
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrecaution { get; init; }
 
+    /// <summary>True if it has just run beside the known copies. A start then adds no harm, so the search only adopts a sole copy.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool RanBesideCopies { get; init; }
+
     /// <summary>True once a search has made the nodes report the size of a guest, by which it is then placed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSized { get; init; }

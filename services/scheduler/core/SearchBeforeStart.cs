@@ -46,6 +46,8 @@ internal static class SearchBeforeStart
             OwedSearch = owed with
             {
                 AdoptsOnly = owed.AdoptsOnly && !isRequested, IsFirst = owed.IsFirst || HasNeverRun(service), IsPrecaution = !isRequired,
+                RanBesideCopies = !isRequired && (service.OwedSearch?.RanBesideCopies ?? !WasSwitchedOff(service))
+                    && service.Strays?.All(stray => stray.IsSecond) == true,
             },
         };
         return search;
@@ -57,9 +59,19 @@ internal static class SearchBeforeStart
     /// <summary>A copy is known, or an operator had taken the service out of the cluster's hands.</summary>
     /// <remarks>After a confirmed stop, the search would only find the monitor that the operator has overruled.</remarks>
     private static bool MayHaveBeenStartedByHand(Draft draft) => draft is { Situation.Definition.InClone: null, Next: var service }
-        && (service.Strays is not null
-            || (service is { State: ServiceState.Disabled } or { AwaitsOperator: true } or { AwaitsTransition: true }
-                && !service.ConfirmedStops.Any(stop => stop.Node == service.LastOwner)));
+        && (service.Strays is not null || (WasSwitchedOff(service) && !service.ConfirmedStops.Any(stop => stop.Node == service.LastOwner)));
+
+    private static bool WasSwitchedOff(ServiceRecord service) =>
+        service is { State: ServiceState.Disabled } or { AwaitsOperator: true } or { AwaitsTransition: true };
+
+    /// <summary>Makes the next start search, because an operator has had the occasion to move the service by hand.</summary>
+    public static void TakePrecaution(Draft draft)
+    {
+        if (draft.Situation.Definition is { InClone: null })
+        {
+            draft.Next = draft.Next with { OwedSearch = draft.Next.OwedSearch ?? new() { IsPrecaution = true } };
+        }
+    }
 
     /// <summary>A request to each node that has not responded.</summary>
     public static IEnumerable<Effect> Requests(Draft draft, PendingOperation start, CopySearch search) =>
@@ -226,6 +238,7 @@ internal static class SearchBeforeStart
         }
 
         OwedSearch owed = draft.Next.OwedSearch ?? new();
+        found = owed.RanBesideCopies && found is not { Obstacle: null, Copies: [{ IsComplete: true }] } ? new([]) : found;
         ImmutableArray<NodeName> seen = [.. found.Copies.Select(copy => copy.Node)];
         ImmutableArray<NodeName> seenOn = [.. owed.SeenOn.Where(node => !membership.IsOnline(node)).Union(seen).Order()];
         ServiceRecord starting = draft.Next;
@@ -264,7 +277,8 @@ internal static class SearchBeforeStart
     private static bool MustDecide(Draft draft, NodeName node) =>
         draft.Next.OwedSearch is not { IsPrecaution: true } owed || owed.SeenOn.Contains(node) || HasReportedCopy(draft, node);
 
-    private static bool HasReportedCopy(Draft draft, NodeName node) => draft.Next.Strays?.Any(stray => stray.Node == node) == true;
+    private static bool HasReportedCopy(Draft draft, NodeName node) =>
+        draft.Next.OwedSearch is not { RanBesideCopies: true } && draft.Next.Strays?.Any(stray => stray.Node == node) == true;
 
     private static string? BrokenInstance(Draft draft, CopySearch search) =>
         draft.Situation.Definition?.CloneAgents.FirstOrDefault()?.InClone is { IsPromotable: true, IsRole: false }

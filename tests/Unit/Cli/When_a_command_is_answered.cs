@@ -2,6 +2,7 @@ using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
 using Quorate.Client.Http;
 using Quorate.Contracts;
+using Quorate.Contracts.Views;
 
 namespace Quorate.Tests.Unit.Cli;
 
@@ -39,6 +40,23 @@ public sealed class When_a_command_is_answered
     public void The_exit_status_says_whether_what_was_wanted_is_so(ResultCode result, int expected)
     {
         var outcome = Outcome.Of("enable service:web", new CommandReply { Result = result }, Wait);
+
+        Assert.Equal(expected, outcome.ExitCode);
+    }
+
+    [Theory]
+    [InlineData(ServiceHealth.Unknown, Freshness.Fresh, 1)]
+    [InlineData(ServiceHealth.Unknown, Freshness.Stale, 0)]
+    [InlineData(ServiceHealth.Off, Freshness.Fresh, 0)]
+    public void A_stop_fails_while_a_copy_is_reported(ServiceHealth health, Freshness freshness, int expected)
+    {
+        ServiceView service = new()
+        {
+            Name = new("service:web"), State = ServiceState.Disabled, Epoch = 1, Flags = [], Restarts = 0, Since = default, Reason = "",
+            Health = health, HealthReason = "a copy runs on n2", Freshness = freshness,
+        };
+
+        var outcome = Outcome.Of("disable service:web", Outcome.WithCopies(new() { Result = ResultCode.Success }, service), Wait);
 
         Assert.Equal(expected, outcome.ExitCode);
     }

@@ -95,7 +95,8 @@ public sealed class When_an_edit_is_checked_on_the_nodes
 
     [Theory]
     [InlineData("fs:d", false, "fs:d is already active on n2, and service:s would start it a second time")]
-    [InlineData("script:report", true, null)]
+    [InlineData("script:report", true, "script:report is already active on n2, and service:s would start it a second time")]
+    [InlineData("script:app", true, null)]
     public void An_added_resource_that_is_active_elsewhere_needs_force(string resource, bool mayBeHook, string? objection)
     {
         EditCheck check = Check(Application, Disk + Application + Report, "fs:d", "script:report");

@@ -42,6 +42,14 @@ public sealed class When_a_command_meets_work_of_the_cluster
     }
 
     [Fact]
+    public void A_relocation_without_a_target_does_not_wait_to_undo_a_recovery()
+    {
+        _cluster.Running("s", "a").StatusFails("s");
+
+        Assert.Equal((false, true), (Waits(), Waits(CommandKind.Freeze)));
+    }
+
+    [Fact]
     public void It_does_not_wait_for_work_that_is_stuck()
     {
         Edit();
@@ -55,6 +63,7 @@ public sealed class When_a_command_meets_work_of_the_cluster
     public void A_stop_just_after_the_service_was_added_holds()
     {
         _cluster.Command("s", CommandKind.StopHold);
+        _cluster.Command("s", CommandKind.Stop, request: "r2");
 
         _cluster.Settle(Cluster.Up("b"));
 

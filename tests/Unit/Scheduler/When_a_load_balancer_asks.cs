@@ -38,7 +38,7 @@ public sealed class When_a_load_balancer_asks
         Assert.True(holds == Serving.Holds(outage), situation);
     }
 
-    internal static MembershipChanged MembershipOf(Cluster cluster) => new()
+    private static MembershipChanged MembershipOf(Cluster cluster) => new()
     {
         Generation = cluster.Generation, IsQuorate = true, Votes = 2, VotesNeeded = 2, Nodes = cluster.Membership.Nodes,
     };

@@ -66,15 +66,31 @@ public sealed class When_a_service_keeps_failing
     public void A_load_balancer_gets_it_after_the_first_restart_at_once_and_after_later_ones_when_it_works()
     {
         Cluster cluster = Running("<service name='s'/>");
-        MembershipChanged membership = When_a_load_balancer_asks.MembershipOf(cluster);
 
         Crash(cluster, 1);
-        bool? first = Serving.ByRecord(cluster["s"], membership);
+        DateTimeOffset? first = Serving.DoubtedUntil(cluster["s"]);
         Crash(cluster, 1);
-        bool? second = Serving.ByRecord(cluster["s"], membership);
         ServiceRecord passed = cluster["s"] with { Checks = new() { Result = CheckResult.Passed } };
 
-        Assert.Equal((true, false, true), (first, second, Serving.ByRecord(passed, membership)));
+        Assert.Equal((null, cluster.Now.AddSeconds(45), null), (first, Serving.DoubtedUntil(cluster["s"]), Serving.DoubtedUntil(passed)));
+    }
+
+    [Fact]
+    public void Neither_a_drain_nor_a_failback_returns_it_to_the_broken_node()
+    {
+        Cluster cluster = Running("""
+            <failoverdomains><failoverdomain name='d' ordered='1'><failoverdomainnode name='a' priority='1'/></failoverdomain>
+            </failoverdomains>
+            <service name='s' domain='d'/>
+            """);
+        Crash(cluster, 4);
+
+        cluster.Settle(Cluster.Up("a"));
+        string? afterFailback = cluster["s"].Owner?.Value;
+        cluster.Drained.Add("b");
+        cluster.Settle(Cluster.Down("b"));
+
+        Assert.Equal(("b", "c"), (afterFailback, cluster["s"].Owner?.Value));
     }
 
     private static Cluster Running(string rm) => new Cluster("a", "b", "c").InForce(1, rm).Running("s", "a");

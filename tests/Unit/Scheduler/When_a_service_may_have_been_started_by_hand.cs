@@ -36,6 +36,32 @@ public sealed class When_a_service_may_have_been_started_by_hand
         Assert.True(order is { Node.Value: "c", Adopts: true });
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Copies_beside_which_it_has_run_do_not_prevent_its_recovery(bool areComplete)
+    {
+        CopyFinding copy = areComplete ? Searches.Whole : Searches.Part;
+        Report("b");
+        Report("c");
+        _cluster.StatusFails("s");
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+
+        Assert.Equal((NodeAction.Start, "a"), _cluster.Find("s", Searches.Nothing, copy, copy).Ordered());
+    }
+
+    [Fact]
+    public void The_start_after_a_repeated_stop_searches_first()
+    {
+        _cluster.Command("s", CommandKind.Relocate, "b");
+        _cluster.Ends("s", OperationOutcome.Failed);
+        _cluster.Now += TimeSpan.FromMinutes(1);
+        _cluster.Inventory("s", "a");
+        _cluster.Ends("s", OperationOutcome.Succeeded, isRunning: false);
+
+        Assert.Equal(["a", "b", "c"], _cluster.Place("s").Searched());
+    }
+
     [Fact]
     public void A_failover_without_a_reported_copy_is_not_delayed() =>
         Assert.Equal(NodeAction.Start, _cluster.Node("a", NodeState.Fenced).Place("s", Cluster.Down("a")).Order()?.Action);

@@ -45,7 +45,8 @@ public sealed class EditCheck
            {
                Service = service.Name, Resource = label, IsStorageMounted = isMounted,
                IsSearched = service.InClone is null
-                   && _outcomes.GetValueOrDefault(service.Name) is { Action: "adjust", Owner: { } owner } && owner != node,
+                   && _outcomes.GetValueOrDefault(service.Name) is { Action: "adjust" or "stay", Owner: { } owner }
+                   && owner != node,
            },
     ];
 
@@ -91,14 +92,13 @@ public sealed class EditCheck
         orderby outcome.Name
         select $"{outcome.Name} would stop and stay down ({outcome.Reason})";
 
-    /// <summary>No search precedes a start within a running service. A script that runs on all other nodes may be a hook.</summary>
+    /// <summary>No search precedes a start within a running service.</summary>
     private IEnumerable<string> SecondCopies(IReadOnlyList<(NodeName Node, NodeInspection? Response)> responses) =>
         from asked in responses
         from copy in asked.Response?.Strays ?? []
         from found in copy.Resources
         where IsSearched(asked.Node, copy.Service, found.Resource)
-        group asked.Node by (copy.Service, found.Resource, found.MayBeHook) into same
-        where !same.Key.MayBeHook || same.Count() < responses.Count(asked => IsSearched(asked.Node, same.Key.Service, same.Key.Resource))
+        group asked.Node by (copy.Service, found.Resource) into same
         select $"{same.Key.Resource} is already active on {string.Join(", ", same)}, and {same.Key.Service} would start it a second time";
 
     private bool IsSearched(NodeName node, ServiceName service, string resource) =>

@@ -12,6 +12,9 @@ internal static class Serving
     /// <summary>After this many failures in quick succession, a start no longer shows that the service works.</summary>
     private const int FailuresMax = 2;
 
+    /// <summary>Above the usual status interval. A service that is still up by then may only have a check that never passes.</summary>
+    private static readonly TimeSpan DoubtMax = TimeSpan.FromSeconds(45);
+
     /// <summary>A scheduler that the cluster has gone on without for longer no longer relies on its copy of the state.</summary>
     private static readonly TimeSpan LagMax = TimeSpan.FromSeconds(30);
 
@@ -27,12 +30,15 @@ internal static class Serving
     public static bool? ByRecord(ServiceRecord record, MembershipChanged? membership) => record switch
     {
         { State: ServiceState.Started or ServiceState.Migrating, FailedResource: null } =>
-            !(record.AwaitsCheck && Math.Max(record.ShortRuns, record.RestartTimes.Length) >= FailuresMax)
-            && membership is { IsQuorate: true }
+            membership is { IsQuorate: true }
             && membership.Nodes.Any(node => node.State == NodeState.Online && node.Incarnation == record.OwnerIncarnation),
         { IsSwitchedOff: true, DisabledFor: null } => null,
         _ => false,
     };
+
+    /// <inheritdoc cref="Contracts.Views.ServiceView.DoubtedUntil"/>
+    public static DateTimeOffset? DoubtedUntil(ServiceRecord record) =>
+        record.AwaitsCheck && Math.Max(record.ShortRuns, record.RestartTimes.Length) >= FailuresMax ? record.Since + DoubtMax : null;
 
     /// <summary>True if a state that is not fresh can still be relied on.</summary>
     public static bool Holds(Outage outage) => outage.Lag <= LagMax && (outage.IsAnyLeaseExtended

@@ -14,6 +14,7 @@ internal static class NodeScorers
     private static readonly ImmutableArray<NodeScorer> All =
     [
         Health,
+        RecentFailure,
         BarredFollowers,
         PromotionScore,
         Ranking,
@@ -65,6 +66,8 @@ internal static class NodeScorers
         @case.Scores[index].Node, @case.Definition, FailoverDomainScore.DomainOf(@case.Definition, @case.Board.Situation.Configuration));
 
     private static int Health(Case @case, int index) => @case.Membership.IsAvailable(@case.Scores[index].Node) ? 0 : 1;
+
+    private static int RecentFailure(Case @case, int index) => DefaultRestartLimit.Avoids(@case, @case.Scores[index].Node) ? 1 : 0;
 
     private static int BarredFollowers(Case @case, int index) =>
         @case.Definition.InClone is { IsRole: true }

@@ -7,7 +7,9 @@ internal static class OptionalMoves
 {
     /// <summary>The case for a failback or a preference.</summary>
     public static Case Narrow(Case @case, NodeName owner) =>
-        Rankings.Applies(@case.Definition) || @case.Company is not null ? @case.Excluding(node => ObjectionTo(@case, owner, node)) : @case;
+        Rankings.Applies(@case.Definition) || @case.Company is not null ? @case.Excluding(node => ObjectionTo(@case, owner, node))
+        : @case.Record.FailedOn is null ? @case
+        : @case.Excluding(node => node != owner && DefaultRestartLimit.Avoids(@case, node) ? HasFailed(@case, node) : null);
 
     public static string? ObjectionTo(Case @case, NodeName owner, NodeName node) =>
         node == owner ? null : !Rankings.Applies(@case.Definition) ? LacksRoom(@case, node)

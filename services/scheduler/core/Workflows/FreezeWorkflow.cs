@@ -45,10 +45,9 @@ internal static class FreezeWorkflow
         }
 
         draft.Next = draft.Next with { IsFrozen = false };
-        if (draft is { Next: { State: ServiceState.Stopped } or { FailedResource: not null }, Situation.Definition.InClone: null })
+        if (draft.Next is { State: ServiceState.Stopped } or { FailedResource: not null })
         {
-            // It may have been moved by hand.
-            draft.Next = draft.Next with { OwedSearch = draft.Next.OwedSearch ?? new() { IsPrecaution = true } };
+            SearchBeforeStart.TakePrecaution(draft);
         }
 
         Announce(draft);
@@ -89,6 +88,7 @@ internal static class FreezeWorkflow
         { State: ServiceState.Started } when NodeLossWorkflow.IsOwnerLost(draft) =>
             $"its owner {draft.Next.Owner} is lost: it starts elsewhere once that node is fenced",
         { State: ServiceState.Started } service => $"monitoring resumes on {service.Owner}",
+        { State: ServiceState.Stopped, AwaitsOperator: true } => "it stays stopped until it is enabled",
         { State: ServiceState.Stopped, AwaitsTransition: false } => "the best node starts it",
         { State: ServiceState.Stopped } => "it stays stopped until the next node transition",
         _ => "it stays disabled until it is enabled",

@@ -17,7 +17,7 @@ internal static class StopWorkflow
     {
         SearchBeforeStart.Cancel(draft);
         ServiceRecord service = draft.Next;
-        bool keeps = command.Kind == CommandKind.StopHold;
+        bool keeps = command.Kind == CommandKind.StopHold || service is { State: ServiceState.Stopped, AwaitsOperator: true };
         switch (service.State)
         {
             case ServiceState.Started or ServiceState.Starting:
@@ -116,6 +116,7 @@ internal static class StopWorkflow
         if (draft.Next.Hold is { } hold && hold.Node == report.Node && hold.Incarnation == report.Incarnation)
         {
             draft.Next = draft.Next with { Hold = null };
+            SearchBeforeStart.TakePrecaution(draft);
         }
 
         Journey? journey = draft.Next.Journey;

@@ -216,6 +216,7 @@ internal sealed class ClusterQueries(
             IsDisplaced = record.Checks is { IsDisplaced: true },
             InterruptedRunAt = ServiceFacts.InterruptedRunAt(record),
             IsServing = Serving.ByRecord(record, membership),
+            DoubtedUntil = Serving.DoubtedUntil(record),
             Health = verdict.Health,
             HealthReason = SchedulerJson.Storable(verdict.Reason),
         };

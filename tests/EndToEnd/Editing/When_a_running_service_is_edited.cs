@@ -29,7 +29,7 @@ public sealed class When_a_running_service_is_edited(When_a_running_service_is_e
 
         Assert.Equal(1, refused.ExitCode);
         Assert.Matches("(?s)Q1090.*n1, n2, n3.*exprot does not exist.*--force", refused.Error);
-        Assert.Matches(@"(?s)without\s+script:export.*failover", why.Output);
+        Assert.Matches(@"(?s)without\s+script:export.*convalesce", why.Output);
         Assert.Equal(["start store", "start export"], Record("store"));
     }
 

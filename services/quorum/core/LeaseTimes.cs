@@ -5,7 +5,7 @@ namespace Quorate.Quorum.Core;
 /// <summary>The times of a replica. They differ while the nodes change from one lease time to another (rule S4).</summary>
 /// <param name="Configured">What new incarnations get, and the others change to.</param>
 /// <param name="Shortest">The pace of failure detection: a gap that is harmless for a long lease is not for a short one.</param>
-/// <param name="Longest">The patience with nodes and with leases that a restored database has lost (rule S14).</param>
+/// <param name="Longest">How long to wait for nodes, and for leases that a restored database has lost (rule S14).</param>
 internal sealed record LeaseTimes(QuorumTiming Configured, QuorumTiming Shortest, QuorumTiming Longest)
 {
     public static LeaseTimes Of(QuorumTiming timing) => new(timing, timing, timing);

@@ -31,7 +31,7 @@ internal static class FenceFindings
             Kind = WarningKind, Subject = history.Device, Text = $"Fence device {history.Device} of node {node.Name}: {distrust}",
         };
 
-    /// <summary>Warns whoever is about to start a machine that a fence has left off because it may be suspended.</summary>
+    /// <summary>The finding for a machine that a fence has left off because it may be suspended.</summary>
     public static IEnumerable<WarningView> WarningsOfFenced(NodeView fenced, IEnumerable<FenceAttempted> attempts) =>
         from device in attempts.Where(attempt => attempt.Incarnation == fenced.Incarnation).GroupBy(attempt => attempt.Device)
         where device.Any(attempt => attempt is { Action: "off", Outcome: "isOff" })

@@ -9,7 +9,7 @@
     <map attribute="force_unmount" />
     <fixed parameter="force_unmount" value="false" />
   </run>
-  <note>Works like `fs`, but `fsck` never runs, and a stop leaves it mounted unless `force_unmount` is set. Quorate does not provide the
+  <note>Works like `fs`, but refuses a local file system, `fsck` never runs, and a stop leaves it mounted unless `force_unmount` is set. Quorate does not provide the
     lock manager that GFS2 needs.</note>
   <attribute name="name" is="primary" />
   <attribute name="mountpoint" is="unique required" />

@@ -2,7 +2,7 @@
   <summary>A DRBD device, made primary on the owner.</summary>
   <run class="ocf" provider="quorate" type="drbd" />
   <tested>DRBD 8.4</tested>
-  <note>A start promotes the resource and a stop demotes it.</note>
+  <note>A start promotes the resource, unless the last check found that its disk misses writes. A stop demotes it.</note>
   <attribute name="name" is="primary unique" />
   <attribute name="resource" is="unique required" />
   <action name="start" timeout="20s" />

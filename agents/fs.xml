@@ -12,6 +12,7 @@
   <tested>ext4 on loop devices, tmpfs</tested>
   <note>`device` is a path, `LABEL=label` or `UUID=uuid`. Without `fstype` the type is detected. `fsck -p` runs before the mount with
     `force_fsck`, and for file systems without a journal. Quota options enable quotas if the package `quota` is installed.</note>
+  <note>The nodes add `noauto` to its entries in `/etc/fstab`.</note>
   <note>Check depth 10 reads the directory and the device, and depth 20 writes a file. A full file system passes. With `quick_status` only
     the mount table is checked.</note>
   <note>A stop also removes bind mounts of the device, and fails if it is busy for 15 s. Processes in the mount point get SIGTERM, and

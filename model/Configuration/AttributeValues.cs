@@ -60,6 +60,8 @@ internal static class AttributeValues
             "is not an absolute path, LABEL=name or UUID=id, so the device cannot be found",
         ("fs" or "clusterfs", "fstype") when value is "gfs" or "gfs2" =>
             "needs a lock manager, which cman provided and Quorate does not; the mount fails unless dlm_controld runs on each node",
+        ("clusterfs", "fstype") when value is "ext2" or "ext3" or "ext4" or "xfs" or "btrfs" =>
+            "is not a cluster file system, so the start fails without the option ro; use the type fs",
         ("vm", "path") => value.Split(':', StringSplitOptions.RemoveEmptyEntries).Select(PathFault).FirstOrDefault(text => text != null),
         ("vm", "migrate") when value is not ("live" or "pause") => "is neither live nor pause",
         ("vm", "migration_mapping") when value.Split(',', StringSplitOptions.RemoveEmptyEntries).Any(pair => !pair.Contains(':')) =>

@@ -66,12 +66,13 @@ restart_nfsd() {
   start_nfsd "$threads"
 }
 
-# Fills the arrays paths and clients.
+# Fills the arrays entries, paths and clients.
 read_exports() {
   local path client
-  paths=() clients=()
+  entries=() paths=() clients=()
   [[ -e $ETAB ]] || return 0
   while read -r path client; do
+    entries+=("$path $client")
     printf -v path %b "${path//\\/\\0}"
     paths+=("$path") clients+=("${client%%(*}")
   done <"$ETAB" || fail "cannot read the export table $ETAB"

@@ -40,7 +40,7 @@ def await_mirror(cluster: Cluster) -> None:
 
 
 def drbd(cluster: Cluster) -> None:
-    """A file system on DRBD keeps its data through a relocation and a power loss."""
+    """A file system on DRBD keeps its data through a relocation and a power loss, and an outdated disk is not promoted."""
     alpha, beta = cluster.guests
     create_mirror(cluster)
     cluster.configure(service("mirror", f"""
@@ -55,6 +55,22 @@ def drbd(cluster: Cluster) -> None:
     beta.switch_off()
     cluster.await_service("mirror", alpha)
     check("no write was lost", append_name(alpha, "/srv/mirror/owners") == ["alpha", "beta", "alpha"])
+    cluster.await_nodes()
+    await_mirror(cluster)
+
+    alpha.run(f"ip route add blackhole {GUEST_ADDRESSES['beta']}")
+    try:
+        wait("beta is disconnected", lambda: "Connected" not in beta.run("drbdadm cstate mirror"))
+        append_name(alpha, "/srv/mirror/owners")
+        cluster.server.run("quorate relocate mirror --node beta --wait 300 || true", seconds=320)
+        cluster.await_service("mirror", alpha)
+        check("beta's outdated disk was refused", beta.succeeds("journalctl -u quorate-node | grep 'may be outdated'"))
+    finally:
+        alpha.run(f"ip route delete blackhole {GUEST_ADDRESSES['beta']}")
+    await_mirror(cluster)
+    alpha.switch_off()
+    cluster.await_service("mirror", beta)
+    check("the write without beta is kept", append_name(beta, "/srv/mirror/owners") == ["alpha", "beta", "alpha", "alpha", "beta"])
 
 
 def drbdclone(cluster: Cluster) -> None:

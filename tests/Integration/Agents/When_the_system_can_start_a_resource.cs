@@ -12,7 +12,8 @@ public sealed class When_the_system_can_start_a_resource
         mount -t tmpfs none /run; mount -t tmpfs none /usr/local/sbin
         mkdir init.d rc3.d cron.d cron.daily network
         printf '%s\n' 'UUID=1 /q/boot/ ext4 defaults' 'UUID=2 /q/safe  ext4 ro,noauto 0 0' '#UUID=2 /q/safe ext4 defaults' \
-            'UUID=3 /q/access ext4 noauto,x-systemd.automount' 'UUID=4 /elsewhere ext4 defaults' >fstab
+            'UUID=3 /q/access ext4 noauto,x-systemd.automount' 'UUID=4 /elsewhere ext4 defaults' \
+            '/q/a /q/bound/ none bind' '/q/a /q/lazy none bind,noauto,x-systemd.automount' >fstab
         echo '/q/boot *(rw)' >exports
         printf '  address 10.77.0.50/24\n  gateway 10.77.0.5\n' >network/interfaces
         for name in linked cron daily safe; do echo 'exit 3' >init.d/$name; chmod +x init.d/$name; done
@@ -38,6 +39,7 @@ public sealed class When_the_system_can_start_a_resource
               <fs name='device' device='UUID=4' mountpoint='/q/device'/><ip address='10.77.0.50/24'/><ip address='10.77.0.5'/>
               <script name='linked' file='linked'/><script name='cron' file='/etc/init.d/cron'/><script name='safe' file='safe'/>
               <script name='daily' file='daily'/>
+              <bind-mount name='bound' source='/q/a' mountpoint='/q/bound'/><bind-mount name='lazy' source='/q/a' mountpoint='/q/lazy'/>
               <container name='auto' image='i'/><container name='safe' image='i'/>
             </service>
             <vm name='auto'/><vm name='safe'/>
@@ -45,7 +47,9 @@ public sealed class When_the_system_can_start_a_resource
 
         Assert.Null(inspection.StartersIncomplete);
         Assert.Equal(
-            "container:auto fs:access fs:boot fs:device ip:10.77.0.50/24 nfsclient:all script:cron script:daily script:linked vm:auto",
+            "bind-mount:bound bind-mount:lazy container:auto fs:device ip:10.77.0.50/24 nfsclient:all script:cron script:daily "
+                + "script:linked vm:auto",
             string.Join(' ', (inspection.Starters ?? []).Select(starter => starter.Resource).Order(StringComparer.Ordinal)));
+        Assert.Contains("/q/boot/ ext4 defaults,noauto", await node.InsideAsync("cat", "/etc/fstab"), StringComparison.Ordinal);
     }
 }

@@ -48,6 +48,7 @@ public sealed class When_input_would_be_ignored
     [InlineData("<fs name='f' device='/dev/x' mountpoint='/f' force_umount='1'/>", "\"force_unmount\"")]
     [InlineData("<fs name='f' device='sdb1' mountpoint='/f'/>", "LABEL=")]
     [InlineData("<clusterfs name='f' device='/dev/x' mountpoint='/f' fstype='gfs2'/>", "dlm_controld")]
+    [InlineData("<clusterfs name='f' device='/dev/x' mountpoint='/f' fstype='ext4'/>", "use the type fs")]
     [InlineData("<ip address='10.1'/>", "not an IPv4")]
     [InlineData("<ip address='10.0.0.1/33'/>", "prefix length")]
     [InlineData("<ip address='::1' monitor_link='enabled'/>", "not a boolean")]

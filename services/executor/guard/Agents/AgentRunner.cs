@@ -135,7 +135,10 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
         AgentEnd? killed = await WaitAsync(run, group, bound, killLimit < KillTimeMax ? killLimit.Value : KillTimeMax, cancellation);
         await Task.WhenAll(pump.TakeAsync(run.Output), pump.TakeAsync(run.Errors));
         containment.DiscardIfEmpty(group);
-        return ToResult(run, killed, bound, Stopwatch.GetElapsedTime(started));
+        return ToResult(run, killed, bound, Stopwatch.GetElapsedTime(started)) with
+        {
+            Facts = AgentFacts.Read(invocation, run.Output.Text),
+        };
     }
 
     private Started Start(ContainedGroup group, string[] agent, AgentInvocation invocation)
@@ -174,6 +177,7 @@ internal sealed class AgentRunner(AgentLookup lookup, IContainment containment, 
             $"HA_RSCTMP={(isAsUnderPacemaker ? ToolDirectory.MachineTemporary() : null) ?? temporaryDirectory}",
             $"OCF_ROOT={RootOf(file)}",
             containment.Mark(group),
+            .. AgentFacts.Variables(invocation),
         ];
         if (invocation.Class == AgentClass.Lsb)
         {

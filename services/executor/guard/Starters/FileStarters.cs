@@ -15,7 +15,10 @@ internal static class FileStarters
         }
 
         AgentResult result = await context.TryAsync(
-            ["grep", "-RlsP", "--exclude=*~", "--exclude=*.bak", "--exclude=*.dpkg-*", "-e", search.Pattern, "--", .. paths]);
+        [
+            "grep", "-RlsP", "--exclude=*~", "--exclude=*.bak", "--exclude=*.dpkg-*", "--exclude=quorate-*.exports",
+            "-e", search.Pattern, "--", .. paths,
+        ]);
 
         // With -s, an unreadable file or a dangling link gives the status 2 without a message.
         return result is { ExitCode: 0 or 1 or 2, Errors: "" }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics;
 using Quorate.Contracts;
 using Quorate.Executor.Core.Agents;
@@ -25,6 +26,8 @@ internal sealed class AgentSandbox : IDisposable
             RedirectStandardOutput = true,
         })!;
 
+    private ImmutableSortedDictionary<string, string>? _facts;
+
     public AgentSandbox() => Assert.Equal("ready", _holder.StandardOutput.ReadLine());
 
     /// <summary>The tree of a <c>service</c> or <c>vm</c> element.</summary>
@@ -47,8 +50,10 @@ internal sealed class AgentSandbox : IDisposable
     {
         string? agent = new AgentLookup([AgentLookup.DefaultDirectory]).Find(run, out string problem);
         Assert.True(agent is not null, problem);
-        IEnumerable<string> variables = run.Environment.Select(variable => $"{variable.Key}={variable.Value}");
+        IEnumerable<string> variables = run.Environment.Select(variable => $"{variable.Key}={variable.Value}")
+            .Concat(AgentFacts.Variables(run with { Facts = _facts }));
         string output = Run(exitCode, [.. variables, "OCF_ROOT=/usr/lib/ocf", "HA_RSCTMP=/run", agent, run.Action]);
+        _facts = AgentFacts.Read(run, output) ?? _facts;
         Assert.True(output.Contains(message, StringComparison.Ordinal), output);
     }
 
@@ -58,6 +63,9 @@ internal sealed class AgentSandbox : IDisposable
     /// <summary>Puts a script before the real program in the search path.</summary>
     public void Mock(string program, string script) =>
         Shell($"cat >/run/bin/{program} <<'END'\n#!/bin/bash\n{script}\nEND\nchmod +x /run/bin/{program}");
+
+    /// <summary>Replaces /etc by a copy, for an agent that changes it.</summary>
+    public void UsePrivateEtc() => Shell("cp -a /etc /run/etc; mount --bind /run/etc /etc");
 
     public string LoopDevice()
     {

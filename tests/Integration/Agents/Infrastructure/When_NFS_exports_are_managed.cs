@@ -13,7 +13,9 @@ public sealed class When_NFS_exports_are_managed : IDisposable
 
     public When_NFS_exports_are_managed()
     {
+        _node.UsePrivateEtc();
         _node.Shell("""
+            rm -rf /etc/exports.d; : >/etc/exports
             mount -t tmpfs tmpfs /var/lib/nfs; : >/var/lib/nfs/etab; mkdir /srv/a '/srv/b 1'
             mount -t tmpfs tmpfs /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads
             echo '192.0.2.7 yellow.example yellow' >/run/hosts; mount --bind /run/hosts /etc/hosts
@@ -53,6 +55,33 @@ public sealed class When_NFS_exports_are_managed : IDisposable
         _node.Expect(0, client, "stop");
 
         Assert.Empty(_node.Shell("cat /var/lib/nfs/etab"));
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void A_restart_of_the_server_keeps_an_export_until_it_is_stopped()
+    {
+        ResourceNode client = Resource("<nfsclient name='c' target='2001:db8::/64' path='/srv/b 1' options='rw,no_root_squash'/>");
+        _node.Expect(0, client, "start");
+        string before = _node.Shell("cat /var/lib/nfs/etab");
+
+        Assert.Equal(before, _node.Shell("exportfs -au; exportfs -r; cat /var/lib/nfs/etab"));
+
+        _node.Expect(0, client, "stop");
+        Assert.Empty(_node.Shell("exportfs -r; exportfs; ls /etc/exports.d"));
+    }
+
+    [SandboxFact("/usr/sbin/exportfs")]
+    public void A_boot_restores_no_export_of_a_service_and_all_others()
+    {
+        ResourceNode client = Resource("<nfsclient name='c' target='*' path='/srv/b 1'/>");
+        _node.Expect(0, client, "start");
+
+        _node.Shell("rm /run/nfsclient-*; : >/var/lib/nfs/etab; echo '/srv/a *(ro,no_subtree_check)' >/etc/exports.d/z.exports");
+        _node.Shell("exportfs -r || true");
+
+        Assert.Equal("/srv/a", _node.Shell("cut -f1 /var/lib/nfs/etab"));
+        _node.Expect(7, client, "monitor");
+        Assert.Equal("z.exports", _node.Shell("exportfs -r; ls /etc/exports.d"));
     }
 
     [SandboxFact("/usr/sbin/exportfs")]

@@ -1,3 +1,4 @@
+using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Trees;
 using Quorate.Model.Resources;
 using static Quorate.Tests.Integration.Agents.Infrastructure.AgentSandbox;
@@ -88,7 +89,48 @@ public sealed class When_a_file_system_is_managed : IDisposable
         _node.Mock("fsck", "exit 4");
 
         _node.Expect(1, Fs(device, "force_fsck='1'"), "start", "fsck of");
-        _node.Expect(0, Resource($"<clusterfs name='f' device='{device}' mountpoint='/srv/f'/>"), "start");
+        _node.Expect(0, Resource($"<clusterfs name='f' device='{device}' mountpoint='/srv/f' options='ro'/>"), "start");
+    }
+
+    [SandboxFact]
+    public void A_local_file_system_is_not_mounted_as_a_cluster_file_system()
+    {
+        _node.Expect(1, Resource($"<clusterfs name='f' device='{Ext4()}' mountpoint='/srv/f'/>"), "start", "use the type fs");
+
+        _node.Shell("! mountpoint /srv/f");
+    }
+
+    [SandboxFact]
+    public void A_boot_mounts_no_file_system_of_a_service()
+    {
+        string device = Ext4();
+        string others = $"#{device} /srv/f ext4 defaults\n/dev/other /srv/ff ext4 defaults 0 2\n{device} /srv/g ext4 noauto";
+        _node.UsePrivateEtc();
+        _node.Shell($"""
+            printf '%s\n' '{others}' 'LABEL=x  /srv/f/ ext4 ro 0 2' '{device} /srv/h auto' >/etc/fstab
+            printf '{device} /srv/f ext4 x-systemd.automount,nofail' >>/etc/fstab
+            """);
+
+        _node.Expect(7, Fs(device), "monitor", "added noauto");
+
+        Assert.Equal(
+            $"{others}\nLABEL=x  /srv/f/ ext4 ro,noauto 0 2\n{device} /srv/h auto noauto\n{device} /srv/f ext4 nofail,noauto",
+            _node.Shell("cat /etc/fstab"));
+    }
+
+    [SandboxFact]
+    public void A_mounted_entry_of_fstab_is_changed_only_on_the_owner()
+    {
+        string device = Ext4();
+        _node.UsePrivateEtc();
+        _node.Shell($"echo '{device} /srv/f ext4 defaults' >/etc/fstab; mkdir /srv/f; mount /srv/f");
+
+        _node.Expect(0, Fs(device), "monitor");
+        _node.Expect(7, Fs(Ext4()), "monitor");
+        _node.Shell("! grep noauto /etc/fstab");
+
+        _node.Expect(0, InvocationOf.Action(Fs(device), "monitor", interval: TimeSpan.FromMinutes(1))!);
+        _node.Shell("grep defaults,noauto /etc/fstab");
     }
 
     [SandboxFact]

@@ -7,6 +7,9 @@ namespace Quorate.Tests.Integration.Agents.Infrastructure;
 [Trait("Level", "2")]
 public sealed class When_a_volume_is_managed : IDisposable
 {
+    private const string Drbdadm =
+        "case $1 in up) echo Secondary >/run/role ;; primary | secondary) echo ${1^} >/run/role ;; *) cat /run/$1 ;; esac";
+
     private readonly AgentSandbox _node = new();
 
     [SandboxFact("/sbin/lvm")]
@@ -51,7 +54,7 @@ public sealed class When_a_volume_is_managed : IDisposable
     public void A_DRBD_resource_is_promoted_and_demoted()
     {
         ResourceNode drbd = Resource("<drbd name='d' resource='r0'/>");
-        _node.Mock("drbdadm", "if [ $1 = role ]; then cat /run/role; else echo ${1^}/Secondary >/run/role; fi");
+        _node.Mock("drbdadm", "case $1 in role) cat /run/role ;; primary | secondary) echo ${1^}/Secondary >/run/role ;; esac");
         _node.Shell("echo Secondary/Primary >/run/role");
 
         _node.Expect(7, drbd, "monitor");
@@ -67,7 +70,7 @@ public sealed class When_a_volume_is_managed : IDisposable
         ResourceNode drbd = Resource("<drbd name='d' resource='r0'><action name='start' timeout='2'/></drbd>");
         _node.Mock("modprobe", "");
         _node.Mock("drbdsetup", "echo exists -");
-        _node.Mock("drbdadm", "case $1 in role | cstate) cat /run/$1 ;; up) echo Secondary >/run/role ;; *) echo ${1^} >/run/role ;; esac");
+        _node.Mock("drbdadm", Drbdadm);
 
         _node.Expect(7, drbd, "monitor");
         _node.Shell("grep Secondary /run/role; rm /run/role; echo WFConnection >/run/cstate");
@@ -76,6 +79,23 @@ public sealed class When_a_volume_is_managed : IDisposable
 
         _node.Expect(1, drbd, "start", "has not reached its peer");
         _node.Shell("echo Connected >/run/cstate");
+        _node.Expect(0, drbd, "start");
+    }
+
+    [SandboxFact]
+    public void A_DRBD_disk_that_missed_writes_is_promoted_only_after_it_has_received_them()
+    {
+        ResourceNode drbd = Resource("<drbd name='d' resource='r0'><action name='start' timeout='2'/></drbd>");
+        _node.Mock("drbdadm", Drbdadm);
+        _node.Shell("cd /run; echo Primary >role; echo WFConnection >cstate; echo UpToDate/DUnknown >dstate");
+        _node.Shell("echo BBBBBBBBBBBBBBB1:AAAAAAAAAAAAAAA1:1:1 >/run/get-gi");
+        _node.Expect(0, drbd, "monitor");
+
+        _node.Shell("echo Secondary >/run/role; echo AAAAAAAAAAAAAAA0:0000000000000000:1:1 >/run/get-gi");
+        _node.Expect(1, drbd, "start", "may be outdated");
+
+        // The primary died after the resynchronization, and before its next check.
+        _node.Shell("echo BBBBBBBBBBBBBBB0:0000000000000000:1:1 >/run/get-gi");
         _node.Expect(0, drbd, "start");
     }
 

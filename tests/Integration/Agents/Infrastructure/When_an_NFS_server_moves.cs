@@ -17,6 +17,7 @@ public sealed class When_an_NFS_server_moves : IDisposable
 
     public When_an_NFS_server_moves()
     {
+        _node.UsePrivateEtc();
         _node.Shell("""
             mount -t tmpfs tmpfs /var/lib/nfs; : >/var/lib/nfs/etab; mkdir -p /srv/a /srv/b /run/systemd/system /run/pipes/nfsd
             mount -t tmpfs tmpfs /proc/fs; mkdir /proc/fs/nfsd; echo 8 >/proc/fs/nfsd/threads; echo +3 +4 >/proc/fs/nfsd/versions

@@ -39,9 +39,7 @@ internal static partial class HostsFile
     /// <summary>Any word can be a host: that of a machine, an existing engine, a fence device, a file server or an alert target.</summary>
     private static HashSet<string> ReadSettings(LocalMachine machine)
     {
-        string[] copies = Directory.Exists(MachinePaths.ConfigurationCopies) ? Directory.GetFiles(MachinePaths.ConfigurationCopies) : [];
-        string[] files =
-            [MachinePaths.RecordFile, "/etc/quorate/environment", copies.MaxBy(machine.Host.WrittenAt) ?? MachinePaths.ClusterConf];
+        string[] files = [MachinePaths.RecordFile, "/etc/quorate/environment", machine.ConfigurationFile];
         return files.SelectMany(file => Word().Matches(machine.Host.Read(file))).Select(word => word.Value)
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
     }

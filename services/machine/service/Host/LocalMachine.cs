@@ -35,6 +35,14 @@ internal sealed record LocalMachine(IHost Host, CancellationToken Cancellation)
 
     public TermStanding Standing => new(Cluster, State, Host.Exists(TermStanding.ConfirmedFile));
 
+    /// <summary>The file with the newest configuration that the cluster has sent to this node; before that, its own.</summary>
+    public string ConfigurationFile =>
+        (Directory.Exists(MachinePaths.ConfigurationCopies) ? Directory.GetFiles(MachinePaths.ConfigurationCopies, "*.conf") : [])
+            .MaxBy(Host.WrittenAt) ?? MachinePaths.ClusterConf;
+
+    /// <summary>The lease time of <see cref="ConfigurationFile"/>.</summary>
+    public TimeSpan Lease => MachineFiles.Lease(path => Host.Read(path == MachinePaths.ClusterConf ? ConfigurationFile : path));
+
     /// <summary>For work that must be completed.</summary>
     public LocalMachine Uncancelled() => new(Host, CancellationToken.None);
 

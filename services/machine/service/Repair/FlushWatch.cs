@@ -23,7 +23,7 @@ internal sealed class FlushWatch(LocalMachine machine)
             return;
         }
 
-        TimeSpan lease = MachineFiles.Lease(machine.Host.Read);
+        TimeSpan lease = machine.Lease;
         Measure(QuorumTiming.For(lease).HeartbeatInterval);
         if (_history.NeedsMoreTime is { } isSlow && (isSlow || _mayBeListed))
         {

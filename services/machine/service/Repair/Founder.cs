@@ -41,7 +41,7 @@ internal sealed class Founder(ForcedStart start, LocalMachine machine)
     {
         JsonObject settings = machine.Host.Read($"{EngineUnit.Database.Directory}/patroni.dynamic.json") is ['{', .., '}'] saved
             && JsonNode.Parse(saved) is JsonObject { Count: > 0 } parsed
-                ? parsed : PatroniSettings.Initial(new(MachineFiles.Lease(machine.Host.Read)));
+                ? parsed : PatroniSettings.Initial(new(machine.Lease));
         settings.Remove("pause");
         return settings.ToJsonString();
     }

@@ -85,8 +85,7 @@ internal sealed class DatabaseRepair(LocalMachine machine) : IEngineRepair
         if (local.IsLeader && !(_sinceSettings?.Elapsed < SettingsInterval))
         {
             _sinceSettings = machine.Mark();
-            await patroni.UpdateSettingsAsync(
-                new(MachineFiles.Lease(machine.Host.Read), machine.Cluster.IsPairWithoutWitness));
+            await patroni.UpdateSettingsAsync(new(machine.Lease, machine.Cluster.IsPairWithoutWitness));
         }
 
         // A primary with a full disk can refuse every write and still keep the leader key.

@@ -10,6 +10,20 @@ public sealed class When_operations_wait_for_a_slot
         Assert.True(new SlotPool(1).TakeAsync(priority: 100, CancellationToken.None).IsCompletedSuccessfully);
 
     [Fact]
+    public async Task The_probe_that_an_operation_waits_for_goes_first()
+    {
+        (SlotPool slots, object owner) = (new(1), new());
+        await slots.TakeAsync(priority: 0, CancellationToken.None);
+        Task earlier = slots.TakeAsync(priority: 0, CancellationToken.None, new object());
+        Task advanced = slots.TakeAsync(priority: 0, CancellationToken.None, owner);
+
+        slots.Advance(owner);
+        slots.Release();
+
+        Assert.Same(advanced, await Task.WhenAny(earlier, advanced).WaitAsync(ExecutingNode.Patience));
+    }
+
+    [Fact]
     public async Task The_lowest_number_goes_first_and_equals_keep_their_order()
     {
         SlotPool slots = new(1);

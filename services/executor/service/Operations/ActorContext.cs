@@ -45,6 +45,14 @@ internal sealed record ActorContext
     public SlotPool? Slow { get; init; }
 
     /// <summary>Where numbered messages are raised.</summary>
+    /// <summary>Stops have a pool of their own, so that hung starts cannot delay what another node waits for.</summary>
+    public SlotPool PoolOf(OperateService order) => order.Action switch
+    {
+        NodeAction.Start or NodeAction.Condstart => Starts,
+        NodeAction.Migrate => Migrations ?? Stops,
+        _ => Stops,
+    };
+
     public required MessageRaiser Messages { get; init; }
 
     public required ILogger Logger { get; init; }

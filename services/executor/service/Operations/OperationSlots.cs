@@ -9,9 +9,10 @@ internal static class OperationSlots
 
     /// <summary>Runs work in a slot of <paramref name="limit"/>. Slow work moves to <paramref name="slow"/> if that has room.</summary>
     public static async Task RunAsync(
-        SlotPool limit, SlotPool? slow, Func<Task> work, int priority, BootClock clock, CancellationToken cancellation)
+        SlotPool limit, SlotPool? slow, Func<Task> work, int priority, BootClock clock, CancellationToken cancellation,
+        object? owner = null)
     {
-        await limit.TakeAsync(priority, cancellation);
+        await limit.TakeAsync(priority, cancellation, owner);
         SlotPool held = limit;
         try
         {

@@ -59,12 +59,14 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         !Volatile.Read(ref _letGo).Contains(mountPoint) && MayRun && Volatile.Read(ref _local) is { } local && local.MountPoints.Contains(mountPoint);
 
     /// <summary>Takes an admitted order; false when too many wait.</summary>
-    public bool TryOperate(OperateService order) => TryAdd(LimitOf(order), cancellation => OperateAsync(order, cancellation), order, Traces.Here);
+    public bool TryOperate(OperateService order) =>
+        TryAdd(context.PoolOf(order), cancellation => OperateAsync(order, cancellation), order, Traces.Here);
 
     /// <summary>Settles what an earlier executor of this incarnation left unfinished.</summary>
     /// <param name="order">As that one took it.</param>
     /// <param name="trace">Where the trace stood that it came with; null for none.</param>
-    public bool TryResume(OperateService order, string? trace) => TryAdd(LimitOf(order), cancellation => ResumeAsync(order, cancellation), order, trace);
+    public bool TryResume(OperateService order, string? trace) =>
+        TryAdd(context.PoolOf(order), cancellation => ResumeAsync(order, cancellation), order, trace);
 
     /// <summary>Carries on a service that an earlier executor of this incarnation started.</summary>
     public bool TryAdopt() => TryAdd(context.Starts, AdoptAsync);
@@ -90,7 +92,7 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
                 try
                 {
                     await OperationSlots.RunAsync(work.Limit, slow, () => work.RunAsync(cancellation),
-                        work.Order?.Priority ?? 0, context.Clock, cancellation);
+                        work.Order?.Priority ?? 0, context.Clock, cancellation, owner: this);
                 }
                 catch (Exception failure) when (IsOfThisServiceAlone(failure, cancellation))
                 {
@@ -128,20 +130,18 @@ internal sealed partial class ServiceActor(ServiceName service, ActorContext con
         }
     }
 
-    /// <summary>Whatever starts that hang have taken, a stop finds room: what another node waits for is a stop.</summary>
-    private SlotPool LimitOf(OperateService order) => order.Action switch
-    {
-        NodeAction.Start or NodeAction.Condstart => context.Starts,
-        NodeAction.Migrate => context.Migrations ?? context.Stops,
-        _ => context.Stops,
-    };
-
     private bool TryAdd(SlotPool limit, Func<CancellationToken, Task> run, OperateService? order = null, string? trace = null)
     {
         bool isAdded = _work.Writer.TryWrite(new ActorWork(limit, run, order, trace));
         lock (_gate)
         {
             _checking?.Cancel();
+        }
+
+        // A node that has just joined probes every service. An operation must wait only for the probe of its own.
+        if (order is not null)
+        {
+            context.Looks.Advance(this);
         }
 
         return isAdded;

@@ -24,7 +24,8 @@ internal sealed class SlotPool(int count)
     }
 
     /// <summary>Takes a slot; completes synchronously if one is free.</summary>
-    public async Task TakeAsync(int priority, CancellationToken cancellation)
+    /// <remarks>The owner names the waiter for <see cref="Advance"/>.</remarks>
+    public async Task TakeAsync(int priority, CancellationToken cancellation, object? owner = null)
     {
         cancellation.ThrowIfCancellationRequested();
         TaskCompletionSource turn;
@@ -35,12 +36,25 @@ internal sealed class SlotPool(int count)
                 return;
             }
 
-            turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            turn = new(owner, TaskCreationOptions.RunContinuationsAsynchronously);
             _waiters.Enqueue(turn, (priority, _arrivals++));
         }
 
         await using CancellationTokenRegistration withdrawal = cancellation.Register(() => Withdraw(turn, cancellation));
         await turn.Task;
+    }
+
+    /// <summary>Lets a waiter go before those that were not advanced.</summary>
+    public void Advance(object owner)
+    {
+        lock (_gate)
+        {
+            if (_waiters.UnorderedItems.FirstOrDefault(waiter => waiter.Element.Task.AsyncState == owner).Element is { } turn)
+            {
+                _waiters.Remove(turn, out _, out _);
+                _waiters.Enqueue(turn, (int.MinValue, _arrivals++));
+            }
+        }
     }
 
     /// <summary>Returns a slot.</summary>

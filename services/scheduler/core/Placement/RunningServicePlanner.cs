@@ -25,9 +25,10 @@ internal static class RunningServicePlanner
 
         ServicePlan plan = NodeRequirements.Plan(@case, owner) ?? PrimaryPlanner.Plan(@case, owner)
             ?? @case.Board.Layout?.PlanRunning(@case, owner) ?? Evacuation.Plan(@case, owner) ?? Stays(@case, owner);
-        return plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
+        plan = plan.Action == PlacementAction.LeaveAlone && Evacuation.ChangeOf(@case, owner) is { } change
             ? ChangedServicePlanner.Changed(@case, change) with { Newcomers = plan.Newcomers, PlacedBy = plan.PlacedBy }
             : plan with { IsJudged = true, NoReplica = Promotion.WhyNoReplica(@case, owner) };
+        return MovePacing.WithDeferral(@case, plan);
     }
 
     private static string ObjectionOf(Case @case, NodeName node) =>

@@ -40,6 +40,9 @@ public sealed record ServicePlan
     /// <summary>True sets <see cref="DependencyStop.HasReleasedRoom"/>.</summary>
     internal bool ReleasesRoom { get; init; }
 
+    /// <summary>The plan that takes its place until <see cref="MovePacing"/> gives it a turn; null if it never waits.</summary>
+    internal ServicePlan? Deferral { get; init; }
+
     internal bool GivesNode =>
         Action is PlacementAction.Start or PlacementAction.TakeOver or PlacementAction.Relocate or PlacementAction.Migrate;
 

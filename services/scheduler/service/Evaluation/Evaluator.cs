@@ -37,12 +37,16 @@ internal sealed class Evaluator(
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>While moves wait for their turn, sweeps are at least this far apart, and take at most a third of the time.</summary>
+    private static readonly TimeSpan TurnPauseMin = TimeSpan.FromMilliseconds(250);
+
     /// <summary>Messages to publish after the lock is released.</summary>
     private readonly Queue<(CatalogueMessage Number, ServiceName Service, string Error)> _messages = [];
 
     private ImmutableSortedSet<ServiceName> _unreadable = [];
     private ImmutableSortedSet<ServiceName> _unplanned = [];
     private long _lockRaisedAt;
+    private bool _hasWaitingMoves;
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
 
@@ -50,17 +54,20 @@ internal sealed class Evaluator(
     {
         EvaluationRequest carried = new([], IsMembershipNew: true, IsSweep: true);
         long swept = time.GetTimestamp();
-        TimeSpan pause = RetryPause;
+        (TimeSpan pause, TimeSpan turnPause) = (RetryPause, TurnPauseMin);
         OutageLog outage = new(logger, "Service placement", time);
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
+                long began = time.GetTimestamp();
                 await EvaluateAsync(carried, stoppingToken);
                 outage.Succeeded();
                 pause = RetryPause;
-                swept = carried.IsSweep ? time.GetTimestamp() : swept;
-                carried = await signals.WaitAsync(timing.Sweep - time.GetElapsedTime(swept), stoppingToken);
+                (swept, turnPause) =
+                    carried.IsSweep ? (time.GetTimestamp(), TurnPauseMin + (2 * time.GetElapsedTime(began))) : (swept, turnPause);
+                TimeSpan interval = _hasWaitingMoves && turnPause < timing.Sweep ? turnPause : timing.Sweep;
+                carried = await signals.WaitAsync(interval - time.GetElapsedTime(swept), stoppingToken);
             }
             catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
             {
@@ -240,6 +247,9 @@ internal sealed class Evaluator(
         }
         // Only a sweep asks for whatever is amiss: what another evaluation did not come across is not mended by that.
         _unplanned = request.IsSweep ? [.. leftOut.Keys] : _unplanned.Union(leftOut.Keys);
+        List<ServicePlan> deferrals = MovePacing.Deferrals(situation, plans, hasTurns: input.OtherLoad is null || !_hasWaitingMoves);
+        deferrals.ForEach(deferral => plans[deferral.Service] = deferral);
+        _hasWaitingMoves = deferrals.Count > 0 || (_hasWaitingMoves && !request.IsSweep);
         return plans;
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Quorate.Hosting.Bus;
@@ -29,6 +30,7 @@ public static class QuorateServices
     public static IServiceCollection AddQuorateDatabase(
         this IServiceCollection services, QuorateOptions options, string prefix, IReadOnlyList<string> migrations, IDatabase? shared = null)
     {
+        services.TryAddSingleton<TimeProvider>(new DatabaseClock(TimeProvider.System));
         BusServices.AddCommon(services, options);
         TablePrefix tables = new(prefix);
         services.AddSingleton(tables);

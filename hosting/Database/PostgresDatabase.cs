@@ -31,9 +31,9 @@ public sealed class PostgresDatabase : IDatabase
     {
         DapperConventions.Apply();
         (_primary, _time, _isReserved) = (primary, time, isReserved);
-        _pool = new PostgresPool(primary, limits);
-        _unpooled = new PostgresPool(primary, limits with { ConnectionsMax = 0 });
-        _lockSessions = new PostgresPool(primary, PostgresLockProvider.Limits);
+        _pool = new PostgresPool(primary, limits, time);
+        _unpooled = new PostgresPool(primary, limits with { ConnectionsMax = 0 }, time);
+        _lockSessions = new PostgresPool(primary, PostgresLockProvider.Limits, time);
         Locks = new PostgresLockProvider(this, _lockSessions, time);
     }
 
@@ -182,7 +182,7 @@ public sealed class PostgresDatabase : IDatabase
     internal async Task<string?> FindUnsafeSettingAsync(CancellationToken cancellationToken, bool mayCommitAlone = false)
     {
         await using NpgsqlConnection connection = await _pool.OpenAsync(cancellationToken);
-        PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(PostgresSettings.Query);
+        PostgresSettings server = await _pool.ReadSettingsAsync(connection);
         bool hasStandbys = _primary.Hosts.Count > 1 || await Standbys.CountAsync(connection, cancellationToken) > 0;
         return server.DurabilityProblem ?? server.ReplicationProblem(hasStandbys && !mayCommitAlone);
     }

@@ -10,13 +10,14 @@ internal sealed class PostgresPool : IAsyncDisposable
 {
     private readonly PrimaryLocator _primary;
     private readonly PostgresLimits _limits;
+    private readonly TimeProvider _time;
     private readonly Dictionary<string, Lazy<PostgresSessions>> _servers;
     private readonly ConditionalWeakTable<Socket, StrongBox<long>> _numbers = [];
     private long _sessions;
 
-    public PostgresPool(PrimaryLocator primary, PostgresLimits limits)
+    public PostgresPool(PrimaryLocator primary, PostgresLimits limits, TimeProvider time)
     {
-        (_primary, _limits) = (primary, limits);
+        (_primary, _limits, _time) = (primary, limits, time);
         _servers = primary.Hosts.ToDictionary(static host => host, host => new Lazy<PostgresSessions>(
             () => new PostgresSessions(primary.Login.Source(limits, host), host, InitializeAsync)));
         primary.Reviewed += AbortDeadSessions;
@@ -44,6 +45,20 @@ internal sealed class PostgresPool : IAsyncDisposable
         }
     }
 
+    /// <summary>Also sets the process's <see cref="DatabaseClock"/>, so that it follows a new primary from the first session on.</summary>
+    /// <param name="connection">Of this pool.</param>
+    /// <param name="more">Further statements.</param>
+    public async Task<PostgresSettings> ReadSettingsAsync(NpgsqlConnection connection, string more = "")
+    {
+        long askedAt = _time.GetTimestamp();
+        PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(PostgresSettings.Query + more);
+        if (!server.IsStandby)
+        {
+            (_time as DatabaseClock)?.Observe(DateTimeOffset.FromUnixTimeMilliseconds(server.Clock), askedAt);
+        }
+        return server;
+    }
+
     /// <summary>Should a replaced primary become the primary again, it must be through new sessions (rule S14).</summary>
     private void AbortDeadSessions(PostgresHost primary)
     {
@@ -58,8 +73,7 @@ internal sealed class PostgresPool : IAsyncDisposable
 
     private async Task InitializeAsync(NpgsqlConnection connection)
     {
-        PostgresSettings server = await connection.QuerySingleAsync<PostgresSettings>(
-            $"{PostgresSettings.Query}; SET quorate.in_use = 'on'; {_limits.SetStatements}");
+        PostgresSettings server = await ReadSettingsAsync(connection, $"; SET quorate.in_use = 'on'; {_limits.SetStatements}");
         _numbers.Add(SessionSockets.Of(connection), new(Interlocked.Increment(ref _sessions)));
         IsBehindPooler |= server.Backend != connection.ProcessID;
         if (server.IsShared)

@@ -7,7 +7,8 @@ internal sealed class PostgresSettings
         SELECT current_setting('fsync') AS fsync, current_setting('full_page_writes') AS full_page_writes,
                current_setting('synchronous_commit') AS synchronous_commit,
                current_setting('synchronous_standby_names') <> '' AS is_synchronous, pg_is_in_recovery() AS is_standby,
-               pg_backend_pid() AS backend, COALESCE(current_setting('quorate.in_use', true), '') <> '' AS is_shared
+               pg_backend_pid() AS backend, COALESCE(current_setting('quorate.in_use', true), '') <> '' AS is_shared,
+               CAST(extract(epoch FROM clock_timestamp()) * 1000 AS bigint) AS clock
         """;
 
     public string Fsync { get; set; } = "";
@@ -24,6 +25,9 @@ internal sealed class PostgresSettings
 
     /// <summary>True when a Quorate connection has already used this server session.</summary>
     public bool IsShared { get; set; }
+
+    /// <summary>The server's time of day, in milliseconds since 1970.</summary>
+    public long Clock { get; set; }
 
     /// <summary>Why a crash can lose commits; null when it cannot.</summary>
     public string? DurabilityProblem => Fsync == "on" && FullPageWrites == "on" && SynchronousCommit != "off" ? null

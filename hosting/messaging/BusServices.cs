@@ -41,7 +41,8 @@ public static class BusServices
             provider.GetRequiredService<BusConnection>(), provider.GetRequiredService<MessageRaiser>(), component,
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<RefusalFilter>>()));
         services.AddSingleton<QueryAnswering>();
-        services.AddHostedService(provider => new BusHostedService(
+        services.AddHostedService(static provider => provider.GetRequiredService<BusHostedService>());
+        services.AddSingleton(provider => new BusHostedService(
             provider.GetRequiredService<BusConnection>(), provider.GetServices<EndpointRegistration>(), provider.GetRequiredService<MessageRaiser>(), component,
             provider, provider.GetRequiredService<ICrashPoint>(), provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<BusHostedService>>()));

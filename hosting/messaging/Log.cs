@@ -193,6 +193,11 @@ internal static partial class Log
             + "Run quorate node refresh on every server, or repeat quorate broker users")]
     public static partial void ExchangeRefused(this ILogger logger, string exchange);
 
+    [LoggerMessage(EventId = 1574, Level = LogLevel.Warning,
+        Message = "A queue has rejected a {MessageType} message, and misses it. The other queues have it. "
+            + "To find a full queue, run rabbitmqctl list_queues name messages")]
+    public static partial void MessageRejected(this ILogger logger, string messageType);
+
     [LoggerMessage(EventId = 1545, Level = LogLevel.Debug,
         Message = "A batch of {Count} {MessageType} messages was not committed, so each is consumed separately: {Reason}")]
     public static partial void BatchNotCommitted(this ILogger logger, int count, string messageType, string reason);

@@ -1,6 +1,8 @@
 using MassTransit;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Quorate.Hosting.Access;
+using Quorate.Hosting.Logging;
 using Quorate.Hosting.Replies;
 using Quorate.Hosting.Settings;
 using AmqpTcpEndpoint = RabbitMQ.Client.AmqpTcpEndpoint;
@@ -17,6 +19,7 @@ public sealed class BusConnection : IAsyncDisposable
     private readonly BusSupervisor _supervisor;
     private readonly ILogger _logger;
     private readonly ReplyChannel _replies;
+    private readonly OutageLog _rejections;
 
     private BusConnection(QuorateOptions options, ILoggerFactory loggers)
     {
@@ -24,6 +27,7 @@ public sealed class BusConnection : IAsyncDisposable
         _logger = loggers.CreateLogger<BusConnection>();
         _supervisor = new BusSupervisor(options, loggers);
         _replies = new ReplyChannel(options);
+        _rejections = new OutageLog(_logger, "Publishing to all queues", TimeProvider.System);
     }
 
     /// <summary>True when a message handed over now would be with the broker at once.</summary>
@@ -185,11 +189,15 @@ public sealed class BusConnection : IAsyncDisposable
             session.Health.Responded();
             // RabbitMQ 4 keeps the exclusive queues of a lost broker bound and rejects every message routed to one, although all other
             // queues receive it. Retrying would repeat the message, and delay those behind it, until that broker returns.
-            if (!await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct)
-                || _supervisor.TryRenew(session, "a message was rejected while a broker is down"))
+            if (await _supervisor.Brokers.IsAnyDownAsync().WaitAsync(ct)
+                ? _supervisor.TryRenew(session, "a message was rejected while a broker is down")
+                : exchange is not null || !BusTraffic.HasSubscribers(type))
             {
                 throw;
             }
+
+            // Nor does an event wait for a full queue. If that is one of Quorate's own, its reader asks again (rule S13).
+            _rejections.Failed(type.Name).MessageRejected(type.Name);
         }
         catch (BusUnavailableException failure) when (IsRabbitMq)
         {

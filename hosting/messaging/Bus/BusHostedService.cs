@@ -26,11 +26,7 @@ internal sealed class BusHostedService(
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _observer = bus.Observe(new AcknowledgedObserver(crash));
-        foreach (EndpointRegistration registration in registrations)
-        {
-            EndpointBuilder builder = registration.Builder;
-            _endpoints.Add(bus.Connect(builder.Queue, endpoint => builder.Apply(endpoint, services, bus)));
-        }
+        Resume();
         Task started = bus.StartAsync();
         try
         {
@@ -47,13 +43,30 @@ internal sealed class BusHostedService(
         }
     }
 
-    public async Task StopAsync(CancellationToken cancellationToken)
+    public Task StopAsync(CancellationToken cancellationToken)
     {
         _observer?.Disconnect();
-        using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(StopWait);
-        foreach (WatchedEndpoint endpoint in _endpoints)
+        return SuspendAsync([.. registrations.Select(static registration => registration.Builder.Queue)], StopWait, cancellationToken);
+    }
+
+    /// <summary>Consumes every queue that is not being consumed. Not thread-safe.</summary>
+    public void Resume()
+    {
+        foreach (EndpointBuilder builder in registrations.Select(static registration => registration.Builder)
+            .ExceptBy([.. _endpoints.Select(static endpoint => endpoint.Queue)], builder => bus.Prefixed(builder.Queue)))
         {
+            _endpoints.Add(bus.Connect(builder.Queue, endpoint => builder.Apply(endpoint, services, bus)));
+        }
+    }
+
+    /// <summary>Stops consuming some queues. The broker gives what was not handled in time to another consumer. Not thread-safe.</summary>
+    public async Task SuspendAsync(string[] queues, TimeSpan waitMax, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(waitMax);
+        foreach (WatchedEndpoint endpoint in _endpoints.FindAll(endpoint => queues.Select(bus.Prefixed).Contains(endpoint.Queue)))
+        {
+            _endpoints.Remove(endpoint);
             try
             {
                 await bus.DisconnectAsync(endpoint, patience.Token);

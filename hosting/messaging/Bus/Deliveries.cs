@@ -54,10 +54,11 @@ internal static class Deliveries
     /// </summary>
     private static bool IsExpired(ConsumeContext context, object message, DateTimeOffset now) =>
         (message is ICommand { ExpiresAt: { } until } && until <= now)
-        || (context.ExpirationTime is { } expiration && InstantOf(expiration) <= now)
         || (PropertiesOf(context.ReceiveContext) is { } properties && properties.IsExpirationPresent()
             && long.TryParse(properties.Expiration, NumberStyles.None, CultureInfo.InvariantCulture, out long milliseconds)
-            && context.ReceiveContext.ElapsedTime.TotalMilliseconds > milliseconds);
+            // MassTransit also writes the property as a time of day, by the sender's clock.
+            ? context.ReceiveContext.ElapsedTime.TotalMilliseconds > milliseconds
+            : context.ExpirationTime is { } expiration && InstantOf(expiration) <= now);
 
     private static IReadOnlyBasicProperties? PropertiesOf(ReceiveContext context) =>
         context.TryGetPayload(out RabbitMqBasicConsumeContext? delivered) ? delivered.Properties : null;

@@ -67,6 +67,10 @@ public static class BusTraffic
         _ => null,
     };
 
+    /// <summary>True for a message to which any program may bind a queue.</summary>
+    internal static bool HasSubscribers(Type message) => message.Namespace == Namespace
+        && RouteOf(message) is { IsSent: false } route && route.Receivers.Contains(Observer);
+
     private static BusRoute Published(string name, ImmutableSortedSet<BusParty> senders, ImmutableSortedSet<BusParty> receivers) =>
         new(name, senders, receivers);
 

@@ -88,6 +88,7 @@ public static class SchedulerHost
         services.AddAlerts(builder.Configuration);
         services.AddHostedService<MembershipRequest>();
         AddStatus(services);
+        services.AddHostedService<SharedQueueGate>();
         services.AddRedundancy();
     }
 

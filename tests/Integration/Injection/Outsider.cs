@@ -89,6 +89,8 @@ internal sealed class Outsider : IAsyncDisposable
         return queue;
     }
 
+    public Task SubscribeAsync(string queue, string exchange) => _channel.QueueBindAsync(queue, _prefix + exchange, "");
+
     /// <summary>How many messages lie in a queue; 0 when there is none.</summary>
     public async Task<uint> CountAsync(string queue)
     {

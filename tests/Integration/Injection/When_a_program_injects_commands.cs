@@ -253,6 +253,23 @@ public sealed class When_a_program_injects_commands(RealEngines servers) : An_ou
     }
 
     [Fact]
+    public async Task A_subscriber_whose_queue_is_full_delays_no_command()
+    {
+        await BeginAsync();
+        await Outside.AskAsync("RestartService", """{"requestId": "declares the exchanges", "service": "web"}""");
+        string full = await Outside.FullQueueAsync();
+        await Outside.SubscribeAsync(full, "CommandAnswered");
+        await Outside.SubscribeAsync(full, "OperationEnded");
+
+        foreach (string id in new[] { "r1", "r2", "r3" })
+        {
+            Assert.Equal("success", (await Outside.AskAsync("RestartService", $$"""{"requestId": "{{id}}", "service": "web"}""")).Result);
+        }
+
+        await Eventually.HoldsAsync("nothing waits", async () => await Cluster.ScalarAsync<long>("SELECT COUNT(*) FROM scheduler_outbox") == 0);
+    }
+
+    [Fact]
     public async Task So_many_may_wait_for_one_answer_and_no_more()
     {
         await BeginAsync();

@@ -17,6 +17,13 @@ public static class Observations
         null, Problems.Database, $"The database, which commands and recovery need, is unavailable to {scheduler}: {reason.TrimEnd('.')}",
         "Run: quorate status");
 
+    /// <summary>The scheduler's own time of day, if it differs from the database's.</summary>
+    internal static IEnumerable<ProblemView> OfClock(string scheduler, TimeSpan offset) =>
+        Diagnostics.ClockDifference.Describe(scheduler, offset) is not { } text ? [] :
+        [
+            Down(scheduler, Diagnostics.ClockDifference.Code, text, Diagnostics.ClockDifference.Remedy) with { Severity = Problems.Warning },
+        ];
+
     /// <summary>The unreachable members of a broker cluster.</summary>
     public static IEnumerable<ProblemView> OfBrokers(IReadOnlyList<ComponentView> brokers) =>
         from broker in brokers

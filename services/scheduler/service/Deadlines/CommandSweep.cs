@@ -31,6 +31,9 @@ internal sealed class CommandSweep(
     private readonly Wakeup _reconnected = new(time, continuations);
     private int _connections;
 
+    /// <summary>The commands that seemed too old in the last sweep.</summary>
+    private HashSet<string> _overdue = [];
+
     /// <summary>After a reconnection, commands are sent again at once, because their messages may have stayed on another broker.</summary>
     public void NoteConnection()
     {
@@ -77,13 +80,16 @@ internal sealed class CommandSweep(
         {
             await looks.ReadVerifiedAsync(work);
         }
+        // A new command also seems old just after the database's clock has stepped, so it fails only in the second sweep.
+        (HashSet<string> before, _overdue) = (_overdue,
+            [.. rows.Where(row => now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter).Select(row => row.RequestId)]);
         foreach (OperationRow row in rows)
         {
-            if (now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter)
+            if (_overdue.Contains(row.RequestId) && before.Contains(row.RequestId))
             {
                 await work.AnswerAsync(row, new Effect.Answer(row.RequestId, ResultCode.Fail, null, [FailureOf(row)]));
             }
-            else if (MayBeSentAgain(row))
+            else if (!_overdue.Contains(row.RequestId) && MayBeSentAgain(row))
             {
                 (object message, string subject) = CommandIntake.MessageOf(row);
                 logger.CommandSentAgain(row.Command, subject, row.RequestId);

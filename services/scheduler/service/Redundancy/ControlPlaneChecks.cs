@@ -10,7 +10,7 @@ namespace Quorate.Scheduler.Service.Redundancy;
 
 /// <summary>The scheduler's own periodic checks. An engine that quorate-repair checks is left out.</summary>
 internal sealed class ControlPlaneChecks(
-    IDatabase database, BusProbe probe, BrokerCheck brokers, QuorumReports reports, QuorateOptions options)
+    IDatabase database, BusProbe probe, BrokerCheck brokers, QuorumReports reports, QuorateOptions options, TimeProvider time)
 {
     /// <summary>A check of the brokers logs in to each of them, so it runs in every round only while one is unreachable.</summary>
     private const int RoundsPerBrokerCheck = 6;
@@ -30,6 +30,8 @@ internal sealed class ControlPlaneChecks(
     public IReadOnlyList<ProblemView> OfBus() => probe.IsAlive || (probe.SinceRoundTrip is null && reports.Now < FirstRoundTripTimeout)
         ? []
         : [Observations.BusOutage(options.Replica)];
+
+    public IEnumerable<ProblemView> OfClock() => Observations.OfClock(options.Replica, (time as DatabaseClock)?.Offset ?? TimeSpan.Zero);
 
     /// <summary>Adds the state of the server's quorum replica to its report.</summary>
     public ServerReport? Complete(ServerReport? report) => report is not null && reports.IsComplete && probe.IsAlive

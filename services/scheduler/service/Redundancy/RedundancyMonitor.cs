@@ -32,7 +32,8 @@ internal sealed class RedundancyMonitor(
 
     /// <summary>The same, with the results of checks that the caller has just made and the reports that it has just read.</summary>
     public ReportHistory With(IEnumerable<ProblemView> engines, SchedulerReport[] stored) => _history.Updated(stored).With(new(
-        options.Replica, _server, [.. engines, .. checks.OfBus(), .. _observed.Where(problem => problem.Kind == Problems.Node)]));
+        options.Replica, _server,
+        [.. engines, .. checks.OfBus(), .. checks.OfClock(), .. _observed.Where(problem => problem.Kind == Problems.Node)]));
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -79,7 +80,7 @@ internal sealed class RedundancyMonitor(
 
     private async Task ExchangeAsync(ServerReport? server, CancellationToken ct)
     {
-        IReadOnlyList<ProblemView> ofBrokers = [.. await checks.OfBrokersAsync(server), .. checks.OfBus()];
+        IReadOnlyList<ProblemView> ofBrokers = [.. await checks.OfBrokersAsync(server), .. checks.OfBus(), .. checks.OfClock()];
         _observed = [.. ofBrokers, .. _observed.Where(problem => problem.Kind is Problems.Database or Problems.Node)];
         await using (DbConnection connection = await database.OpenAsync(ct))
         {

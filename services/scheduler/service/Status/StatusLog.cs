@@ -13,4 +13,9 @@ internal static partial class StatusLog
     [LoggerMessage(EventId = 1292, Level = LogLevel.Warning,
         Message = "Cannot record the confirmed cluster state; status becomes stale unless a retry succeeds: {Reason}")]
     public static partial void StatusNotRecorded(this ILogger logger, string reason);
+
+    [LoggerMessage(EventId = 1294, Level = LogLevel.Warning,
+        Message = "This scheduler cannot reach the database, although a quorum replica can. It leaves commands and results to the other "
+            + "schedulers meanwhile. Run `quorate doctor`")]
+    public static partial void QueuesLeft(this ILogger logger);
 }

@@ -33,7 +33,10 @@ internal static class Schedule
     /// <summary>From this seed on, three servers repair their engines.</summary>
     public const ulong FirstRepairSeed = 2_500_001;
 
-    /// <summary>From this seed on, the same with two servers and a witness.</summary>
+    /// <summary>From this seed on, a port is closed or a server is slow, and every machine stays alive.</summary>
+    public const ulong FirstPartialSeed = 2_750_001;
+
+    /// <summary>From this seed on, the early release with two servers and a witness.</summary>
     public const ulong FirstWitnessSeed = 3_000_001;
 
     /// <summary>From this seed on, a schedule plays two servers that fence each other.</summary>
@@ -89,7 +92,8 @@ internal static class Schedule
                 : seed >= FirstBrokenAgentSeed ? new SiteSchedule(world, Plan().WithBrokenAgent(world.Chance)).Play
                 : seed >= FirstSiteSeed ? new SiteSchedule(world, Plan()).Play
                 : seed >= FirstPairSeed ? new PairSchedule(world).Play
-                : seed is >= FirstRepairSeed and < FirstWitnessSeed ? new RepairSchedule(world).Play
+                : seed is >= FirstPartialSeed and < FirstWitnessSeed ? new PartialSchedule(world).Play
+                : seed is >= FirstRepairSeed and < FirstPartialSeed ? new RepairSchedule(world).Play
                 : new FailoverSchedule(world, seed >= FirstWitnessSeed).Play;
             play();
             return new Outcome(seed, world.Events, world.Now, world.Violations);

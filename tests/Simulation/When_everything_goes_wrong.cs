@@ -94,6 +94,7 @@ public sealed class When_everything_goes_wrong
     [InlineData(
         Schedule.FirstRepairSeed, 60, "restarting PostgreSQL", "replacing the data of PostgreSQL", "replacing the data of etcd",
         "becoming the primary instead", "was superseded")]
+    [InlineData(Schedule.FirstPartialSeed, 30, "giving up the primary", "becoming the primary instead", "drops new", "is slow")]
     [InlineData(Schedule.FirstWitnessSeed, 300, "Deleted its leader key", "is promoted", "is demoted", "synchronous standbys to []")]
     [InlineData(
         Schedule.FirstPairSeed, 300, "power off (fenced)", "was not fenced", "has resigned", "has continued alone", "an operator confirmed",

@@ -32,6 +32,12 @@ internal sealed class PostgresServer(World world, Network network, Host host)
 
     public Action? Promoting { get; set; }
 
+    /// <summary>The servers that cannot use its port, although the rest of the network works.</summary>
+    public HashSet<PostgresServer> Refused { get; } = [];
+
+    /// <summary>Like a reloaded firewall, <see cref="Refused"/> spares the connections that exist.</summary>
+    public bool KeepsConnections { get; set; }
+
     /// <summary>It does not start until its data is replaced.</summary>
     public bool IsDamaged { get; set; }
 
@@ -61,7 +67,8 @@ internal sealed class PostgresServer(World world, Network network, Host host)
     public int FlushedBy(PostgresServer standby) => _senders.GetValueOrDefault(standby).Length;
 
     public bool StreamsFrom(PostgresServer primary) =>
-        Upstream == primary && IsRunning && primary is { IsRunning: true, IsPrimary: true } && network.Connects(host, primary.Host);
+        Upstream == primary && IsRunning && primary is { IsRunning: true, IsPrimary: true } && network.Connects(host, primary.Host)
+        && (!primary.Refused.Contains(this) || (primary.KeepsConnections && primary.Streaming.Contains(this)));
 
     /// <summary>True if a commit would be acknowledged now.</summary>
     public bool CanCommit(ImmutableArray<PostgresServer> servers) => IsPrimary && IsRunning && (CommitsAlone

@@ -14,9 +14,9 @@ internal sealed class RepairCluster
     private readonly Dictionary<RepairedServer, long> _hadEtcdAt = [];
     private readonly Dictionary<RepairedServer, long> _wasPrimaryAt = [];
 
-    public RepairCluster(World world)
+    public RepairCluster(World world, bool watchesPrimary = false)
     {
-        World = world;
+        (World, WatchesPrimary) = (world, watchesPrimary);
         Engines = new(world, new Network(world), hasWitness: false);
         Servers = [.. Engines.Servers.Select((_, index) => new RepairedServer(this, index))];
         Members = new(Engines.Names.ToDictionary(name => name, _ => true), StringComparer.Ordinal);
@@ -36,6 +36,12 @@ internal sealed class RepairCluster
     }
 
     public World World { get; }
+
+    public bool WatchesPrimary { get; }
+
+    public bool IsMaintenance { get; set; }
+
+    public int StopMillisecondsMax { get; set; } = 15_000;
 
     public DatabaseCluster Engines { get; }
 

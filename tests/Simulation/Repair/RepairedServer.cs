@@ -1,6 +1,7 @@
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Repair;
 using Quorate.Tests.Simulation.Engine;
@@ -46,6 +47,9 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public bool IsDiskFull { get; set; }
 
+    /// <summary>The time for which a login waits, from any server.</summary>
+    public int LoginMilliseconds { get; set; }
+
     public TimeProvider Time { get; private set; } = TimeProvider.System;
 
     public HttpMessageInvoker Http => field ??= new(new EngineResponses(cluster, this));
@@ -71,6 +75,11 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
         {
             EngineWatch watch = Watches[engine.Unit] = new(engine.CreateRepair(), machine);
             _world.Begin(process, () => Retry.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, machine));
+        }
+
+        if (cluster.WatchesPrimary)
+        {
+            _world.Begin(process, () => Retry.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine));
         }
     }
 
@@ -134,7 +143,7 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public async Task<string> RunAsync(string[] command, TimeSpan? timeMax, byte[]? input, CancellationToken cancellation)
     {
-        await DelayAsync(_world.Chance.Between(1, command is [_, "stop", ..] ? 15_000 : 300));
+        await DelayAsync(_world.Chance.Between(1, command is [_, "stop", ..] ? cluster.StopMillisecondsMax : 300));
         return command switch
         {
             ["systemctl", "daemon-reload"] or ["chown" or "ln" or "sync" or "find" or "setpriv", ..] => "",
@@ -150,12 +159,30 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
     public async Task<object?[][]> QueryAsync(
         string connection, string statement, (string Name, object Value)[] values, CancellationToken cancellation)
     {
-        RepairedServer asked = await ReachAsync(connection.Split("Host=")[1].Split(';')[0]);
+        string host = connection.Split("Host=")[1].Split(';')[0];
+        RepairedServer asked = await ReachAsync(host == EngineFiles.SocketDirectory ? Name : host);
         PostgresServer database = asked.Database;
+        bool isPooled = connection.EndsWith(LocalMachine.Pooled, StringComparison.Ordinal);
+        bool isRefused = database.Refused.Contains(Database) && !(isPooled && database.KeepsConnections);
+        if (isRefused || asked.LoginMilliseconds > 0)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(isRefused ? 4_000 : asked.LoginMilliseconds), Time, cancellation);
+        }
+
+        if (isRefused)
+        {
+            throw new TimeoutException($"the port of {asked.Name} does not respond");
+        }
+
         if (!database.IsRunning || !database.HasData)
         {
             throw database.HasData && cluster.Engines.Patronis[cluster.Servers.IndexOf(asked)] is not null
                 ? new TimeoutException() : new IOException("connection refused");
+        }
+
+        if (statement == PrimaryWatch.Statement)
+        {
+            return [[cluster.IsMaintenance, ""]];
         }
 
         // Without a leader, Patroni lets a standby follow nobody.

@@ -31,6 +31,20 @@ public sealed class When_a_machine_is_laid_out
         Assert.Equal((removed, changed), (Text(difference.Removed), Text(difference.Changed)));
     }
 
+    [Theory]
+    [InlineData("a", "b", "8081 8084 8080 5681 2389 2390 5442 8018 8085 2391")]
+    [InlineData("a", "w", "8081 8084 2389 2390")]
+    [InlineData("w", "a", "8081 8084 2389 2390 5442 8018")]
+    [InlineData("node", "a", "8081 8084 8080 5681")]
+    [InlineData("node", "w", "8081")]
+    public void A_machine_tries_the_ports_that_it_needs_on_another(string from, string to, string ports)
+    {
+        string text = NeededConnections.Of(Cluster("a b") with { IsPair = true, Witness = "w" }, from).Text;
+
+        Assert.Equal(ports.Split(' '), text.Split('\n').Select(line => line.Split(' ')).Where(line => line is [_, var other, ..] && other == to)
+            .Select(line => line[2]));
+    }
+
     [Fact]
     public void A_new_engine_has_its_own_user_and_key()
     {

@@ -47,6 +47,7 @@ internal static class MachineFiles
             Secret("executor", BrokerAccounts.Url(cluster, BusParty.Executor, node), "root"),
             Secret("rmtab", BrokerAccounts.Url(cluster, BusParty.Rmtab, node), "root"),
             OfNode(cluster, node),
+            NeededConnections.Of(cluster, node),
             DropIn(cluster, node, "rmtab"),
             .. cluster.RunsReplica(node) ? OfReplica(cluster, machine, certificate, read(TokensFile)) : [],
             .. cluster.IsServer(node) ? OfServer(cluster, machine) : [],

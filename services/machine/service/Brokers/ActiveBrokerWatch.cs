@@ -18,10 +18,14 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
 
     private static readonly TimeSpan RetestPause = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>A firewall can keep the test's connection and refuse those of new clients, so the port is tried this often.</summary>
+    public static readonly TimeSpan PortInterval = TimeSpan.FromSeconds(10);
+
     private (string Term, string Server, BrokerProbe Probe, Moment Since)? _watched;
     private Moment? _sinceWorked;
     private volatile string? _failedTerm;
     private volatile bool _isTestOutdated;
+    private volatile bool _isPortClosed;
 
     /// <summary>Called when a test fails or is overdue.</summary>
     public Action? Failed { get; init; }
@@ -43,6 +47,8 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
             // A successful retest ends a network outage, whose length must not count against the broker.
             _sinceWorked = _isTestOutdated ? machine.Mark() : _sinceWorked;
             _isTestOutdated = false;
+            await (_isPortClosed ? probe.DisposeAsync() : ValueTask.CompletedTask);
+            _isPortClosed = false;
             Task<BrokerState> test = probe.TestAsync(machine.Cancellation, countsConsumers: false);
             TimeSpan half = silenceMax * (since.Elapsed < SettlingTime ? SettlingFactor : 1) / 2;
             bool isEnded;
@@ -56,6 +62,20 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
             while (!isEnded);
 
             _sinceWorked = await test == BrokerState.Works ? machine.Mark() : _sinceWorked;
+        }
+    }
+
+    /// <summary>Runs beside the tests. If the port accepts no connection, the next test needs a new one.</summary>
+    public async Task TestPortAsync(BrokerChoice? choice)
+    {
+        using CancellationTokenSource limit = new(PortInterval / 2, machine.Host.Time);
+        try
+        {
+            _isPortClosed = choice?.Active is { } server && server != machine.Node && !await AcceptsConnectionAsync(server, limit.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            _isPortClosed = true;
         }
     }
 

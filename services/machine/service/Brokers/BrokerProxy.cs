@@ -51,6 +51,7 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await await Task.WhenAny(
             Retry.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine),
             Retry.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
+            Retry.RepeatAsync(() => proxy._watch.TestPortAsync(proxy._choice), ActiveBrokerWatch.PortInterval, machine),
             Retry.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
     }
 

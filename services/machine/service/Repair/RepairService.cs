@@ -2,6 +2,7 @@ using Quorate.Machine.Core;
 using Quorate.Machine.Core.Repair;
 using Quorate.Machine.Service.Brokers;
 using Quorate.Machine.Service.Engines;
+using Quorate.Machine.Service.Engines.Database;
 using Quorate.Machine.Service.Engines.Etcd;
 using Quorate.Machine.Service.Host;
 using Quorate.Machine.Service.Returning;
@@ -25,6 +26,7 @@ internal static class RepairService
         FlushWatch flushes = new(machine);
         LayoutWatch layout = new(machine);
         DefinitionWatch definitions = new(machine);
+        SubscriberWatch subscribers = new(machine);
         BelongingWatch belonging = new(machine);
         Lock reporting = new();
         bool IsEngineDown() => watches.Any(watch => watch.Problem is not null);
@@ -50,7 +52,7 @@ internal static class RepairService
             [
                 .. layout.Problems(cluster), .. TermWatch.Problems(machine.Standing), .. checks.Problems(), .. belonging.Problems,
                 .. watches.Select(watch => watch.Problem).Append(definitions.Problem).Append(PasswordWatch.Problem(cluster))
-                    .Append(flushes.Problem).OfType<ServerProblem>(),
+                    .Append(flushes.Problem).OfType<ServerProblem>(), .. subscribers.Problems,
             ];
             string[] kinds = [.. engines.Select(engine => engine.Unit.Kind)];
             ServerReport report = new(machine.Node, cluster.JoinedServers(), kinds, machine.Host.Time.GetUtcNow(), problems)
@@ -66,6 +68,8 @@ internal static class RepairService
         Task[] loops =
         [
             .. watches.Select(watch => Retry.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine, isLong: true)),
+            Retry.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine, isLong: true),
+            Retry.RepeatAsync(subscribers.CheckAsync, SubscriberWatch.Interval, machine, isLong: true),
             Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
             Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
             Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),

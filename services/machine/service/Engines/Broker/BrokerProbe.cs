@@ -21,6 +21,11 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private static readonly TimeSpan StoreInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan DeclareInterval = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan EchoInterval = TimeSpan.FromSeconds(5);
+
+    /// <summary>Longer than a jumbo frame.</summary>
+    private static readonly byte[] EchoBody = new byte[32 * 1024];
+
     private static readonly Dictionary<string, object?> Arguments = new()
     {
         ["x-queue-type"] = "quorum", ["x-max-length"] = 1, ["x-overflow"] = "drop-head",
@@ -32,6 +37,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private bool _isIndependent;
     private Moment? _sinceStored;
     private Moment? _sinceDeclared;
+    private Moment? _sinceEcho;
 
     /// <summary>False if no test may wait for the broker's disk.</summary>
     public bool Stores { get; init; } = true;
@@ -60,6 +66,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
                 .WaitAsync(limit.Token);
             _sinceStored = stores ? machine.Mark() : _sinceStored;
             await (stores ? TestClassicQueueAsync(channel, limit.Token) : Task.CompletedTask);
+            await (server == machine.Node || _sinceEcho?.Elapsed < EchoInterval ? Task.CompletedTask : EchoAsync(channel, limit.Token));
 
             // A broker that was never active lacks the queue, and each attempt would cost a new connection.
             LacksConsumers = countsConsumers && await CountConsumersAsync(channel, QueueNames.Scheduler, limit.Token) == 0;
@@ -110,6 +117,19 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         }
     }
 
+    /// <summary>A path can lose only large packets. The broker returns a message that no queue takes, which tests both directions.</summary>
+    private async Task EchoAsync(IChannel channel, CancellationToken cancellation)
+    {
+        try
+        {
+            await channel.BasicPublishAsync("", "", mandatory: true, EchoBody, cancellation).AsTask().WaitAsync(cancellation);
+        }
+        catch (PublishException returned) when (returned.IsReturn)
+        {
+            _sinceEcho = machine.Mark();
+        }
+    }
+
     private async Task<bool> TryPurgeAsync(BusParty owner, string queue, CancellationToken cancellation)
     {
         try
@@ -129,7 +149,8 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
     private async Task<IChannel> ConnectAsync(CancellationToken cancellation)
     {
         await DisposeAsync();
-        (_isBlocked, _sinceStored, _sinceDeclared, _isIndependent) = (false, null, null, machine.Cluster.HasIndependentBrokers);
+        (_isBlocked, _isIndependent) = (false, machine.Cluster.HasIndependentBrokers);
+        (_sinceStored, _sinceDeclared, _sinceEcho) = (null, null, null);
         IConnection connection = _connection = await Factory(BusParty.Scheduler).CreateConnectionAsync(cancellation);
         Connections++;
         string text = Encoding.UTF8.GetString(connection.ServerProperties?["version"] as byte[] ?? []);

@@ -42,7 +42,8 @@ internal sealed class SuccessionWatch(LocalMachine machine)
     /// <summary>Takes the leader key if this server is the successor. Returns what it waits for; null if there is no succession.</summary>
     public async Task<Diagnosis?> CheckAsync(bool mayChange)
     {
-        if (await Store.TryReadAsync() is not { Leader: null } keys || Succession.Decide(keys, await ProbeAsync()) is not { } succession)
+        if (await Store.TryReadAsync() is not { Leader: null } keys
+            || Succession.Decide(keys, await ProbeAsync(PrimaryComplaints.HasResigned(keys) ? keys.SyncLeader : null)) is not { } succession)
         {
             _leaderless = null;
             return null;
@@ -50,7 +51,8 @@ internal sealed class SuccessionWatch(LocalMachine machine)
 
         _leaderless ??= machine.Mark();
         if (mayChange && succession.Successor == machine.Node
-            && _leaderless?.Elapsed >= (keys.Members.Contains(succession.Absent) ? StartingWait : AbsentWait))
+            && (PrimaryComplaints.HasResigned(keys)
+                || _leaderless?.Elapsed >= (keys.Members.Contains(succession.Absent) ? StartingWait : AbsentWait)))
         {
             if (await Store.TryChangeAsync(succession.Claim(keys, machine.Node)))
             {
@@ -70,7 +72,8 @@ internal sealed class SuccessionWatch(LocalMachine machine)
             };
     }
 
-    private async Task<Dictionary<string, DatabaseProbe>> ProbeAsync() => (await Task.WhenAll(
-        machine.Cluster.JoinedServers().Select(async server => (server, await DatabaseInspector.ReadAsync(server, machine)))))
-            .ToDictionary();
+    /// <param name="resigned">Is not asked, because that would only time out.</param>
+    private async Task<Dictionary<string, DatabaseProbe>> ProbeAsync(string? resigned) => (await Task.WhenAll(
+        machine.Cluster.JoinedServers().Select(async server =>
+            (server, server == resigned ? new(PostgresState.Down) : await DatabaseInspector.ReadAsync(server, machine))))).ToDictionary();
 }

@@ -1,0 +1,66 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorate.Machine.Core.Repair;
+
+namespace Quorate.Machine.Core.Brokers;
+
+/// <summary>The queues that operators and observers have declared, from <c>rabbitmqctl list_queues</c>.</summary>
+internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
+{
+    /// <summary>The columns that are needed.</summary>
+    public static readonly string[] Columns = ["name", "messages", "message_bytes", "consumers", "arguments", "operator_policy"];
+
+    /// <summary>The arguments of rabbitmqctl that bound the queues. An operator policy also overrides a higher limit of a queue.</summary>
+    public static readonly string[] Bounding =
+    [
+        "set_operator_policy", "--apply-to", "queues", "quorate-subscribers", Names,
+        $$"""{"max-length":{{MessagesMax}},"max-length-bytes":{{BytesMax}}}""",
+    ];
+
+    private const string Names = @"^(operator\.|observer\.|amq\.gen)|_bus_";
+    private const long MessagesMax = 10_000;
+    private const long BytesMax = 32 << 20;
+
+    /// <summary>A queue with less room than this rejects some events.</summary>
+    private const long EventBytes = 4096;
+
+    private const long AbandonedMessagesMin = 1_000;
+    private const int ProblemsMax = 5;
+    private const int NameLengthMax = 100;
+
+    private readonly JsonNode[] _queues =
+        [.. listed.Where(queue => Subscriber().IsMatch($"{queue["name"]}")).OrderBy(queue => $"{queue["name"]}", StringComparer.Ordinal)];
+
+    /// <summary>Without a bound, a queue can fill the broker's memory, which blocks every publisher.</summary>
+    public bool LackBound => _queues.Any(queue => $"{queue["operator_policy"]}".Length == 0);
+
+    public ServerProblem[] Problems(string server) =>
+        [.. _queues.Select(queue => ProblemOf(queue, server)).OfType<ServerProblem>().Take(ProblemsMax)];
+
+    private static ServerProblem? ProblemOf(JsonNode queue, string server)
+    {
+        long messages = Number(queue["messages"]) ?? 0;
+        bool isUnread = Number(queue["consumers"]) == 0;
+        bool isFull = messages >= Math.Min(Number(Argument(queue, "x-max-length")) ?? MessagesMax, MessagesMax)
+            || Number(queue["message_bytes"]) + EventBytes > Math.Min(Number(Argument(queue, "x-max-length-bytes")) ?? BytesMax, BytesMax);
+        string name = string.Concat($"{queue["name"]}".Take(NameLengthMax).Select(letter => char.IsControl(letter) ? '?' : letter));
+        string remedy = $"Repair the program that reads it, or delete it on {server} with: quorate-rabbitmqctl delete_queue";
+
+        // A short queue that drops its oldest messages is also a way to read only the latest.
+        return isFull && (isUnread || messages >= AbandonedMessagesMin || $"{Argument(queue, "x-overflow")}".StartsWith('r'))
+            ? new("subscriber", ServerProblem.Warning, $"The queue {name} is full with {messages} messages, and misses events", remedy)
+            : isUnread && messages >= AbandonedMessagesMin
+            ? new("subscriber", ServerProblem.Note, $"The queue {name} has over {AbandonedMessagesMin} messages and no consumer", remedy)
+            : null;
+    }
+
+    /// <summary>Each argument is a list of its name, its type and its value.</summary>
+    private static JsonNode? Argument(JsonNode queue, string name) => (queue["arguments"] as JsonArray)?.OfType<JsonArray>()
+        .FirstOrDefault(argument => argument.Count == 3 && $"{argument[0]}" == name)?[2];
+
+    /// <summary>A queue that does not run has empty texts for its counts.</summary>
+    private static long? Number(JsonNode? value) => value is JsonValue plain && plain.TryGetValue(out long number) ? number : null;
+
+    [GeneratedRegex(Names)]
+    private static partial Regex Subscriber();
+}

@@ -40,4 +40,10 @@ public sealed record NodeInspection
 
     /// <summary>The units that systemd would stop before the node hands over its services; null from an older release.</summary>
     public IReadOnlyList<ExternalStarter>? ShutdownConflicts { get; init; }
+
+    /// <summary>Of this node and of the witness. Reported with <see cref="Problems"/>; null from an older release.</summary>
+    public IReadOnlyList<BlockedConnection>? BlockedConnections { get; init; }
+
+    /// <summary>The node's time of day when it began the checks; null from an older release.</summary>
+    public DateTimeOffset? Clock { get; init; }
 }

@@ -157,7 +157,7 @@ public static class QuorumHost
         }
     }
 
-    /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/health/live</c>, <c>/health/ready</c> and <c>/metrics</c>.</summary>
+    /// <summary>Maps <c>POST /heartbeats</c>, <c>/silence</c>, <c>/connections</c>, the health checks and <c>/metrics</c>.</summary>
     public static void Map(WebApplication app)
     {
         ApiAccess.Use(app);
@@ -169,6 +169,9 @@ public static class QuorumHost
                 ? Results.Ok(answer)
                 : Results.StatusCode(StatusCodes.Status503ServiceUnavailable)).RequireAuthorization(ApiRole.Node);
         app.MapGet(HttpPeers.Route, static (SilenceWitness witness) => Results.Ok(witness.Report())).RequireAuthorization(ApiRole.Node);
+        app.MapGet(ConnectionCheck.Route, static async (QuorateOptions options, CancellationToken cancellation) =>
+            Results.Ok(options.IsWitness ? await ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation) : []))
+            .RequireAuthorization(ApiRole.Node);
     }
 
     private static void AddFailsafe(WebApplicationBuilder builder, QuorateOptions options, int firstOwn)

@@ -20,6 +20,8 @@ internal sealed class ExecutorNetwork(NodeMachine machine, Life life, LeaseJudge
 
     public bool IsAlive => _cluster.Network.Connects(machine.Host, Host.Broker);
 
+    public Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation) => Task.FromResult<BlockedConnection[]>([]);
+
     public void Publish<T>(T message) where T : class
     {
         if (message is NodeHeartbeat heartbeat)

@@ -21,11 +21,14 @@ public static class InstallationRules
             configuration.FailoverDomains.GetValueOrDefault(service.Domain ?? "") is not { IsRestricted: true } domain
             || domain.Members.Any(member => member.Node == node));
 
+    /// <summary>Agents that do not implement validate-all return 1, 2 or 3.</summary>
+    internal static bool Passes(AgentResult result) =>
+        result is { End: AgentEnd.Exited, ExitCode: not ((int)OcfExitCode.NotInstalled or (int)OcfExitCode.NotConfigured) };
+
     /// <summary>The problem that a result shows; null if there is none.</summary>
     public static InstallationProblem? Judge(ServiceDefinition service, AgentInvocation run, AgentResult result)
     {
-        // Agents that do not implement validate-all return 1, 2 or 3.
-        if (result is { End: AgentEnd.Exited, ExitCode: not ((int)OcfExitCode.NotInstalled or (int)OcfExitCode.NotConfigured) })
+        if (Passes(result))
         {
             return null;
         }

@@ -72,9 +72,6 @@ public abstract record GuardReport
         /// <summary>True if the guard knows the action <c>check-installed</c>. An older one might pass it to a script.</summary>
         public bool ChecksInstallation { get; init; }
 
-        /// <summary>True if the guard knows the action <c>find-starters</c>.</summary>
-        public bool FindsStarters { get; init; }
-
         /// <summary>True if the guard takes <see cref="GuardRequest.Reserve"/>.</summary>
         public bool ReservesUnits { get; init; }
 

@@ -29,7 +29,6 @@ internal static class Greeting
             Containment = parts.Containment.Name,
             StateDirectory = parts.Disk.Location,
             ChecksInstallation = true,
-            FindsStarters = true,
             ReservesUnits = parts.Reservations is not null,
             AgentDirectories = parts.Options.AgentDirectories,
             AttributeFile = parts.Agents.AttributeFile,

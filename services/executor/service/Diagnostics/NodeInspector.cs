@@ -3,8 +3,8 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Access;
 using Quorate.Model.Configuration;
-using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Diagnostics;
 
@@ -14,8 +14,6 @@ internal sealed class NodeInspector(
     Func<ServiceDefinition, string, bool> isManaged, UnitReserver reserver)
 {
     private const int QueriesMax = 8;
-    private const int ParallelChecksMax = 2;
-    private const int CheckTimeoutMilliseconds = 10_000;
 
     /// <summary>Below the scheduler's timeout, so that a partial result arrives.</summary>
     private static readonly TimeSpan ChecksTimeout = TimeSpan.FromSeconds(25);
@@ -24,6 +22,8 @@ internal sealed class NodeInspector(
 
     private readonly Lock _gate = new();
     private readonly List<(string Id, Task Work)> _queries = [];
+    private readonly ResourceInspection _resources =
+        new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
 
     /// <summary>Starts a query unless it is in progress or too many are. The scheduler resends it.</summary>
     public void Take(InspectNode query, CancellationToken cancellation)
@@ -93,29 +93,13 @@ internal sealed class NodeInspector(
             return response with { Incomplete = "the node cannot load the configuration" };
         }
 
+        DateTimeOffset? now = parts.TimeOfDay?.GetUtcNow();
+        Task<BlockedConnection[][]> connections = Task.WhenAll(
+            ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation), parts.Quorum.CheckConnectionsAsync(cancellation));
+
         // A unit that was added just now must not be reported as one that starts at boot.
         await parts.Clock.WaitAsync(reserver.ReserveAsync(read, isActive: false, cancellation), ChecksTimeout / 2, cancellation);
-        StrayCheck search = new(greeting.Node, isManaged, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token));
-        Task<(StrayCopy[] Copies, int Unchecked)> strays = search.RunAsync(read, timeout.Token);
-        (ServiceDefinition Service, AgentInvocation Run)[] checks = [.. ChecksOf(read)];
-        response = await InstallationChecks.AddAsync(
-            response, checks, ParallelChecksMax, (run, token) => parts.Guard.RunAsync(CheckGroup, run, token), timeout.Token, cancellation);
-
-        (StrayCopy[] copies, int missed) = await strays;
-        response = greeting.FindsStarters
-            ? await StarterCheck.AddAsync(response, read, run => parts.Guard.RunAsync(CheckGroup, run, timeout.Token), timeout.Token)
-            : response;
-        return response with { Strays = copies, UncheckedServices = missed };
+        response = await _resources.AddAsync(response with { Clock = now }, read, timeout.Token);
+        return response with { BlockedConnections = [.. (await connections).SelectMany(blocked => blocked)] };
     }
-
-    /// <summary>One resource of each agent comes first, so that a check that runs out of time has covered every agent.</summary>
-    private IEnumerable<(ServiceDefinition, AgentInvocation)> ChecksOf(ClusterConfiguration configuration) =>
-        from service in InstallationRules.EligibleOn(configuration, greeting.Node)
-        from run in ResourceOrder.Start(service.Tree).Select(node => InvocationOf.Action(node, InstallationRules.Action))
-            .OfType<AgentInvocation>()
-        let bounded = OnNode.Named(run with { TimeoutMilliseconds = CheckTimeoutMilliseconds }, greeting.Node)
-        group (service, bounded) by (run.Provider, run.Type, run.File) into agent
-        from check in agent.Index()
-        orderby check.Index
-        select check.Item;
 }

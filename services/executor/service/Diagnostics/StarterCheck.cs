@@ -1,7 +1,7 @@
+using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Trees;
-using Quorate.Executor.Service.Guard;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Diagnostics;
@@ -12,38 +12,35 @@ internal static class StarterCheck
     private const int TimeoutMilliseconds = 10_000;
 
     /// <summary>Clones and shared file systems are left out, because they may be active on all nodes.</summary>
-    public static async Task<NodeInspection> AddAsync(
-        NodeInspection response, ClusterConfiguration configuration, Func<AgentInvocation, Task<AgentResult>> run,
-        CancellationToken timeout)
+    public static IEnumerable<(ServiceName Service, AgentInvocation Run)> SearchesOf(ClusterConfiguration configuration) =>
+        from service in configuration.Services
+        where service.InClone is null
+        from monitor in ProbePlan.Of(service.Tree)
+        where !SharedFileSystem.Is(monitor)
+        select (service.Name, monitor with { Action = Starter.Action, TimeoutMilliseconds = TimeoutMilliseconds });
+
+    public static NodeInspection AddTo(
+        NodeInspection response, IEnumerable<(ServiceName Service, AgentInvocation Run)> searches,
+        Func<AgentInvocation, AgentResult?> resultOf)
     {
         List<ExternalStarter> found = [], conflicts = [];
         string? incomplete = null;
-        try
+        foreach ((ServiceName service, AgentInvocation search) in searches)
         {
-            foreach (ServiceDefinition service in configuration.Services.Where(service => service.InClone is null))
+            AgentResult? result = resultOf(search);
+            incomplete ??= result is null ? "not all resources were checked in time"
+                : result.IsSuccess ? null : $"{search.Resource}: {result.Reason}";
+            foreach (Starter starter in Starter.Parse(result?.Output ?? ""))
             {
-                foreach (AgentInvocation monitor in ProbePlan.Of(service.Tree).Where(monitor => !SharedFileSystem.Is(monitor)))
+                (starter.IsShutdownConflict ? conflicts : found).Add(new ExternalStarter
                 {
-                    AgentResult result = await run(monitor with { Action = Starter.Action, TimeoutMilliseconds = TimeoutMilliseconds });
-                    timeout.ThrowIfCancellationRequested();
-                    incomplete ??= result.IsSuccess ? null : $"{monitor.Resource}: {result.Reason}";
-                    foreach (Starter starter in Starter.Parse(result.Output))
-                    {
-                        (starter.IsShutdownConflict ? conflicts : found).Add(new ExternalStarter
-                        {
-                            Service = service.Name,
-                            Resource = monitor.Resource,
-                            Reason = starter.Reason,
-                            Remedy = starter.Remedy,
-                            IsCertain = starter.IsCertain,
-                        });
-                    }
-                }
+                    Service = service,
+                    Resource = search.Resource,
+                    Reason = starter.Reason,
+                    Remedy = starter.Remedy,
+                    IsCertain = starter.IsCertain,
+                });
             }
-        }
-        catch (Exception failure) when (failure is OperationCanceledException or GuardRefusedException)
-        {
-            incomplete = "not all resources were checked in time";
         }
 
         return response with { Starters = found, ShutdownConflicts = conflicts, StartersIncomplete = incomplete };

@@ -44,15 +44,18 @@ internal sealed class StrayCheck(
         return (copies, configuration.Services.Length - probes.Count(found => found.Probe.Problem is null || !found.Probe.Running.IsEmpty));
     }
 
+    /// <summary>The probes of the resources that the cluster has not started here.</summary>
+    public IEnumerable<AgentInvocation> MonitorsOf(ServiceDefinition service) =>
+        from monitor in ProbePlan.Of(service.Tree)
+        where service.IsOwnCopyOn(node) && !SharedFileSystem.Is(monitor) && !isManaged(service, monitor.Resource)
+        select OnNode.Named(monitor with { TimeoutMilliseconds = MonitorTimeoutMilliseconds }, node);
+
     public async Task<CopyProbe> ProbeAsync(ServiceDefinition service, CancellationToken cancellation)
     {
         List<(AgentInvocation Run, AgentResult Result)> answers = [];
-        foreach (AgentInvocation monitor in
-            ProbePlan.Of(service.Tree).Where(monitor =>
-                service.IsOwnCopyOn(node) && !SharedFileSystem.Is(monitor) && !isManaged(service, monitor.Resource)))
+        foreach (AgentInvocation monitor in MonitorsOf(service))
         {
-            AgentInvocation bounded = OnNode.Named(monitor with { TimeoutMilliseconds = MonitorTimeoutMilliseconds }, node);
-            answers.Add((bounded, await run(bounded, cancellation)));
+            answers.Add((monitor, await run(monitor, cancellation)));
             cancellation.ThrowIfCancellationRequested();
         }
 

@@ -17,6 +17,9 @@ internal interface IQuorumEndpoints
     /// <returns>One sentence for each replica that gave none.</returns>
     Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
+
+    /// <summary>Has a witness among the replicas run its <see cref="ConnectionCheck"/>. One that does not respond reports nothing.</summary>
+    Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation);
 }
 
 /// <summary>The second path of heartbeats: HTTP straight to every quorum replica, so that a broker's restart costs no lease.</summary>
@@ -57,8 +60,30 @@ internal sealed class QuorumEndpoints : IQuorumEndpoints, IDisposable
         return [.. problems.OfType<string>()];
     }
 
+    public async Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(ConnectionCheck.TimeMax + TimeSpan.FromSeconds(1));
+        return [.. (await Task.WhenAll(_addresses.Select(address => CheckConnectionsAsync(address, limit.Token)))).SelectMany(all => all)];
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
+
+    private async Task<BlockedConnection[]> CheckConnectionsAsync(Uri address, CancellationToken cancellation)
+    {
+        try
+        {
+            using HttpRequestMessage request = new(HttpMethod.Get, new Uri(address, $".{ConnectionCheck.Route}"));
+            request.Headers.Authorization = _token;
+            using HttpResponseMessage response = await _client.SendAsync(request, cancellation);
+            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<BlockedConnection[]>(Json, cancellation) ?? [];
+        }
+        catch (Exception failure) when (failure is HttpRequestException or JsonException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
 
     private async Task<string?> SendToAsync(Uri address, NodeHeartbeat heartbeat, Action<HeartbeatAnswer> answered, CancellationToken cancellation)
     {

@@ -32,6 +32,7 @@ public static class Doctor
             .Concat(nodes.SelectMany(StarterFindings.Of))
             .Concat(nodes.SelectMany(node => OfNode(configuration, cluster, nodes, node, devices)))
             .Concat(OutageFindings.Of(configuration, nodes))
+            .Concat(NetworkFindings.Of(cluster, nodes))
             .Select(finding => finding with { Code = finding.Code ?? finding.Check, Subject = finding.Subject ?? finding.Node?.Value });
 
     private static IEnumerable<FindingView> OfNode(

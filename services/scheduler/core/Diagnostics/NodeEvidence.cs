@@ -7,4 +7,8 @@ namespace Quorate.Scheduler.Core.Diagnostics;
 /// <param name="Node">The node.</param>
 /// <param name="Inspection">Its response; null if there was none.</param>
 /// <param name="Loss">The simulated outcome of losing it; null if the simulation failed.</param>
-public sealed record NodeEvidence(NodeView Node, NodeInspection? Inspection, SimulationView? Loss);
+public sealed record NodeEvidence(NodeView Node, NodeInspection? Inspection, SimulationView? Loss)
+{
+    /// <summary>How far its time of day is ahead of the database's, at least.</summary>
+    internal TimeSpan ClockOffset { get; init; }
+}

@@ -66,6 +66,13 @@ internal sealed class DoctorQuery(
         return [.. losses];
     }
 
+    private async Task<NodeEvidence> InspectAsync(NodeView node, InspectNode query, CancellationToken ct)
+    {
+        DateTimeOffset asked = time.GetUtcNow();
+        NodeInspection? response = await nodes.AskAsync(node, query, CheckTimeout, ct);
+        return new(node, response, Loss: null) { ClockOffset = ClockDifference.Offset(response?.Clock ?? asked, asked, time.GetUtcNow()) };
+    }
+
     /// <summary>The caller gets its report also from a database that takes no writes.</summary>
     private async Task TrySaveAsync(
         ClusterView cluster, NodeEvidence[] evidence, IReadOnlyList<FenceDeviceStatus>? devices, CancellationToken ct)
@@ -92,7 +99,7 @@ internal sealed class DoctorQuery(
 
         NodeView[] online = [.. cluster.Nodes.Where(node => node.State == NodeState.Online)];
         InspectNode query = new() { Id = NodeInspections.NewId(), ConfigurationDigest = current.Digest };
-        Task<NodeInspection?[]> inspections = Task.WhenAll(online.Select(node => nodes.AskAsync(node, query, CheckTimeout, ct)));
+        Task<NodeEvidence[]> inspections = Task.WhenAll(online.Select(node => InspectAsync(node, query, ct)));
 
         // An unconfirmed state means that no quorum replica would respond, and is itself a critical finding.
         bool checksDevices = cluster.Freshness == Freshness.Fresh && current.Nodes.Any(node => node.HasFenceDevice);
@@ -100,7 +107,7 @@ internal sealed class DoctorQuery(
             ? fencing.RunAsync(CheckTimeout, ct)
             : Task.FromResult<IReadOnlyList<FenceDeviceStatus>?>([]);
         NodeEvidence[] evidence =
-            [.. (await SimulateAsync(cluster, ct)).Zip(await inspections, (node, response) => node with { Inspection = response })];
+            [.. (await SimulateAsync(cluster, ct)).Zip(await inspections, (lost, inspected) => inspected with { Loss = lost.Loss })];
         await TrySaveAsync(cluster, evidence, await devices, ct);
         IReadOnlyList<StoredService> rows = await units.Create().RunAsync((work, token) => cache.ReadAllAsync(work, _ => { }, token), ct);
         return DrillFindings.AddTo(Doctor.Examine(current, cluster, evidence, await devices), current, rows.Select(row => row.Record));

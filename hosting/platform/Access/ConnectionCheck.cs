@@ -1,0 +1,48 @@
+using System.Globalization;
+using System.Net.Sockets;
+using Quorate.Contracts.V1;
+
+namespace Quorate.Hosting.Access;
+
+/// <summary>Opens a new connection to each port that this machine needs. A firewall can refuse those and keep the existing ones.</summary>
+internal static class ConnectionCheck
+{
+    /// <summary>Written by <c>quorate init</c> and <c>join</c>. A line has this machine, another, a port, and "closed" if it may be.</summary>
+    public const string ListFile = "/etc/quorate/connections";
+
+    /// <summary>Where the quorum replica of a witness serves its result, because it has no executor.</summary>
+    public const string Route = "/connections";
+
+    /// <summary>Allows for two lost packets.</summary>
+    public static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
+
+    /// <summary>The connections that fail; none without the file.</summary>
+    public static async Task<BlockedConnection[]> RunAsync(string file, CancellationToken cancellation)
+    {
+        string[] lines = File.Exists(file) ? await File.ReadAllLinesAsync(file, cancellation) : [];
+        return [.. (await Task.WhenAll(lines.Select(line => TryAsync(line.Split(' '), cancellation)))).OfType<BlockedConnection>()];
+    }
+
+    private static async Task<BlockedConnection?> TryAsync(string[] fields, CancellationToken cancellation)
+    {
+        if (fields is not [not ['#', ..] and var from, var to, var number, .. var rest]
+            || !ushort.TryParse(number, CultureInfo.InvariantCulture, out ushort port))
+        {
+            return null;
+        }
+
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(TimeMax);
+        try
+        {
+            using TcpClient client = new();
+            await client.ConnectAsync(to, port, limit.Token);
+            return null;
+        }
+        catch (Exception failure) when (failure is SocketException or OperationCanceledException && !cancellation.IsCancellationRequested)
+        {
+            return failure is SocketException { SocketErrorCode: SocketError.ConnectionRefused } && rest is ["closed"] ? null
+                : new() { From = from, To = to, Port = port, Reason = failure is SocketException ? failure.Message : "timed out" };
+        }
+    }
+}

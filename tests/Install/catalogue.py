@@ -62,7 +62,7 @@ INCIDENT_MODULES = {
     "switch": (FENCING, 90), "survivors": (DAEMONS + SETUP[:2], 240), "shutdowns": (DAEMONS + SETUP[:2], 240),
     "planned": (DAEMONS + SETUP[:2], 60), "overlaps": (DAEMONS, 120), "process_storm": (DAEMONS, 150), "honesty": (PRODUCT, 120),
     "replacements": (SETUP, 180), "rollbacks": (ENGINES + SETUP[:2], 150), "starvation": (DAEMONS + SETUP[:2], 150),
-    "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90),
+    "interrupted_copies": (ENGINES, 90), "server_stories": (SETUP, 90), "partial_faults": (DAEMONS, 90), "crowd": (DAEMONS, 360),
 }
 
 

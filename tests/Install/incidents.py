@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import partial
 
 import brokers
+import crowd
 import etcd_stalls
 import false_fences
 import faults
@@ -13,6 +14,7 @@ import fence_rules
 import honesty
 import interrupted_copies
 import network
+import partial_faults
 import planned
 import process_faults
 import replacements
@@ -28,7 +30,7 @@ import two_servers
 import upkeep
 from engines import PSQL
 from faults import Fault
-from layout import MOVED_SERVICE, NAMES, PAIR, SHARED_MOUNT, STEADY_SERVICES, THREE, WITNESS, Layout
+from layout import MOVED_SERVICE, PAIR, STEADY_SERVICES, THREE, WITNESS, Layout
 from overlaps import OVERLAPS
 from process_storm import process_storm
 from scene import Scene
@@ -103,7 +105,7 @@ def low_disk(scene: Scene) -> None:
     victim.disk.fill(faults.LOW_DISK_BYTES)
     judge.hold(DISK_CHECK_SECONDS)
     judge.expect_service([victim.name])
-    _crash_service(scene, next(iter(STEADY_SERVICES)))
+    scene.crash_service(next(iter(STEADY_SERVICES)))
 
     def unreported(lines: Iterable[str]) -> str | None:
         is_reported = any(victim.name in line and re.search(r"\bdisk\b", line, re.IGNORECASE) for line in lines)
@@ -142,15 +144,6 @@ def first_export(scene: Scene) -> None:
     nodes[0].run("quorate service remove export")
 
 
-def _crash_service(scene: Scene, service: str) -> None:
-    judge = scene.judge
-    with judge.excusing(service):
-        owner = scene.testbed.machines[judge.witness.node_of(service) or NAMES[0]]
-        owner.run(f'read -r node pid <{SHARED_MOUNT}/witness/{service}.owner; [[ $node == "$HOSTNAME" ]]; kill -KILL "$pid"')
-        judge.hold(3)
-        judge.expect_service()
-
-
 _TWO_SERVERS: dict[str, Fault] = {"fence-race": two_servers.fence_race, "lost-fence-device": two_servers.lost_fence_device}
 _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
     THREE: {
@@ -168,6 +161,9 @@ _OWN_INCIDENTS: dict[Layout, dict[str, Fault]] = {
         "pause-quorum-fenced": partial(process_faults.impair_replica, process_faults.IMPAIRMENTS["pause-quorum"]),
         "last-stays-off": shutdowns.last_stays_off,
         "last-boots-late": shutdowns.last_boots_late,
+        **partial_faults.OF_THREE_SERVERS,
+        "failback-100": partial(crowd.fail_back, count=100),
+        "failback-1000": partial(crowd.fail_back, count=1000),
     },
     PAIR: {
         **_TWO_SERVERS,
@@ -237,6 +233,9 @@ _COMMON_INCIDENTS: dict[str, Fault] = {
     **false_fences.INCIDENTS,
     **switch.INCIDENTS,
     **OVERLAPS,
+    **partial_faults.RANDOM,
+    "full-subscriber": partial_faults.full_subscriber,
+    "wrong-clock": partial_faults.wrong_clock,
     **{name: fault for family in _FAMILIES for name, fault in family.items()},
 }
 INCIDENTS = {

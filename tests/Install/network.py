@@ -1,5 +1,6 @@
 """Drops packets on the host's bridge, so that a machine's link stays up and a cut outlasts its reboot."""
 
+from collections.abc import Iterable
 from pathlib import Path
 
 from layout import ADDRESSES, BINDING, FENCE_ADDRESS, FENCE_CLIENT_ADDRESSES, FENCE_PORT, GATEWAY, PREFIX_LENGTH, PROJECT
@@ -21,6 +22,19 @@ def drop_between(name: str, peer: str, *, sent: bool = True, received: bool = Tr
     """Drops only what a machine sends to its peer or receives from it."""
     directions = ((name, peer, sent), (peer, name, received))
     _add("".join(f"ip saddr {ADDRESSES[source]} ip daddr {ADDRESSES[target]} drop; " for source, target, wanted in directions if wanted))
+
+
+def drop_port(name: str, port: int, sources: Iterable[str], *, is_only_new: bool = False) -> None:
+    """Drops what some machines send to one port. With `is_only_new`, existing connections keep working, as after a firewall's reload."""
+    addresses = ", ".join(ADDRESSES[source] for source in sources)
+    _add(f"ip saddr {{ {addresses} }} ip daddr {ADDRESSES[name]} tcp dport {port} {'tcp flags & (syn|ack) == syn ' * is_only_new}drop; ")
+
+
+def drop_some(name: str, condition: str) -> None:
+    """Drops the packets between a machine and the others that meet a condition of nft."""
+    others = "{ " + ", ".join(address for other, address in ADDRESSES.items() if other != name) + " }"
+    paths = ((ADDRESSES[name], others), (others, ADDRESSES[name]))
+    _add("".join(f"ip saddr {source} ip daddr {target} {condition} drop; " for source, target in paths))
 
 
 def drop_fence_device() -> None:

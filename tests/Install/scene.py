@@ -7,8 +7,9 @@ from random import Random
 
 import journal
 import leaders
+import witness
 from judge import Judge
-from layout import Layout
+from layout import NAMES, SHARED_MOUNT, Layout
 from machine import Machine
 from shell import Failure, say
 from testbed import Testbed
@@ -73,6 +74,18 @@ class Scene:
 
         say(f"root@{machine.name}# {command}")
         self.judge.expect(command, defect, self.judge.bounds.takeover_seconds)
+
+    def crash_service(self, service: str, seconds: float | None = None) -> None:
+        """Kills a steady service's daemon, and waits until it has started again and a command has succeeded."""
+        judge = self.judge
+        with judge.excusing(service):
+            owner = self.testbed.machines[judge.witness.node_of(service) or NAMES[0]]
+            killed_at = witness.now()
+            owner.run(f'read -r node pid <{SHARED_MOUNT}/witness/{service}.owner; [[ $node == "$HOSTNAME" ]]; kill -KILL "$pid"')
+            judge.expect(
+                "recovery", lambda: None if judge.witness.starts_after(killed_at, [service]) else f"{service} is down",
+                seconds or judge.bounds.takeover_seconds, poll=0.25)
+            judge.expect_service()
 
     def watch_fence_device(self) -> Callable[[], set[str]]:
         """The result tells which machines the device has switched off since this call."""

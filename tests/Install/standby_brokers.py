@@ -28,7 +28,7 @@ HUNG_SECONDS_MAX = 45
 
 
 @contextlib.contextmanager
-def _channel(machine: Machine, user: tuple[str, str] | None = None) -> Iterator[Any]:
+def observer_channel(machine: Machine, user: tuple[str, str] | None = None) -> Iterator[Any]:
     """Verifies the certificate against the machine's name, whichever broker presents it."""
     url = urlsplit(machine.run("cat /etc/quorate/secrets/observer").strip())
     tls = pika.SSLOptions(ssl.create_default_context(cadata=machine.run("cat /etc/quorate/trust/ca.pem")), machine.name)
@@ -41,7 +41,7 @@ def _channel(machine: Machine, user: tuple[str, str] | None = None) -> Iterator[
 
 
 def _subscribe(machine: Machine, administered: Machine) -> None:
-    with _channel(machine) as channel:
+    with observer_channel(machine) as channel:
         channel.queue_declare(QUEUE, durable=True, arguments={"x-queue-type": "quorum", "x-max-length": 5000})
         channel.queue_bind(QUEUE, EXCHANGE, "a key")
     control = "quorate-rabbitmqctl"
@@ -49,7 +49,7 @@ def _subscribe(machine: Machine, administered: Machine) -> None:
 
 
 def _count(machine: Machine) -> int:
-    with _channel(machine, USER) as channel:
+    with observer_channel(machine, USER) as channel:
         return int(channel.queue_declare(QUEUE, passive=True).method.message_count)
 
 
@@ -77,7 +77,7 @@ def active_broker_loss(scene: Scene) -> None:
     victim.lose_power()
     judge.expect_service([victim.name])
     judge.expect("events", lambda: None if _count(first) and _count(second) else "the queue is empty", COPY_SECONDS_MAX)
-    with _channel(first) as channel:
+    with observer_channel(first) as channel:
         channel.queue_delete(QUEUE)
     operate(first, f"systemctl stop quorate-repair && quorate-rabbitmqctl delete_user '{USER[0]}' && systemctl start quorate-repair")
     victim.restore_power()
@@ -115,7 +115,7 @@ def emptied_settings(scene: Scene) -> None:
 
     def defect() -> str | None:
         try:
-            with _channel(victim) as channel:
+            with observer_channel(victim) as channel:
                 channel.queue_declare(QUEUE, exclusive=True)
         except Failure as failure:
             return str(failure)
@@ -134,13 +134,13 @@ def separate(scene: Scene) -> None:
     judge, (first, second, third) = scene.judge, scene.testbed.servers
     _subscribe(first, third)
     judge.expect("events", lambda: None if _count(first) else "the queue is empty", COPY_SECONDS_MAX)
-    with _channel(first) as channel:
+    with observer_channel(first) as channel:
         oldest = channel.basic_get(QUEUE)[2]
     began = time.time()
     operate(second, "quorate broker separate")
     judge.expect_service()
     _expect_copies(scene, {"a key": True, '"^observer"': True})
-    with _channel(third, USER) as channel:
+    with observer_channel(third, USER) as channel:
         if channel.basic_get(QUEUE)[2] != oldest:
             judge.report("the conversion lost a subscriber's message")
         channel.queue_delete(QUEUE)

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from random import Random
 
+import partial_faults
 from api import Unavailable
 from faults import Fault
 from fence_device import IDEAL, UNRELIABLE, Quality
@@ -104,8 +105,9 @@ class Storm:
 
 
 def shuffled_kinds(random: Random, layout: Layout) -> Iterator[str]:
-    """Overlapping faults alternate with the other incidents."""
-    for kinds in zip(_deal(random, [[name] for name in OVERLAPS]), _deal(random, families_of(layout)), strict=True):
+    """Overlapping faults, partial faults and the other incidents take turns."""
+    decks = ([[name] for name in OVERLAPS], [[name] for name in partial_faults.RANDOM], families_of(layout))
+    for kinds in zip(*(_deal(random, families) for families in decks), strict=True):
         yield from kinds
 
 

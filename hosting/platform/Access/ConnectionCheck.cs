@@ -7,7 +7,7 @@ namespace Quorate.Hosting.Access;
 /// <summary>Opens a new connection to each port that this machine needs. A firewall can refuse those and keep the existing ones.</summary>
 internal static class ConnectionCheck
 {
-    /// <summary>Written by <c>quorate init</c> and <c>join</c>. A line has this machine, another, a port, and "closed" if it may be.</summary>
+    /// <summary>Written by <c>init</c> and <c>join</c>. A line has this machine, another, a port, and "closed" if it may be.</summary>
     public const string ListFile = "/etc/quorate/connections";
 
     /// <summary>Where the quorum replica of a witness serves its result, because it has no executor.</summary>

@@ -17,7 +17,8 @@ public sealed class When_a_path_or_a_clock_is_faulty
     }
 
     [Fact]
-    public void A_machine_that_is_down_gets_no_second_finding() => Assert.Empty(NetworkFindings.Of(With(NodeState.Fenced), [Blocked(5442)]));
+    public void A_machine_that_is_down_gets_no_second_finding() =>
+        Assert.Empty(NetworkFindings.Of(With(NodeState.Fenced), [Blocked(5442)]));
 
     [Theory]
     [InlineData(-3600, "The clock of n1 is 3600 s behind the database's.")]
@@ -36,7 +37,8 @@ public sealed class When_a_path_or_a_clock_is_faulty
         Node,
         new NodeInspection
         {
-            Id = "", BlockedConnections = [.. ports.Select(port => new BlockedConnection { From = "n1", To = "n2", Port = port, Reason = "" })],
+            Id = "",
+            BlockedConnections = [.. ports.Select(port => new BlockedConnection { From = "n1", To = "n2", Port = port, Reason = "" })],
         },
         Loss: null);
 }

@@ -67,7 +67,8 @@ public sealed class When_many_services_move
         Add("web", 1, "n2");
         foreach (int number in Enumerable.Range(0, 200))
         {
-            _cluster.With($"broken{number:000}", record => record with { ShortRuns = Flapping.Threshold }).StatusFails($"broken{number:000}");
+            _cluster.With($"broken{number:000}", record => record with { ShortRuns = Flapping.Threshold })
+                .StatusFails($"broken{number:000}");
         }
 
         Evaluate(Cluster.Up("n1"));
@@ -101,12 +102,14 @@ public sealed class When_many_services_move
     {
         Dictionary<ServiceName, ServicePlan> plans = _cluster.Plan(cause).Services.ToDictionary(plan => plan.Service);
         MovePacing.Deferrals(_cluster.Placement, plans).ForEach(deferral => plans[deferral.Service] = deferral);
-        plans.Values.ToList().ForEach(plan => _cluster.Keep(plan.Service.Name, Lifecycle.Apply(_cluster.Situation(plan.Service.Name), plan)));
+        plans.Values.ToList()
+            .ForEach(plan => _cluster.Keep(plan.Service.Name, Lifecycle.Apply(_cluster.Situation(plan.Service.Name), plan)));
     }
 
     private void FinishMoves()
     {
-        foreach (string name in _cluster.Records.Values.Where(record => record.Pending is not null).Select(record => record.Name.Name).ToList())
+        foreach (string name in _cluster.Records.Values.Where(record => record.Pending is not null)
+            .Select(record => record.Name.Name).ToList())
         {
             _cluster.Ends(name, OperationOutcome.Succeeded, isRunning: false);
             _cluster.Place(name);

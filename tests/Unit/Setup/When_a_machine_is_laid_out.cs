@@ -41,7 +41,8 @@ public sealed class When_a_machine_is_laid_out
     {
         string text = NeededConnections.Of(Cluster("a b") with { IsPair = true, Witness = "w" }, from).Text;
 
-        Assert.Equal(ports.Split(' '), text.Split('\n').Select(line => line.Split(' ')).Where(line => line is [_, var other, ..] && other == to)
+        Assert.Equal(ports.Split(' '), text.Split('\n').Select(line => line.Split(' '))
+            .Where(line => line is [_, var other, ..] && other == to)
             .Select(line => line[2]));
     }
 

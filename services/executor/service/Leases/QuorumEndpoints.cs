@@ -18,7 +18,7 @@ internal interface IQuorumEndpoints
     Task<IReadOnlyList<string>> SendAsync(
         NodeHeartbeat heartbeat, TimeSpan timeout, Action<HeartbeatAnswer> answered, CancellationToken cancellation);
 
-    /// <summary>Has a witness among the replicas run its <see cref="ConnectionCheck"/>. One that does not respond reports nothing.</summary>
+    /// <summary>Has a witness among the replicas run its <see cref="ConnectionCheck"/>. A silent one reports nothing.</summary>
     Task<BlockedConnection[]> CheckConnectionsAsync(CancellationToken cancellation);
 }
 

@@ -5,8 +5,8 @@ namespace Quorate.Machine.Core.Repair;
 
 /// <summary>The keys in etcd by which two standbys tell a live primary that they cannot use it (rule S16). Patroni ignores them.</summary>
 /// <remarks>
-/// A primary that is only slow fails its own test too. It therefore asks again after it has passed that test, and resigns only on complaints
-/// that name its question. Those were observed while it worked for its own server, whatever delayed their writes.
+/// A primary that is only slow fails its own test too. It therefore asks again after it has passed that test, and resigns only on
+/// complaints that name its question. Those were observed while it worked for its own server, whatever delayed their writes.
 /// </remarks>
 /// <param name="Keys">From a linearizable read.</param>
 /// <param name="Servers">All three.</param>

@@ -21,7 +21,8 @@ public static class Observations
     internal static IEnumerable<ProblemView> OfClock(string scheduler, TimeSpan offset) =>
         Diagnostics.ClockDifference.Describe(scheduler, offset) is not { } text ? [] :
         [
-            Down(scheduler, Diagnostics.ClockDifference.Code, text, Diagnostics.ClockDifference.Remedy) with { Severity = Problems.Warning },
+            Down(scheduler, Diagnostics.ClockDifference.Code, text, Diagnostics.ClockDifference.Remedy)
+                with { Severity = Problems.Warning },
         ];
 
     /// <summary>The unreachable members of a broker cluster.</summary>

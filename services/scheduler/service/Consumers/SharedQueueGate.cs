@@ -49,7 +49,8 @@ internal sealed class SharedQueueGate(
             await connection.ExecuteAsync(new CommandDefinition("SELECT 1", cancellationToken: ct));
             return true;
         }
-        catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
+        catch (Exception failure)
+            when (failure is DbException or TimeoutException or DatabaseForgetsException or OperationCanceledException)
         {
             return false;
         }

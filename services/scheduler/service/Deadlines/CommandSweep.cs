@@ -82,7 +82,8 @@ internal sealed class CommandSweep(
         }
         // A new command also seems old just after the database's clock has stepped, so it fails only in the second sweep.
         (HashSet<string> before, _overdue) = (_overdue,
-            [.. rows.Where(row => now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter).Select(row => row.RequestId)]);
+            [.. rows.Where(row => now - DateTimeOffset.FromUnixTimeMilliseconds(row.RequestedAt) > GiveUpAfter)
+                .Select(row => row.RequestId)]);
         foreach (OperationRow row in rows)
         {
             if (_overdue.Contains(row.RequestId) && before.Contains(row.RequestId))

@@ -117,7 +117,7 @@ internal sealed class BrokerProbe(string server, LocalMachine machine) : IAsyncD
         }
     }
 
-    /// <summary>A path can lose only large packets. The broker returns a message that no queue takes, which tests both directions.</summary>
+    /// <summary>A path may lose large packets alone. The broker returns an unroutable message, which tests both directions.</summary>
     private async Task EchoAsync(IChannel channel, CancellationToken cancellation)
     {
         try

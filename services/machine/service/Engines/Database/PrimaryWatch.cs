@@ -4,7 +4,7 @@ using Quorate.Quorum.Drivers;
 
 namespace Quorate.Machine.Service.Engines.Database;
 
-/// <summary>Replaces a primary that works on its own server, but that neither other server can use. See <see cref="PrimaryComplaints"/>.</summary>
+/// <summary>Replaces a working primary that neither other server can use. See <see cref="PrimaryComplaints"/>.</summary>
 internal sealed class PrimaryWatch(LocalMachine machine)
 {
     /// <summary>The pause between two rounds while something is wrong.</summary>
@@ -101,7 +101,7 @@ internal sealed class PrimaryWatch(LocalMachine machine)
         return false;
     }
 
-    /// <summary>Patroni elects a synchronous standby. If it has dropped both, a <see cref="Succession"/> finds the one with every commit.</summary>
+    /// <summary>Patroni elects a synchronous standby. If it has dropped both, a <see cref="Succession"/> chooses one.</summary>
     private async Task ResignAsync()
     {
         machine.Host.Log(LogEvent.Repair, $"giving up the primary database, because no other server can use its port {Ports.Postgres}");
@@ -119,6 +119,8 @@ internal sealed class PrimaryWatch(LocalMachine machine)
         }
     }
 
-    private Task<object?[][]?> TryReadAsync(string connection, TimeSpan timeMax) => machine.WithinAsync(
-        timeMax, limit => (machine with { Cancellation = limit }).QueryAsync(connection, Statement, ("filler", Filler))).OrNullAsync();
+    /// <summary>A late statement is left to its own timeout, because cancelling it needs another connection to that port.</summary>
+    private Task<object?[][]?> TryReadAsync(string connection, TimeSpan timeMax) =>
+        machine.QueryAsync(connection, Statement, ("filler", Filler)).OrNullAsync()
+            .WaitAsync(timeMax, machine.Host.Time, machine.Cancellation).OrNullAsync();
 }

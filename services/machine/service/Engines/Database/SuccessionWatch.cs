@@ -43,7 +43,8 @@ internal sealed class SuccessionWatch(LocalMachine machine)
     public async Task<Diagnosis?> CheckAsync(bool mayChange)
     {
         if (await Store.TryReadAsync() is not { Leader: null } keys
-            || Succession.Decide(keys, await ProbeAsync(PrimaryComplaints.HasResigned(keys) ? keys.SyncLeader : null)) is not { } succession)
+            || Succession.Decide(keys, await ProbeAsync(PrimaryComplaints.HasResigned(keys) ? keys.SyncLeader : null))
+                is not { } succession)
         {
             _leaderless = null;
             return null;

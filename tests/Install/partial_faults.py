@@ -114,7 +114,7 @@ def full_subscriber(scene: Scene) -> None:
         scene.crash_service(service, RECOVERY_SECONDS_MAX)
         scene.judge.expect_text(console, "quorate status", f"{FULL_QUEUE} is full")
         _expect_finding(scene, console, f"{FULL_QUEUE} is full")
-        policies = (server.run("quorate-rabbitmqctl list_queues operator_policy") for server in scene.testbed.servers)
+        policies = (server.run("quorate-rabbitmqctl list_operator_policies") for server in scene.testbed.servers)
         if not any("quorate-subscribers" in names for names in policies):
             raise Failure("no policy bounds the queue")
     finally:

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using Quorate.Contracts.V1;
 
@@ -15,6 +16,8 @@ internal static class ConnectionCheck
 
     /// <summary>Allows for two lost packets.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(4);
+
+    private const int TcpQuickAck = 12;
 
     /// <summary>The connections that fail; none without the file.</summary>
     public static async Task<BlockedConnection[]> RunAsync(string file, CancellationToken cancellation)
@@ -35,14 +38,29 @@ internal static class ConnectionCheck
         limit.CancelAfter(TimeMax);
         try
         {
-            using TcpClient client = new();
-            await client.ConnectAsync(to, port, limit.Token);
+            await ConnectAsync(await Dns.GetHostAddressesAsync(to, limit.Token), port, limit.Token);
             return null;
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException && !cancellation.IsCancellationRequested)
         {
             return failure is SocketException { SocketErrorCode: SocketError.ConnectionRefused } && rest is ["closed"] ? null
                 : new() { From = from, To = to, Port = port, Reason = failure is SocketException ? failure.Message : "timed out" };
+        }
+    }
+
+    /// <summary>Resets the connection instead of completing the handshake, so that the server neither accepts nor logs it.</summary>
+    private static async Task ConnectAsync(IPAddress[] addresses, int port, CancellationToken cancellation)
+    {
+        try
+        {
+            IPAddress address = addresses.FirstOrDefault() ?? throw new SocketException((int)SocketError.HostNotFound);
+            using Socket socket = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { LingerState = new(true, 0) };
+            socket.SetRawSocketOption((int)ProtocolType.Tcp, TcpQuickAck, BitConverter.GetBytes(0));
+            await socket.ConnectAsync(address, port, cancellation);
+        }
+        catch (SocketException) when (addresses.Length > 1)
+        {
+            await ConnectAsync(addresses[1..], port, cancellation);
         }
     }
 }

@@ -266,7 +266,8 @@ public sealed class When_a_program_injects_commands(RealEngines servers) : An_ou
             Assert.Equal("success", (await Outside.AskAsync("RestartService", $$"""{"requestId": "{{id}}", "service": "web"}""")).Result);
         }
 
-        await Eventually.HoldsAsync("nothing waits", async () => await Cluster.ScalarAsync<long>("SELECT COUNT(*) FROM scheduler_outbox") == 0);
+        await Eventually.HoldsAsync(
+            "nothing waits", async () => await Cluster.ScalarAsync<long>("SELECT COUNT(*) FROM scheduler_outbox") == 0);
     }
 
     [Fact]

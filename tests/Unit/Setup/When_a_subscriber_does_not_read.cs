@@ -23,7 +23,7 @@ public sealed class When_a_subscriber_does_not_read
             """)!]);
 
         Assert.Equal(severity, queues.Problems("alpha").SingleOrDefault()?.Severity);
-        Assert.Equal(name != "scheduler.v1", queues.LackBound);
+        Assert.Equal(name == "scheduler.v1", queues.IsEmpty);
     }
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Quorate.Machine.Core.Brokers;
 internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
 {
     /// <summary>The columns that are needed.</summary>
-    public static readonly string[] Columns = ["name", "messages", "message_bytes", "consumers", "arguments", "operator_policy"];
+    public static readonly string[] Columns = ["name", "messages", "message_bytes", "consumers", "arguments"];
 
     /// <summary>The arguments of rabbitmqctl that bound the queues. An operator policy also overrides a higher limit of a queue.</summary>
     public static readonly string[] Bounding =
@@ -31,8 +31,7 @@ internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
     private readonly JsonNode[] _queues =
         [.. listed.Where(queue => Subscriber().IsMatch($"{queue["name"]}")).OrderBy(queue => $"{queue["name"]}", StringComparer.Ordinal)];
 
-    /// <summary>Without a bound, a queue can fill the broker's memory, which blocks every publisher.</summary>
-    public bool LackBound => _queues.Any(queue => $"{queue["operator_policy"]}".Length == 0);
+    public bool IsEmpty => _queues.Length == 0;
 
     public ServerProblem[] Problems(string server) =>
         [.. _queues.Select(queue => ProblemOf(queue, server)).OfType<ServerProblem>().Take(ProblemsMax)];
@@ -58,7 +57,7 @@ internal sealed partial class SubscriberQueues(IEnumerable<JsonNode> listed)
     private static JsonNode? Argument(JsonNode queue, string name) => (queue["arguments"] as JsonArray)?.OfType<JsonArray>()
         .FirstOrDefault(argument => argument.Count == 3 && $"{argument[0]}" == name)?[2];
 
-    /// <summary>A queue that does not run has empty texts for its counts.</summary>
+    /// <summary>A count that the queue does not have, as while it is down, is an empty text.</summary>
     private static long? Number(JsonNode? value) => value is JsonValue plain && plain.TryGetValue(out long number) ? number : null;
 
     [GeneratedRegex(Names)]

@@ -13,6 +13,7 @@ internal sealed class SubscriberWatch(LocalMachine machine)
 
     private volatile ServerProblem[] _problems = [];
     private bool _hasWaited;
+    private bool _isBounded;
 
     public ServerProblem[] Problems => _problems;
 
@@ -26,6 +27,9 @@ internal sealed class SubscriberWatch(LocalMachine machine)
         RabbitCluster broker = new(machine);
         SubscriberQueues queues = new(isDue ? await broker.TryListQueuesAsync(SubscriberQueues.Columns) : Array.Empty<JsonNode>());
         _problems = queues.Problems(machine.Node);
-        await (queues.LackBound ? broker.RunAsync(SubscriberQueues.Bounding) : Task.CompletedTask);
+
+        // Without a bound, a queue can fill the broker's memory, which blocks every publisher. RabbitMQ 3.10 cannot list a queue's policy.
+        await (queues.IsEmpty || _isBounded ? Task.CompletedTask : broker.RunAsync(SubscriberQueues.Bounding));
+        _isBounded = !queues.IsEmpty;
     }
 }

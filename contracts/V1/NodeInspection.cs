@@ -46,4 +46,7 @@ public sealed record NodeInspection
 
     /// <summary>The node's time of day when it began the checks; null from an older release.</summary>
     public DateTimeOffset? Clock { get; init; }
+
+    /// <summary>How many resources the node is still checking for the first time. A later inspection has their results.</summary>
+    public int? DeferredResources { get; init; }
 }

@@ -73,8 +73,8 @@ def _time_doctor(console: Machine) -> None:
     began = time.monotonic()
     result = console.attempt("quorate doctor", seconds=DOCTOR_SECONDS_MAX)
     say(f"  doctor exits with {result.returncode} after {(seconds := time.monotonic() - began):.1f} s")
-    if seconds > DOCTOR_SECONDS:
-        raise Failure(f"doctor needs more than {DOCTOR_SECONDS} s:\n{result.stdout[:2000]}")
+    if seconds > DOCTOR_SECONDS or result.returncode:
+        raise Failure(f"doctor fails or needs more than {DOCTOR_SECONDS} s:\n{result.stdout[:2000]}")
 
 
 def fail_back(scene: Scene, count: int) -> None:

@@ -47,18 +47,22 @@ public sealed class When_a_node_is_inspected
     public async Task Many_resources_are_checked_in_turns_and_a_problem_in_each()
     {
         CheckMemory memory = new(_time);
-        _broken = "ocf:20";
+        _broken = "ocf:99";
 
-        await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
-        int first = _runs;
-        await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
-        AgentResult? before = (await memory.RunAsync(Checks, RunAsync, CancellationToken.None))(Checks[20]);
+        var first = await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
+        await memory.Remainder;
+        _runs = 0;
+        var second = await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
+        int repeated = _runs;
         _broken = null;
-        Func<AgentInvocation, AgentResult?> after = await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
+        var third = await memory.RunAsync(Checks, RunAsync, CancellationToken.None);
 
-        Assert.InRange(first, 50, 60);
-        Assert.Equal(5, before?.ExitCode);
-        Assert.All(Checks, check => Assert.Equal(0, after(check)?.ExitCode));
+        Assert.InRange(Checks.Count(first.IsDeferred.Invoke), 40, 50);
+        Assert.Null(first.ResultOf(Checks[99]));
+        Assert.InRange(repeated, 50, 60);
+        Assert.DoesNotContain(Checks, second.IsDeferred);
+        Assert.Equal(5, second.ResultOf(Checks[99])?.ExitCode);
+        Assert.All(Checks, check => Assert.Equal(0, third.ResultOf(check)?.ExitCode));
     }
 
     private Task<AgentResult> RunAsync(AgentInvocation check, CancellationToken cancellation)

@@ -32,7 +32,7 @@ internal sealed class ResourceInspection(
         // A probe proves no copy if the cluster has started the resource here meanwhile, even if it has stopped it again.
         ILookup<string, ServiceDefinition> users = monitors.ToLookup(monitor => monitor.Run.Resource, monitor => monitor.Service);
         ConcurrentDictionary<string, bool> started = new();
-        Func<AgentInvocation, AgentResult?> resultOf = await _memory.RunAsync(
+        (Func<AgentInvocation, AgentResult?> resultOf, Predicate<AgentInvocation> isDeferred) = await _memory.RunAsync(
             [.. checks.Select(check => check.Run), .. monitors.Select(probe => probe.Run), .. searches.Select(search => search.Run)],
             async (check, token) =>
             {
@@ -41,14 +41,16 @@ internal sealed class ResourceInspection(
                 return result;
             },
             timeout);
+        HashSet<string> unprobed = [.. monitors.Where(probe => isDeferred(probe.Run)).Select(probe => probe.Run.Resource)];
         (StrayCopy[] copies, int missed) = await new StrayCheck(
             node,
-            (service, resource) => !users[resource].Contains(service) || started.ContainsKey(resource) || isManaged(service, resource),
+            (service, resource) => !users[resource].Contains(service) || started.ContainsKey(resource) || unprobed.Contains(resource)
+                || isManaged(service, resource),
             (monitor, _) => Task.FromResult(resultOf(monitor) ?? Unchecked)).RunAsync(configuration, CancellationToken.None);
 
         var results = checks.Select(check => (check.Service, check.Run, Result: resultOf(check.Run))).ToList();
-        int count = results.Count(check => check.Result is not null);
-        return StarterCheck.AddTo(response, searches, resultOf) with
+        int count = results.Count(check => check.Result is not null || isDeferred(check.Run));
+        return StarterCheck.AddTo(response, searches.Where(search => !isDeferred(search.Run)), resultOf) with
         {
             Problems =
             [
@@ -58,6 +60,8 @@ internal sealed class ResourceInspection(
             Incomplete = count < checks.Length ? $"only {count} of {checks.Length} resources were checked in time" : null,
             Strays = copies,
             UncheckedServices = missed,
+            DeferredResources = checks.Select(check => check.Run).Concat(searches.Select(search => search.Run)).Where(isDeferred.Invoke)
+                .Select(check => check.Resource).Union(unprobed).Count(),
         };
     }
 

@@ -66,6 +66,10 @@ public static class Doctor
             string reason = node.Inspection?.Incomplete ?? "the node did not respond or runs an older release";
             yield return new(Warning, $"Cannot check the software on {name}: {reason}.", "Check the node's log, then repeat.");
         }
+        else if (node.Inspection.DeferredResources is > 0 and int count)
+        {
+            yield return new(Note, $"{name} is still checking {count} resource(s) for the first time.", "Repeat in a minute.");
+        }
         else if (node.Inspection.Problems is null or [])
         {
             yield return new(Ok, $"{name} has the agents, programs and scripts of its services.");

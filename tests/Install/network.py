@@ -30,11 +30,11 @@ def drop_port(name: str, port: int, sources: Iterable[str], *, is_only_new: bool
     _add(f"ip saddr {{ {addresses} }} ip daddr {ADDRESSES[name]} tcp dport {port} {'tcp flags & (syn|ack) == syn ' * is_only_new}drop; ")
 
 
-def drop_some(name: str, condition: str) -> None:
+def drop_some(name: str, condition: str, *, sent: bool = True, received: bool = True) -> None:
     """Drops the packets between a machine and the others that meet a condition of nft."""
     others = "{ " + ", ".join(address for other, address in ADDRESSES.items() if other != name) + " }"
-    paths = ((ADDRESSES[name], others), (others, ADDRESSES[name]))
-    _add("".join(f"ip saddr {source} ip daddr {target} {condition} drop; " for source, target in paths))
+    paths = ((ADDRESSES[name], others, sent), (others, ADDRESSES[name], received))
+    _add("".join(f"ip saddr {source} ip daddr {target} {condition} drop; " for source, target, wanted in paths if wanted))
 
 
 def drop_fence_device() -> None:

@@ -183,12 +183,18 @@ def blocked_path(scene: Scene) -> None:
         _endure(scene)
 
 
-def _impair(scene: Scene, condition: str) -> None:
-    victim = scene.victim()
+def _impair(scene: Scene, condition: str, role: str | None = None, direction: str | None = None) -> None:
+    victim, direction = scene.victim(role), direction or scene.random.choice(("sent", "received", "sent or received"))
+    say(f"  dropping packets that are {direction}")
     _allow_switchover(scene)
     with _healed_afterwards():
-        network.drop_some(victim.name, condition)
+        network.drop_some(victim.name, condition, sent="sent" in direction, received="received" in direction)
         _endure(scene)
+
+
+def deaf_primary(scene: Scene) -> None:
+    """The primary's machine receives no heartbeats, which are large, but its commits are confirmed. The others must keep their services."""
+    _impair(scene, LARGE_PACKETS, "primary", "received")
 
 
 def small_mtu(scene: Scene) -> None:
@@ -205,5 +211,6 @@ def slow_peer(scene: Scene) -> None:
 
 OF_THREE_SERVERS: dict[str, Fault] = {
     "closed-port": closed_port, "reloaded-firewall": reloaded_firewall, "closed-broker": closed_broker, "blocked-standby": blocked_standby,
+    "deaf-primary": deaf_primary,
 }
 RANDOM: dict[str, Fault] = {"blocked-port": blocked_port, "blocked-path": blocked_path, "small-mtu": small_mtu, "slow-peer": slow_peer}

@@ -40,4 +40,7 @@ public sealed record Reading
 
     /// <summary>The end of the last time in which this replica reached no other; null if no such time has ended.</summary>
     internal TimeSpan? IsolatedUntil { get; init; }
+
+    /// <summary>How many other replicas have ever reported to this one.</summary>
+    internal int Peers { get; init; }
 }

@@ -13,6 +13,12 @@ public sealed record Watch
 {
     private ImmutableDictionary<Fact, TimeSpan> Since { get; init; } = ImmutableDictionary<Fact, TimeSpan>.Empty;
 
+    /// <summary>The facts that became true while this replica watched, without a gap since.</summary>
+    private ImmutableHashSet<Fact> Unbroken { get; init; } = [];
+
+    /// <summary>See <see cref="SilentMajority"/>.</summary>
+    internal ImmutableHashSet<Fact> Doubted { get; private init; } = [];
+
     private TimeSpan? LastEndedAt { get; init; }
 
     private TimeSpan BeganAt { get; init; }
@@ -50,8 +56,15 @@ public sealed record Watch
             }
         }
 
-        return new Watch { Since = since.ToImmutable(), LastEndedAt = reading.EndedAt, BeganAt = reading.BeganAt };
+        Watch next = new()
+        {
+            Since = since.ToImmutable(), LastEndedAt = reading.EndedAt, BeganAt = reading.BeganAt,
+            Unbroken = [.. since.Keys.Where(fact => isContinuous && (Unbroken.Contains(fact) || !Since.ContainsKey(fact)))],
+        };
+        return next with { Doubted = SilentMajority.Find(next, reading, configuration) };
     }
+
+    internal bool HasSeenBegin(Fact fact) => Unbroken.Contains(fact);
 
     /// <summary>For how long the fact has surely been true without a break; null when it is not true, zero when it is new.</summary>
     public TimeSpan? HeldFor(Fact fact) =>

@@ -94,7 +94,7 @@ internal sealed record SilenceLog(QuorumTiming Timing)
             }
         }
 
-        return reading with { WitnessedSince = witnessed, IsolatedUntil = IsolatedUntil };
+        return reading with { WitnessedSince = witnessed, IsolatedUntil = IsolatedUntil, Peers = Peers.Count };
     }
 
     private bool IsForgotten(Heard heard, TimeSpan now) => now - heard.At > Timing.Ttl * HorizonTtls;

@@ -6,6 +6,8 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Cli.Api;
 using Quorate.Cli.Fence;
+using Quorate.Contracts.V1;
+using Quorate.Hosting.Access;
 using Quorate.Machine.Core;
 using Quorate.Machine.Core.Layout;
 using Quorate.Machine.Core.Pair;
@@ -37,6 +39,7 @@ internal static class LocalSurvey
         Task<(string, Reach)[]> servers =
         Task.WhenAll(cluster.KnownServers().Select(server => ProbeAsync(server, Ports.Scheduler, limit.Token)));
         Task<(string, Reach)>? witness = cluster.Witness is null ? null : ProbeAsync(cluster.Witness, Ports.Quorum, limit.Token);
+        Task<BlockedConnection[]> blocked = ConnectionCheck.RunAsync(ConnectionCheck.ListFile, cancellation);
         string units = await ShowUnitsAsync(limit.Token);
 
         // This machine runs, even if its own address is down.
@@ -49,6 +52,7 @@ internal static class LocalSurvey
             Units = ParseUnits(units),
             Problems = DateTime.UtcNow - File.GetLastWriteTimeUtc(MachinePaths.ReportFile) < ReportAgeMax
                 ? Read(MachinePaths.ReportFile, LocalJson.Default.ServerReport)?.Problems : null,
+            Blocked = (await servers).Any(server => server.Item2 == Reach.Listens) ? await blocked : [],
             PairNotice = ReadPair()?.Notice,
         };
         cancellation.ThrowIfCancellationRequested();

@@ -1,3 +1,4 @@
+using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Local;
@@ -28,6 +29,13 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
     /// <summary>See <see cref="Fence.PairStatus.Notice"/>.</summary>
     public string? PairNotice { get; init; }
 
+    /// <summary>The new connections from this machine that fail.</summary>
+    public IReadOnlyList<BlockedConnection> Blocked { get; init; } = [];
+
+    /// <summary>On a server that is down or starting, closed ports are expected.</summary>
+    private IEnumerable<string> ClosedPorts => Blocked.Where(blocked => Servers.Contains((blocked.To, Reach.Listens)))
+        .Select(blocked => $"  {Node} cannot open a new connection to port {blocked.Port} of {blocked.To} ({blocked.Reason}).");
+
     public IEnumerable<string> Lines() =>
     [
         "",
@@ -48,7 +56,7 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
     {
         string[] lines = [.. (Problems ?? []).Where(problem => problem.Severity != "note")
             .Where(problem => PairNotice?.Contains(problem.Text, StringComparison.Ordinal) != true)
-            .Select(problem => $"  {problem.Text}. {problem.Remedy}")];
+            .Select(problem => $"  {problem.Text}. {problem.Remedy}"), .. ClosedPorts];
         return lines.Length == 0 ? [] : ["Problems:", .. lines];
     }
 
@@ -71,7 +79,8 @@ internal sealed record LocalView(string Node, IReadOnlyList<(string Name, Reach 
         ? "The cluster waits until the problems above are resolved"
         : absent.Length > 0 && Units.Count > 0 && Units.All(unit => unit.State == "active")
             ? $"The cluster may be working without this machine. Check {string.Join(" and ", absent)}, and the network in between"
-            : "The cluster waits for its units to start";
+        : ClosedPorts.Any() ? "The cluster may be waiting for the ports above. Check the firewalls"
+        : "The cluster waits for its units to start";
 
     private string[] WayBack(string[] absent, string[] present)
     {

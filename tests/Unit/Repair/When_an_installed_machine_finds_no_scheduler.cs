@@ -52,6 +52,18 @@ public sealed class When_an_installed_machine_finds_no_scheduler
     }
 
     [Fact]
+    public void A_closed_port_of_a_running_server_is_named()
+    {
+        LocalView view = new("b", [("a", Reach.Listens), ("b", Reach.Listens)])
+        {
+            Blocked = [new() { From = "b", To = "a", Port = 5442, Reason = "timed out" }],
+        };
+
+        Assert.Contains("  b cannot open a new connection to port 5442 of a (timed out).", view.Lines());
+        Assert.Contains("Check the firewalls", view.Lines().Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Units_that_the_machine_does_not_use_are_omitted()
     {
         const string Shown = "Id=quorate-etcd.service\nActiveState=inactive\nUnitFileState=enabled\n\n"

@@ -40,6 +40,9 @@ public sealed record PendingOperation(NodeAction Action, NodeName Node, Incarnat
     /// </summary>
     public string? RanBy { get; init; }
 
+    /// <summary>When an edit ordered this condstop or condstart. These change no state, so the record has no such time.</summary>
+    public DateTimeOffset? EditedAt { get; init; }
+
     /// <summary>Of a condstart that renames a service: the service whose resources it takes over. Null for all else.</summary>
     public Predecessor? RenamedFrom { get; init; }
 

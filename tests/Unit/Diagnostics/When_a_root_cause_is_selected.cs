@@ -36,6 +36,11 @@ public sealed class When_a_root_cause_is_selected
     }
 
     [Fact]
+    public void A_service_whose_move_is_planned_waits_for_its_turn() => Assert.EndsWith(
+        "until its turn to move.", ServiceDiagnosis.Of(Stopped with { State = ServiceState.Started }, Status, [], [], "relocate").Next,
+        StringComparison.Ordinal);
+
+    [Fact]
     public void A_retry_has_a_time_and_a_quoted_command()
     {
         DiagnosisView view = ServiceDiagnosis.Of(Stopped with { Name = new("service:it's $x"), RetryAt = Now }, Status, [], []);

@@ -48,6 +48,46 @@ public sealed class When_many_services_move
         Assert.Equal(128, Stopping);
     }
 
+    [Theory]
+    [InlineData(false, 44)]
+    [InlineData(true, 0)]
+    public void A_drain_onto_failing_nodes_stops_only_its_first_services(bool isShutdown, int running)
+    {
+        Add("web", 60, "n1");
+        _cluster.Records.Keys.ToList().ForEach(name => _cluster.With(name.Name, record => record with { Checks = new() }));
+        (isShutdown ? _cluster.HandingOver : _cluster.Drained).Add("n1");
+
+        for (int round = 0; round < 40; round++)
+        {
+            Evaluate(Sweep);
+            foreach (ServiceRecord record in _cluster.Records.Values.Where(record => record.Pending is not null).ToList())
+            {
+                bool isStart = record.Pending!.Action == NodeAction.Start;
+                _cluster.Ends(record.Name.Name, isStart ? OperationOutcome.Failed : OperationOutcome.Succeeded, isRunning: false);
+            }
+
+            _cluster.Now += TimeSpan.FromSeconds(0.5);
+        }
+
+        Assert.Equal(running, _cluster.Records.Values.Count(record => record.State == ServiceState.Started));
+    }
+
+    [Fact]
+    public void An_edit_of_services_that_have_run_for_long_takes_turns_too()
+    {
+        string[] names = [.. Enumerable.Range(0, 40).Select(number => $"web{number:000}")];
+        string Services(string file) =>
+            string.Concat(names.Select(name => $"""<service name="{name}"><script name="{name}" file="/{file}/{name}"/></service>"""));
+        _cluster.InForce(1, Services("old"));
+        Array.ForEach(names, name => _cluster.Running(name, "n1"));
+        _cluster.InForce(2, Services("new")).Now += TimeSpan.FromHours(1);
+
+        Evaluate(Sweep);
+        Evaluate(Sweep);
+
+        Assert.Equal(16, _cluster.Records.Values.Count(record => record.Pending is not null));
+    }
+
     [Fact]
     public void Recoveries_go_first()
     {

@@ -10,10 +10,10 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
 {
     public DateTimeOffset? At { get; init; }
 
-    public static NextStep Of(ServiceRecord record, ClusterView cluster)
+    public static NextStep Of(ServiceRecord record, ClusterView cluster, string? action)
     {
         string name = ShellWord.Of(record.Name);
-        return Blocked(record, cluster, name) ?? OnNode(record, cluster, name) ?? Stopped(record, cluster, name);
+        return Blocked(record, cluster, name) ?? OnNode(record, cluster, name, action) ?? Stopped(record, cluster, name);
     }
 
     public static RemedyView Remedy(string arguments, string purpose) => new() { Command = $"quorate {arguments}", Purpose = purpose };
@@ -37,7 +37,7 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         _ => null,
     };
 
-    private static NextStep? OnNode(ServiceRecord record, ClusterView cluster, string name) => record switch
+    private static NextStep? OnNode(ServiceRecord record, ClusterView cluster, string name, string? action) => record switch
     {
         { Hold: { } hold, State: ServiceState.Failed or ServiceState.Disabled or ServiceState.Stopped } => new(
             $"The service may still run on {hold.Node}, so no other node starts it."
@@ -63,6 +63,9 @@ internal sealed record NextStep(string Text, params IReadOnlyList<RemedyView> Re
         {
             At = record.RetryAt,
         },
+        { State: ServiceState.Started } when action is "relocate" or "replace" or "condstop" => new(
+            $"The service keeps running on {record.Owner} until its turn to {(action == "relocate" ? "move" : "restart")}.",
+            Remedy("status", "show the services that are moving or have failed to start")),
         { State: ServiceState.Started, IsPartial: true, LeftStopped.IsEmpty: false } => new(
             $"The service keeps running without {string.Join(", ", record.LeftStopped)}.",
             Remedy($"convalesce {name}", "start it again, after fixing the cause on the node"),

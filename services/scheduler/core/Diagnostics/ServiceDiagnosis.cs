@@ -14,8 +14,10 @@ public static class ServiceDiagnosis
     /// <param name="cluster">The cluster, including this service.</param>
     /// <param name="failures">Failed agent runs, oldest first.</param>
     /// <param name="history">Recent transitions, oldest first.</param>
+    /// <param name="action">The <see cref="PlacementView.Action"/> that is planned now.</param>
     public static DiagnosisView Of(
-        ServiceRecord record, ClusterView cluster, IReadOnlyList<AgentRun> failures, IReadOnlyList<TransitionView> history)
+        ServiceRecord record, ClusterView cluster, IReadOnlyList<AgentRun> failures, IReadOnlyList<TransitionView> history,
+        string? action = null)
     {
         // Epochs order failures across nodes whose clocks differ.
         AgentRun[] newestFirst = [.. failures.OrderBy(run => run.Epoch).Reverse()];
@@ -26,7 +28,7 @@ public static class ServiceDiagnosis
         // A stop that fails during cleanup is the cause only if it blocks the recovery.
         bool isBlocked = record is { State: ServiceState.Failed } or { Hold: not null } or { Pending.AwaitsFencing: true };
         AgentRun? cause = current.FirstOrDefault(run => run.Action == "stop" == isBlocked) ?? current.FirstOrDefault();
-        NextStep next = NextStep.Of(record, cluster);
+        NextStep next = NextStep.Of(record, cluster, action);
         return new DiagnosisView
         {
             Failure = cause ?? newestFirst.FirstOrDefault(),

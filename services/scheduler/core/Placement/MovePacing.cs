@@ -37,10 +37,23 @@ internal static class MovePacing
 
         ServiceRecord[] services = [.. situation.Services.Where(record => !situation.Parked.Contains(record.Name))];
         HashSet<ServiceName> busy = [.. services.Where(IsBusy).Select(record => record.Name)];
-        ServiceName[] urgent = [.. plans.Values.Where(plan => plan is { Deferral: null, GivesNode: true }).Select(plan => plan.Service)];
+        ServiceName[] urgent =
+        [
+            .. plans.Values.Where(plan => plan is { Deferral: null } and ({ GivesNode: true } or { Action: PlacementAction.Condstart }))
+                .Select(plan => plan.Service),
+        ];
         int turns = !hasTurns ? 0
             : Limits.Min(limit => limit.Count - services.Count(record => limit.Counts(record, situation.Now))) - urgent.Length;
         busy.UnionWith(urgent);
+
+        // The services that a drain has left down keep their turns, so that it cannot take down the others too. A shutdown cannot wait.
+        int stranded = services.Count(IsStranded);
+        HashSet<ServiceName> drained =
+        [
+            .. from record in services
+               where record.Owner is { } owner && situation.Membership.IsDrained(owner) && !situation.Membership.IsHandingOver(owner)
+               select record.Name,
+        ];
 
         List<ServicePlan> deferrals = [];
         HashSet<ServiceName> decided = [];
@@ -51,7 +64,7 @@ internal static class MovePacing
             HashSet<ServiceName> group = decided.Contains(plan.Service) ? [] : GroupOf(configuration, plan.Service);
             ServicePlan[] waiting = [.. group.Order().Select(name => plans.GetValueOrDefault(name)?.Deferral).OfType<ServicePlan>()];
             decided.UnionWith(group);
-            if (turns > 0 || group.Overlaps(busy))
+            if (turns > (drained.Contains(plan.Service) ? stranded : 0) || group.Overlaps(busy))
             {
                 turns -= waiting.Length;
             }
@@ -78,6 +91,10 @@ internal static class MovePacing
     private static bool IsBusy(ServiceRecord record) =>
         record.AwaitsPlacement || record.Pending is { Action: not (NodeAction.Probe or NodeAction.Migrate) };
 
+    private static bool IsStranded(ServiceRecord record) =>
+        record is { Checks.IsDisplaced: true } and not { State: ServiceState.Disabled, DisabledFor: null }
+            and ({ StartFailures: > 0 } or { Checks.Result: CheckResult.Failed });
+
     private static HashSet<ServiceName> GroupOf(ClusterConfiguration configuration, ServiceName service)
     {
         HashSet<ServiceName> group = [service];
@@ -96,7 +113,8 @@ internal static class MovePacing
     {
         /// <summary>A service that keeps failing takes no turn, or enough of them would prevent every move.</summary>
         public bool Counts(ServiceRecord record, DateTimeOffset now) =>
-            record is { IsFlapping: false, StartFailures: 0, Hold: null } && (now - record.Since).Duration() < AgeMax
+            record is { IsFlapping: false, StartFailures: 0, Hold: null }
+            && (now - (record.Pending?.EditedAt ?? record.Since)).Duration() < AgeMax
             && (IsBusy(record) || (CountsUnchecked && record is { State: ServiceState.Started, Checks.Result: CheckResult.Pending }));
     }
 }

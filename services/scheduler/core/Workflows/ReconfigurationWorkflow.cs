@@ -23,6 +23,7 @@ internal static class ReconfigurationWorkflow
         draft.Next = draft.Next with { Journey = new(Intent.Reconfigure) { Target = owner } };
         draft.Become(ServiceState.Started, plan.Reason);
         draft.Order(plan.Action == PlacementAction.Condstop ? NodeAction.Condstop : NodeAction.Condstart, owner, incarnation, plan.Reason);
+        draft.Next = draft.Next with { Pending = draft.Next.Pending! with { EditedAt = draft.Situation.Now } }; // ordered just now
         if (draft.Next.Pending is { Action: NodeAction.Condstart } order)
         {
             // From now on it may hold these resources, so services that get them from a newer configuration wait.

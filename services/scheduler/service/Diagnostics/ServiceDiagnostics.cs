@@ -40,7 +40,7 @@ internal sealed class ServiceDiagnostics(
         await using DbConnection connection = await database.OpenAsync(ct);
         return await ServiceStore.ReadAsync(connection, name, ct) is not { } stored ? null : why with
         {
-            Diagnosis = ServiceDiagnosis.Of(stored.Record, cluster, await FailuresAsync(connection, name, ct), history),
+            Diagnosis = ServiceDiagnosis.Of(stored.Record, cluster, await FailuresAsync(connection, name, ct), history, why.Action),
         };
     }
 

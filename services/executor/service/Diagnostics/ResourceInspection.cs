@@ -32,13 +32,30 @@ internal sealed class ResourceInspection(
         // A probe proves no copy if the cluster has started the resource here meanwhile, even if it has stopped it again.
         ILookup<string, ServiceDefinition> users = monitors.ToLookup(monitor => monitor.Run.Resource, monitor => monitor.Service);
         ConcurrentDictionary<string, bool> started = new();
+        ConcurrentDictionary<AgentInvocation, Lazy<Task<AgentResult>>> runs = new(ReferenceEqualityComparer.Instance);
+        Task<AgentResult> RunOnceAsync(AgentInvocation check, CancellationToken token) => runs.GetOrAdd(check, _ => new(async () =>
+        {
+            AgentResult result = await run(check, token);
+            if (users[check.Resource].Any(service => isManaged(service, check.Resource)))
+            {
+                started[check.Resource] = true;
+            }
+
+            return result;
+        })).Value;
+
+        // A probe can remove what a search would find, as that of fs does in /etc/fstab.
+        ILookup<string, AgentInvocation> probes = monitors.ToLookup(monitor => monitor.Run.Resource, monitor => monitor.Run);
         (Func<AgentInvocation, AgentResult?> resultOf, Predicate<AgentInvocation> isDeferred) = await _memory.RunAsync(
             [.. checks.Select(check => check.Run), .. monitors.Select(probe => probe.Run), .. searches.Select(search => search.Run)],
             async (check, token) =>
             {
-                AgentResult result = await run(check, token);
-                _ = users[check.Resource].Any(service => isManaged(service, check.Resource)) && started.TryAdd(check.Resource, true);
-                return result;
+                if (check.Action == Starter.Action && probes[check.Resource].FirstOrDefault() is { } probe)
+                {
+                    await RunOnceAsync(probe, token);
+                }
+
+                return await RunOnceAsync(check, token);
             },
             timeout);
         HashSet<string> unprobed = [.. monitors.Where(probe => isDeferred(probe.Run)).Select(probe => probe.Run.Resource)];

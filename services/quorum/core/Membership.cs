@@ -88,7 +88,11 @@ public static class Membership
             .Where(row => situation.Configuration.FindNode(row.Node) is null)
             .Select(row => MemberOf(new ClusterNode(row.Node, 0, 0), row, arbiter));
         bool awaitsNodes = situation.Configuration.Nodes.Any(node => !rows.ContainsKey(node.Name));
-        return [.. configured.Concat(removed).OrderBy(node => node.Name).Select(DateIt).Select(KeepAdopting).Select(AddFencing)];
+        IEnumerable<MemberNode> members = configured.Concat(removed).OrderBy(node => node.Name);
+        return [.. members.Select(AwaitFence).Select(DateIt).Select(KeepAdopting).Select(AddFencing)];
+
+        MemberNode AwaitFence(MemberNode member) => MemberFencing.AwaitFence(
+            member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation.Fencing);
 
         MemberNode AddFencing(MemberNode member) =>
             MemberFencing.AddTo(member, previous.GetValueOrDefault(member.Name), rows.GetValueOrDefault(member.Name), situation);

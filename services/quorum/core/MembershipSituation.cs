@@ -36,4 +36,6 @@ public sealed record MembershipSituation
     public bool HasLegacyReplica { get; init; }
 
     internal ImmutableDictionary<NodeName, FenceEvidence> FenceEvidence { get; init; } = [];
+
+    internal FenceActivity Fencing { get; init; } = FenceActivity.None;
 }

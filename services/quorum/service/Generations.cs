@@ -34,6 +34,7 @@ internal sealed class Generations(
         Rows = rows,
         FenceWarnings = FenceWarnings,
         FenceEvidence = view.FenceEvidence,
+        Fencing = view.Fencing,
         EnoughVotesFor = null,
         Timing = timing.Current,
         HighestGenerationSeen = view.Highest.Generation,

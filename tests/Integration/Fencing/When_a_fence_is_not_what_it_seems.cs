@@ -103,7 +103,7 @@ public sealed class When_a_fence_is_not_what_it_seems : IDisposable
     }
 
     private Task UntilFencedAsync(QuorumReplica replica, (string, string)[] alive) =>
-        replica.PassUntilAsync(() => Node?.State == NodeState.Fenced && _view.Fencing.Nodes.IsEmpty, alive);
+        replica.PassUntilAsync(() => Node?.State == NodeState.Fenced && _view.Fencing.Claims.IsEmpty, alive);
 
     private async Task<QuorumReplica> StartAsync(int monitorSeconds = 0, string secondPort = "")
     {

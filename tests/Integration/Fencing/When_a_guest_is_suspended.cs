@@ -43,7 +43,7 @@ public sealed class When_a_guest_is_suspended : IDisposable
         _sandbox.Set(isSuspended ? "xvm.off" : "xvm.on");
         await using QuorumReplica replica = await StartAsync("xvm", "");
 
-        await replica.PassUntilAsync(() => _view.Membership?.Nodes[2].State == NodeState.Fenced && _view.Fencing.Nodes.IsEmpty, Others);
+        await replica.PassUntilAsync(() => _view.Membership?.Nodes[2].State == NodeState.Fenced && _view.Fencing.Claims.IsEmpty, Others);
 
         Assert.Equal(calls, string.Join(", ", _sandbox.Calls));
     }

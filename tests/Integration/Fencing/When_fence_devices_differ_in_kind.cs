@@ -118,14 +118,33 @@ public sealed class When_fence_devices_differ_in_kind : IDisposable
     public async Task A_node_that_rejoins_during_the_delay_is_spared_and_may_unfence_afterwards()
     {
         await using QuorumReplica replica = await StartAsync("""<method><device name="power" delay="600"/></method>""");
-        await replica.PassUntilAsync(() => !_view.Fencing.Nodes.IsEmpty, Others);
+        await replica.PassUntilAsync(() => !_view.Fencing.Claims.IsEmpty, Others);
         Assert.True((await replica.BeatAsync("n3", "c2")).IsBeingFenced);
 
         await replica.BeatAsync("n3", "c2", beat => beat with { ProvenEnded = [new Incarnation("c")] });
-        await replica.PassUntilAsync(() => _view.Fencing.Nodes.IsEmpty, [.. Others, ("n3", "c2")]);
+        await replica.PassUntilAsync(() => _view.Fencing.Claims.IsEmpty, [.. Others, ("n3", "c2")]);
 
         Assert.False((await replica.BeatAsync("n3", "c2")).IsBeingFenced);
         Assert.Empty(_sandbox.Calls);
+    }
+
+    [Fact]
+    public async Task A_node_that_rejoins_during_a_power_off_starts_nothing_until_the_fence_has_ended()
+    {
+        await using QuorumReplica replica = await StartAsync("""<method><device name="power"/></method>""");
+        _sandbox.Mock("power", FenceSandbox.Power, "while [ -e fence_power -a ! -e finish ]; do sleep 0.05; done");
+        (string, string)[] all = [.. Others, ("n3", "c2")];
+        await replica.PassUntilAsync(() => _sandbox.Calls.Contains("power off"), Others);
+
+        await replica.BeatAsync("n3", "c2", beat => beat with { ProvenEnded = [new Incarnation("c")] });
+        MembershipChanged joined = await replica.PassUntilHeardAsync<MembershipChanged>(HasRejoined, all);
+        _sandbox.Set("finish");
+        await replica.PassUntilHeardAsync<MembershipChanged>(next => HasRejoined(next) && next.Nodes[2].Problems is null, all);
+
+        Assert.True(Assert.Single(joined.Nodes[2].Problems ?? []) is { Check: "fence", BlocksStarts: true });
+        Assert.Equal("power on", _sandbox.Calls[^1]);
+
+        static bool HasRejoined(MembershipChanged membership) => membership.Nodes[2].Incarnation == new Incarnation("c2");
     }
 
     [Theory]
@@ -152,7 +171,7 @@ public sealed class When_fence_devices_differ_in_kind : IDisposable
     private async Task UntilFencedAsync(QuorumReplica replica)
     {
         await replica.PassUntilHeardAsync<MembershipChanged>(membership => membership.Nodes[2].State == NodeState.Fenced, Others);
-        await replica.PassUntilAsync(() => _view.Fencing.Nodes.IsEmpty, Others);
+        await replica.PassUntilAsync(() => _view.Fencing.Claims.IsEmpty, Others);
     }
 
     private async Task<QuorumReplica> StartAsync(string methods, int monitorSeconds = 0)

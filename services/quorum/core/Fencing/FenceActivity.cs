@@ -3,14 +3,16 @@ using Quorate.Contracts;
 
 namespace Quorate.Quorum.Core.Fencing;
 
-/// <summary>The nodes for which some replica may be running a fence agent. Unfencing and device checks wait for these.</summary>
+/// <summary>The nodes for which some replica may be running a fence agent. Starts, unfencing and device checks wait for these.</summary>
 public sealed record FenceActivity
 {
     /// <summary>The state before the first reading.</summary>
     public static FenceActivity None { get; } = new();
 
     /// <summary>The nodes with a claim that has not expired.</summary>
-    public ImmutableSortedSet<NodeName> Nodes { get; private init; } = [];
+    public IEnumerable<NodeName> Nodes => Claims.Select(row => row.Node);
+
+    internal ImmutableArray<FenceRow> Claims { get; private init; } = [];
 
     private ImmutableDictionary<Fact, TimeSpan> FirstSeen { get; init; } = ImmutableDictionary<Fact, TimeSpan>.Empty;
 
@@ -26,7 +28,7 @@ public sealed record FenceActivity
         return new()
         {
             FirstSeen = seen,
-            Nodes = [.. running.Where(row => now - seen[Fact.Fencing(row)] < row.Patience).Select(row => row.Node)],
+            Claims = [.. running.Where(row => now - seen[Fact.Fencing(row)] < row.Patience)],
         };
     }
 }

@@ -4,9 +4,25 @@ using Quorate.Model.Configuration;
 
 namespace Quorate.Quorum.Core.Fencing;
 
-/// <summary>Adds to a member what an operator needs in order to judge its fencing.</summary>
+/// <summary>Adds to a member what its fencing means for schedulers and operators.</summary>
 internal static class MemberFencing
 {
+    private static readonly NodeProblem UnfinishedFence = new()
+    {
+        Check = "fence",
+        Reason = "a fence that began before it rejoined has not ended, and may still cut it off",
+        BlocksStarts = true,
+    };
+
+    /// <summary>Keeps services away from a node that has rejoined while an agent was being run against it.</summary>
+    /// <remarks>Only a joining node gets the problem. Replicas that disagree about a claim's expiry would otherwise alternate.</remarks>
+    public static MemberNode AwaitFence(MemberNode member, MemberNode? before, LeaseRow? row, FenceActivity activity) =>
+        row is { State: LeaseState.Live } && before is not null
+        && activity.Claims.Any(fence => fence.Node == row.Node && fence.Incarnation != row.Incarnation
+            && (fence.Incarnation == before.Incarnation || before.Problems?.Any(problem => problem.Check == UnfinishedFence.Check) == true))
+            ? member with { Problems = [UnfinishedFence, .. member.Problems ?? []] }
+            : member;
+
     public static MemberNode AddTo(MemberNode member, MemberNode? before, LeaseRow? row, MembershipSituation situation)
     {
         ClusterNode? node = situation.Configuration.FindNode(member.Name);

@@ -7,6 +7,7 @@
 
 # Each image is built for one service; its twins name it and come after that one. Two builds of one name at a time fail with a current Docker.
 x-build:
+  - &sources {context: ., dockerfile: deploy/containers/Dockerfile}
   - &version {VERSION: "${QUORATE_VERSION:-0.6.0}", REVISION: "${QUORATE_REVISION:-unknown}"}
 
 x-service: &service
@@ -100,7 +101,7 @@ services:
     <<: *service
     restart: "no"
     image: quorate-tools:${QUORATE_VERSION:-0.6.0}
-    build: {context: ., target: tools, args: *version}
+    build: {<<: *sources, target: tools, args: *version}
     user: root
     entrypoint: [/usr/local/bin/make-secrets]
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
@@ -181,7 +182,7 @@ services:
 
   quorum1:
     <<: *quorum
-    build: {context: ., target: quorum, args: *version}
+    build: {<<: *sources, target: quorum, args: *version}
     healthcheck: {interval: 3s} # others wait for it; each look costs the start of a process
     environment: {<<: *control-settings, Quorate__Replica: quorum1, Quorate__StateDirectory: /var/lib/quorate}
     volumes: [secrets-quorum:/run/secrets:ro, quorum1:/var/lib/quorate]
@@ -194,7 +195,7 @@ services:
 
   scheduler1:
     <<: *scheduler
-    build: {context: ., target: scheduler, args: *version}
+    build: {<<: *sources, target: scheduler, args: *version}
     environment: &scheduler-settings
       <<: *control-settings
       Quorate__Replica: scheduler1
@@ -213,7 +214,7 @@ services:
 
   executor1:
     <<: *executor
-    build: {context: ., target: executor, args: *version}
+    build: {<<: *sources, target: executor, args: *version}
     hostname: node1
     environment: {<<: *executor-settings, Quorate__Node: node1}
     volumes:
@@ -252,7 +253,7 @@ services:
 
   rmtab1:
     <<: *rmtab
-    build: {context: ., target: rmtab, args: *version}
+    build: {<<: *sources, target: rmtab, args: *version}
     environment: {<<: *rmtab-settings, Quorate__Node: node1}
     volumes: [secrets-rmtab:/run/secrets:ro, rmtab1:/var/lib/quorate, nfs1:/var/lib/nfs, exports:/srv/exports]
 

@@ -7,7 +7,7 @@
 readonly BUILD_STAMP="$ROOT/.build/stamp"
 readonly BUILD_LOCK="$ROOT/.build/lock"
 readonly BUILD_LOG="$ROOT/.build/build.log"
-readonly CLI_PROGRAM="$ROOT/cli/bin/Release/net10.0/quorate"
+readonly CLI_PROGRAM="$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
 readonly SDK_MAJOR=10
 
 say() { printf '%s\n' "$*" >&2; }
@@ -21,11 +21,12 @@ die() {
 # One line for each source: its time and its name.
 sources_listing() {
   # A folder may be missing in a part of the tree (a container image without examples); that alone is no failure.
-  (cd "$ROOT" && { find contracts model hosting services cli client agents examples Directory.* global.json BannedSymbols.txt \
+  (cd "$ROOT" && { find contracts libraries services clients examples Directory.* global.json \
     \( -name bin -o -name obj -o -name node_modules \) -prune -o \
     -type f \( -name '*.cs' -o -name '*.csproj' -o -name '*.props' -o -name '*.targets' -o -name '*.xml' -o -name '*.json' \
     -o -name '*.razor' -o -path '*/dashboard/assets/*' \
-    -o -name '*.sql' -o -name '*.txt' -o -name '*.resx' -o -path 'agents/quorate/*' \) -printf '%T@ %p\n' 2>/dev/null || true; } | LC_ALL=C sort)
+    -o -name '*.sql' -o -name '*.txt' -o -name '*.resx' -o -path 'libraries/agents/quorate/*' \) \
+    -printf '%T@ %p\n' 2>/dev/null || true; } | LC_ALL=C sort)
 }
 
 is_built() {
@@ -111,7 +112,7 @@ build_if_changed() {
       say "First run here: restoring packages and building Quorate (about a minute; the packages need the network)..."
     fi
     sources=$(sources_listing)
-    dotnet_build cli/Quorate.Cli.csproj
+    dotnet_build clients/cli/managed/Quorate.Cli.csproj
     stamp_build "$sources"
   )
 }

@@ -93,9 +93,9 @@ end_docker() { # DIRECTORY
 # The Dockerfile without its first stage, which would compile for two minutes what the tests were built with. --long does that.
 write_dockerfile() { # FILE
   {
-    sed '/^FROM ${SDK}/,$d' "$ROOT/Dockerfile"
+    sed '/^FROM ${SDK}/,$d' "$ROOT/deploy/containers/Dockerfile"
     printf 'FROM scratch AS build\nCOPY . /opt/quorate\n\n'
-    sed -n '/^FROM ${ASPNET}/,$p' "$ROOT/Dockerfile"
+    sed -n '/^FROM ${ASPNET}/,$p' "$ROOT/deploy/containers/Dockerfile"
   } >"$1"
 }
 

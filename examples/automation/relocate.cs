@@ -1,4 +1,4 @@
-#:project ../../client/Quorate.Client.csproj
+#:project ../../clients/http/Quorate.Client.csproj
 #:property PublishAot=false
 
 // Relocates a service and prints its events until it runs on the target node. Outside this repository, replace the first line

@@ -32,12 +32,13 @@ from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, T
 from shell import ROOT, run
 from story import Needs, Stage, Story, Suite
 
-SETUP = ("cli", "deploy", "scripts/package", "services/machine")
-ENGINES = ("services/machine", "hosting", "deploy/containers/patroni")
-FENCING = ("services/quorum", "services/machine", "hosting/fencing", "services/executor/guard")
-RESOURCES = ("agents", "model", "services/executor", "services/scheduler")
-DAEMONS = ("services", "hosting", "contracts")
-PRODUCT = (*DAEMONS, "model", "cli", "client", "agents")
+HOSTING = ("libraries/hosting", "libraries/messaging", "libraries/platform", "libraries/fencing")
+SETUP = ("clients/cli", "deploy", "scripts/package", "services/machine")
+ENGINES = ("services/machine", *HOSTING, "deploy/containers/patroni")
+FENCING = ("services/quorum", "services/machine", "libraries/fencing", "services/executor/guard")
+RESOURCES = ("libraries/agents", "libraries/model", "services/executor", "services/scheduler")
+DAEMONS = ("services", *HOSTING, "contracts")
+PRODUCT = (*DAEMONS, "libraries", "clients")
 
 CLUSTERS = {name: Needs(name, layout, installation.install) for name, layout in REDUNDANT_LAYOUTS.items()}
 REPLICATED = Needs("replicated", THREE, partial(installation.install, has_replicated_queues=True))
@@ -91,7 +92,7 @@ def accounts(needs: Needs) -> Story:
 
 
 def clients(needs: Needs) -> list[Story]:
-    areas = (*DAEMONS, "cli", "client", "examples/worker")
+    areas = (*DAEMONS, "clients", "examples/worker")
     return [Story(needs, "readme", bus_stories.play_documents, areas, 45), Story(needs, "worker", bus_stories.play_worker, areas, 180)]
 
 
@@ -100,7 +101,7 @@ def takeover(needs: Needs) -> Story:
         stage.judge.stop()  # the playbook replaces the judge's services
         ansible_stories.take_over(stage.bed)
 
-    return Story(needs, "ansible-takeover", play, ("deploy/ansible", "cli"), 180, destroys=True)
+    return Story(needs, "ansible-takeover", play, ("deploy/ansible", "clients/cli"), 180, destroys=True)
 
 
 def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
@@ -152,20 +153,21 @@ def _guests() -> Iterator[Story]:
         (FENCING, 400, (resources.scsi,)),
     ):
         yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), areas, seconds) for story in stories)
-    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "agents"), 1200)
+    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "libraries/agents"), 1200)
 
 
 CATALOGUE: list[Story | Suite] = [
-    Suite("lint", "./test --lint --ansible --bed", ("scripts", "agents", "deploy", "bench", "tests", "services/scheduler"), 120, "ci"),
+    Suite("lint", "./test --lint --ansible --bed",
+          ("scripts", "libraries/agents", "deploy", "bench", "tests", "services/scheduler"), 120, "ci"),
     Suite("unit", "./test --unit", (*PRODUCT, "tests/Unit"), 60, "ci"),
-    Suite("conformance", "./test --conformance", ("model", "cli", "services/scheduler/core"), 40, "ci"),
+    Suite("conformance", "./test --conformance", ("libraries/model", "clients/cli", "services/scheduler/core"), 40, "ci"),
     Suite("api", "./test --api", PRODUCT, 30, "ci"),
-    Suite("simulation", "./test --simulation --long", (*DAEMONS, "model", "tests/Simulation"), 500),
+    Suite("simulation", "./test --simulation --long", (*DAEMONS, "libraries/model", "tests/Simulation"), 500),
     Suite("placement", "QUORATE_CLUSTERS=0+100000 ./test --unit --long --filter When_clusters_are_generated",
-          ("services/scheduler/core", "model"), 700),
+          ("services/scheduler/core", "libraries/model"), 700),
     Suite("integration", "./test --integration --long", (*PRODUCT, "tests/Integration"), 1800),
     Suite("e2e", "./test --e2e --long", (*PRODUCT, "lab", "examples", "tests/EndToEnd"), 2400),
-    Suite("compose", "./test --containers --long", (*DAEMONS, "Dockerfile", "compose.yaml", "deploy/containers", "tests/Containers"), 1500),
+    Suite("compose", "./test --containers --long", (*DAEMONS, "compose.yaml", "deploy/containers", "tests/Containers"), 1500),
     Suite("clones", "./test --clones --seeds 10", (*RESOURCES, "tests/Clones"), 600),
     *(Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss rewritten-hosts --seed 1", SETUP, 330)
       for family in ("ipv4", "ipv6")),
@@ -177,7 +179,7 @@ CATALOGUE: list[Story | Suite] = [
     Story(CLONES, "frozen-nginx", lambda stage: stage.storm.play("frozen-nginx", honesty.frozen_nginx, False), RESOURCES, 60),
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
-    Story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "cli"), 720, destroys=True),
+    Story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 720, destroys=True),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
     *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),

@@ -139,7 +139,7 @@ public sealed class When_services_run_before_the_cluster_starts_them(When_servic
         private void WriteFiles()
         {
             File.WriteAllText(PathOf("actions"), "");
-            Program("agents/heartbeat/VirtualDomain", $"""PATH={PathOf("bin")}:$PATH exec {Lab.Root}/agents/quorate/vm "$@" """);
+            Program("agents/heartbeat/VirtualDomain", $"""PATH={PathOf("bin")}:$PATH exec {Lab.Root}/libraries/agents/quorate/vm "$@" """);
             Program("bin/virsh", $"""
                 while [ "$1" != "$(echo "$1" | sed 's/^-//')" ]; do shift; done
                 name=$(basename "$2" .xml)

@@ -123,7 +123,8 @@ public sealed class When_services_stop_and_start_in_order : IDisposable
             done
             """);
         Directory.CreateDirectory($"{_directory}/heartbeat");
-        await WriteProgramAsync("heartbeat/VirtualDomain", $"""PATH={_directory}:$PATH exec {Lab.Root}/agents/quorate/vm "$@" """);
+        await WriteProgramAsync(
+            "heartbeat/VirtualDomain", $"""PATH={_directory}:$PATH exec {Lab.Root}/libraries/agents/quorate/vm "$@" """);
     }
 
     private async Task WriteProgramAsync(string name, string body)

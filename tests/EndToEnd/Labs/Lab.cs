@@ -128,7 +128,7 @@ public sealed partial class Lab : IAsyncDisposable
         "/bin/sh",
         [file],
         EnvironmentFile().ToDictionary(entry => entry.Key, entry => (string?)entry.Value)
-            .Append(new("PATH", $"{Path.Combine(Root, "bin")}:{Root}:{Environment.GetEnvironmentVariable("PATH")}")).ToDictionary(),
+            .Append(new("PATH", $"{Root}/clients/cli/links:{Root}:{Environment.GetEnvironmentVariable("PATH")}")).ToDictionary(),
         VerbTimeout);
 
     /// <summary>Runs a program that knows nothing of this lab but what its environment says.</summary>

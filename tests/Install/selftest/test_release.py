@@ -35,7 +35,7 @@ class Catalogue(unittest.TestCase):
         self.assertEqual(["three/power-loss", "pair/power-loss"], [story.name for story in select(["power-loss"]) if story.tier == "ci"])
 
     def test_name_layout_and_area_narrow_the_selection(self):
-        stories = select(["broken-a*", "rotation"], "pair", ["hosting/fencing/core/"])
+        stories = select(["broken-a*", "rotation"], "pair", ["libraries/fencing/core/"])
 
         self.assertEqual(["pair/broken-agent"], [story.name for story in stories])
 

@@ -14,9 +14,9 @@ public sealed class When_the_launcher_builds : IDisposable
         if [[ $1 == --list-sdks ]]; then echo '10.0.100 [/sdk]'; exit; fi
         echo "building $*" | tee -a "$ROOT/calls"
         sleep 0.3
-        mkdir -p "$ROOT/cli/bin/Release/net10.0"
-        printf '#!/bin/sh\n' >"$ROOT/cli/bin/Release/net10.0/quorate"
-        chmod +x "$ROOT/cli/bin/Release/net10.0/quorate"
+        mkdir -p "$ROOT/clients/cli/managed/bin/Release/net10.0"
+        printf '#!/bin/sh\n' >"$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
+        chmod +x "$ROOT/clients/cli/managed/bin/Release/net10.0/quorate"
         """;
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(60);
@@ -26,9 +26,9 @@ public sealed class When_the_launcher_builds : IDisposable
 
     public When_the_launcher_builds()
     {
-        Directory.CreateDirectory(InRoot("cli"));
+        Directory.CreateDirectory(InRoot("clients"));
         Directory.CreateDirectory(InRoot("tools"));
-        _source = InRoot("cli", "Program.cs");
+        _source = InRoot("clients", "Program.cs");
         File.WriteAllText(_source, "// one");
         File.WriteAllText(InRoot("tools", "dotnet"), FakeDotnet);
         File.SetUnixFileMode(InRoot("tools", "dotnet"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);

@@ -11,7 +11,7 @@ using Quorate.Tests.Simulation.Placing;
 
 namespace Quorate.Tests.Simulation.Scenarios;
 
-/// <summary>Replays the steps of a transcript on a settled cluster, without random delays. CONTRIBUTING.md has the format.</summary>
+/// <summary>Replays the steps of a transcript on a settled cluster, without random delays. contributing.md has the format.</summary>
 internal sealed class Scenario
 {
     private const int Ttl = 3_000;

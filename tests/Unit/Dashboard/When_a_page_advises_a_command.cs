@@ -10,7 +10,7 @@ namespace Quorate.Tests.Unit.Dashboard;
 public sealed class When_a_page_advises_a_command
 {
     /// <summary>The code whose texts reach the API: reasons, remedies, findings, warnings and numbered messages.</summary>
-    private static readonly string[] Sources = ["contracts/", "model/", "hosting/", "services/"];
+    private static readonly string[] Sources = ["contracts/", "libraries/", "services/"];
 
     private static readonly string[] CommandLines = ReadReference();
 

@@ -84,7 +84,7 @@ public sealed partial class When_a_catalogue_message_is_logged
     public void A_number_above_1000_that_is_not_in_the_catalogue_belongs_to_one_project()
     {
         Findings.AssertNone(
-            "Take these ids from the range of the project (CONTRIBUTING.md, Style).",
+            "Take these ids from the range of the project (contributing.md, Style).",
             Methods.Value.Where(method => method.Message is null).GroupBy(method => method.Id)
                 .Where(same => same.Select(method => method.Project).Distinct().Count() > 1)
                 .Select(same => $"{same.Key}: {string.Join(", ", same.Select(method => method.Where))}"));

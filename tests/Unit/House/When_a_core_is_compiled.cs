@@ -31,7 +31,7 @@ public sealed partial class When_a_core_is_compiled
     [Fact]
     public void Clock_chance_files_tasks_and_processes_are_banned_and_each_ban_says_why()
     {
-        string[] lines = File.ReadAllLines(Path.Combine(Repository.Root, "BannedSymbols.txt"));
+        string[] lines = File.ReadAllLines(Path.Combine(Repository.Root, "libraries/BannedSymbols.txt"));
 
         Assert.Empty(MustBeBanned.Except(lines.Select(line => line.Split(';')[0])));
         Assert.All(lines.Where(line => line.Length > 0), line => Assert.Matches(@"^[TMP]:[\w.`]+;.+\.$", line));
@@ -57,7 +57,7 @@ public sealed partial class When_a_core_is_compiled
     [MemberData(nameof(EveryCore))]
     public void Nothing_banned_is_called_by_the_compiled_core(string core)
     {
-        string[] banned = [.. File.ReadAllLines(Path.Combine(Repository.Root, "BannedSymbols.txt")).Where(line => line.Length > 0)
+        string[] banned = [.. File.ReadAllLines(Path.Combine(Repository.Root, "libraries/BannedSymbols.txt")).Where(line => line.Length > 0)
             .Select(line => line.Split(';')[0])];
         string assembly = Path.Combine(AppContext.BaseDirectory, core + ".dll");
         Assert.True(File.Exists(assembly), $"{core} is not referenced by the unit tests: reference it, so that it is looked at");
@@ -77,7 +77,8 @@ public sealed partial class When_a_core_is_compiled
     public void No_core_silences_the_ban()
     {
         var silenced = Repository.Files(".cs").Select(Repository.Relative)
-            .Where(file => file.StartsWith("model/", StringComparison.Ordinal) || file.Contains("/core/", StringComparison.Ordinal))
+            .Where(file => file.StartsWith("libraries/model/", StringComparison.Ordinal)
+                || file.Contains("/core/", StringComparison.Ordinal))
             .Where(file => Silencing().IsMatch(File.ReadAllText(Path.Combine(Repository.Root, file))));
 
         Findings.AssertNone("Pass in what is needed as a value.", silenced);

@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Quorate.Tests.Unit.House;
 
-/// <summary>The rules of CONTRIBUTING.md that a text search can hold.</summary>
+/// <summary>The rules of contributing.md that a text search can hold.</summary>
 public sealed partial class When_a_source_file_is_read
 {
     private const int LinesMax = 400;

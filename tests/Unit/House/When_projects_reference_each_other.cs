@@ -74,15 +74,14 @@ public sealed class When_projects_reference_each_other
     }
 
     [Fact]
-    public void Every_project_is_in_the_solution_and_named_for_its_folder()
+    public void Every_project_is_in_the_solution_and_inside_no_other()
     {
         var listed = XDocument.Load(Path.Combine(Repository.Root, "Quorate.slnx")).Descendants("Project")
             .Select(project => project.Attribute("Path")!.Value).Order(StringComparer.Ordinal);
 
         Assert.Equal(ProjectFiles().Select(Repository.Relative), listed);
-        Assert.All(ProjectFiles(), file => Assert.Equal(
-            Repository.Relative(Path.GetDirectoryName(file)!).Split('/').Where(part => part != "services").Select(Folded),
-            Path.GetFileNameWithoutExtension(file).Split('.').Skip(1).Select(Folded)));
+        Assert.All(ProjectFiles(), file => Assert.Single(
+            ProjectFiles(), other => other.StartsWith($"{Path.GetDirectoryName(file)}/", StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -130,9 +129,6 @@ public sealed class When_projects_reference_each_other
 
     private static string? ServiceOf(string name) =>
         name.Split('.') is ["Quorate", var part, ..] && ServiceNames.Contains(part) ? part : null;
-
-    // cli/Quorate.Cli, contracts/Quorate.Contracts: the same words, letter case aside.
-    private static string Folded(string part) => part.ToUpperInvariant();
 
     private static IReadOnlyList<string> ProjectFiles() => Repository.Files(".csproj");
 

@@ -21,7 +21,8 @@ public sealed class When_the_machine_service_is_arranged
     [InlineData("\"/?(v3|kv|cluster/member)/", "EtcdClient.cs")]
     public void One_file_uses_each_outside_interface(string pattern, string file) =>
         Assert.Equal(
-            [file], Matching("(services/(machine|quorum)|hosting/fencing|cli/(Setup|Broker))/", pattern).Select(Path.GetFileName));
+            [file],
+            Matching("(services/(machine|quorum)|libraries/fencing|clients/cli/managed/(Setup|Broker))/", pattern).Select(Path.GetFileName));
 
     private static IEnumerable<string> Matching(string folder, string pattern)
     {

@@ -12,7 +12,7 @@ public sealed class When_the_resource_types_are_documented
     private const string Introduction = """
         # Resource types
 
-        This page is generated from the rule files in `agents/`.
+        This page is generated from the rule files in `libraries/agents/`.
 
         The types of rgmanager keep their names and attributes. Agents named `ocf:heartbeat` come from Debian's `resource-agents`;
         those named `ocf:quorate` are shipped with Quorate. Each type's section explains its ignored attributes.

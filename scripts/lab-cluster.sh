@@ -120,39 +120,31 @@ extra_settings() { # QUORUM|SCHEDULER|NODE
   tr ' ' '\n' <<<"${!variable:-}" | grep . || true
 }
 
-common_settings() { # ADDRESS_OF_THIS_MACHINE MACHINE_NUMBER
-  local bus=$BUS others=$BUS_NODES own=PORT_RABBITMQ$2
-  # As after quorate init, the processes of a machine prefer its own broker.
-  if [[ -n $HA && -n ${!own:-} ]]; then
-    bus=${BUS/":$PORT_RABBITMQ1/"/":${!own}/"} others=$BUS_NODES,
-    others=${others/":${!own},"/":$PORT_RABBITMQ1,"} others=${others%,}
-  fi
-  printf '%s\n' "QUORATE_LAB_ID=$LAB_ID" "Quorate__ConfigurationFile=$DIR/cluster.conf" "Quorate__Bus=${bus/127.0.0.1/"$1"}"
+common_settings() { # ADDRESS_OF_THIS_MACHINE
+  printf '%s\n' "QUORATE_LAB_ID=$LAB_ID" "Quorate__ConfigurationFile=$DIR/cluster.conf" "Quorate__Bus=${BUS/127.0.0.1/"$1"}"
   [[ -z $BUS_PREFIX ]] || printf '%s\n' "Quorate__BusPrefix=$BUS_PREFIX"
-  [[ -z $others ]] || printf '%s\n' "Quorate__BusNodes=${others//127.0.0.1/"$1"}"
+  [[ -z $BUS_NODES ]] || printf '%s\n' "Quorate__BusNodes=${BUS_NODES//127.0.0.1/"$1"}"
   # The setting would override a lease time that is applied later.
   [[ -z $TTL ]] || grep -qs "<totem token=\"$TTL\"" "$DIR/cluster.conf" || printf '%s\n' "Quorate__TtlMilliseconds=$TTL"
   fault_injection
 }
 
 quorum_urls() { # ADDRESS_OF_THIS_MACHINE
-  echo "Quorate__QuorumUrls=http://$1:$PORT_QUORUM1,http://$1:$PORT_QUORUM2${HA:+,http://$1:$PORT_QUORUM3}"
+  echo "Quorate__QuorumUrls=http://$1:$PORT_QUORUM1,http://$1:$PORT_QUORUM2"
 }
 
-machine_of() { # NODE
-  local index
-  for index in "${!NODES[@]}"; do [[ ${NODES[index]} != "$1" ]] || echo $((index + 1)); done
+port_of() { # NAME
+  local variable=PORT_${1^^}
+  printf '%s\n' "${!variable}"
 }
 
 # Starts one replica of quorum or scheduler and does not wait for it.
 start_service() { # quorum1|quorum2|scheduler1|scheduler2
-  local name=$1 kind=${1%[123]} port=PORT_${1^^} settings urls group=()
+  local name=$1 kind=${1%[12]} port=PORT_${1^^} settings urls group=()
   urls=http://127.0.0.1:${!port}
   [[ -z $NETWORK || $kind != quorum ]] || urls="$urls;http://$(control_address):${!port}"
-  mapfile -t settings < <(common_settings 127.0.0.1 "${name#"$kind"}"
+  mapfile -t settings < <(common_settings 127.0.0.1
     [[ $kind != quorum ]] || quorum_urls 127.0.0.1
-    [[ $kind != quorum || -z $HA ]] ||
-      printf '%s\n' "Quorate__EtcdUrls=http://127.0.0.1:$(port_of "etcd${name#"$kind"}")" Quorate__PatroniScope=lab
     printf '%s\n' "Quorate__Database=$DATABASE" "Quorate__Urls=$urls" "Quorate__Replica=$name" \
       "Quorate__StateDirectory=$DIR/state/$name" \
       "Quorate__FenceAgentDirectories=$ROOT/examples/fence:/usr/sbin"
@@ -197,7 +189,7 @@ start_node() { # NODE
     mkdir -p "$DIR/disk" "$DIR/exported" "$DIR/nodes/$node/server"
     nfs=("QUORATE_NFS_SERVER=$DIR/nodes/$node/server" "QUORATE_RMTAB=$(program quorate-rmtab)")
   fi
-  mapfile -t settings < <(common_settings "$address" "$(machine_of "$node")"
+  mapfile -t settings < <(common_settings "$address"
     printf '%s\n' "QUORATE_NODE=$node" "Quorate__Node=$node" "Quorate__StateDirectory=$DIR/nodes/$node/state"
     quorum_urls "$address"
     cat "$DIR/fence-settings" 2>/dev/null || true
@@ -358,10 +350,7 @@ given_psql() { # SQL
 }
 
 choose_postgres() {
-  if [[ -n $HA ]]; then
-    PRIVATE_POSTGRES=1
-    DATABASE="Host=$(ha_addresses postgres);Username=postgres;Database=postgres"
-  elif [[ -z ${QUORATE_LAB_POSTGRES:-} ]]; then
+  if [[ -z ${QUORATE_LAB_POSTGRES:-} ]]; then
     PRIVATE_POSTGRES=1
     DATABASE=$(postgres_connection "$PORT_POSTGRES" postgres)
   else

@@ -15,21 +15,13 @@ public static class ServiceRuns
         .Where(last => last.Event == "start")
         .ToDictionary(last => last.Name, last => last.Node);
 
-    /// <summary>The services that were stopped, restarted or killed in a period, except those on the failed node.</summary>
-    public static string[] Interrupted(IReadOnlyList<WitnessLine> lines, long from, long to, string? failedNode = null)
+    /// <summary>The services that were stopped, restarted or killed in a period.</summary>
+    public static string[] Interrupted(IReadOnlyList<WitnessLine> lines, long from, long to)
     {
         ILookup<string, WitnessLine> during = lines.Where(line => line.Time > from && line.Time <= to).ToLookup(line => line.Name);
         return [.. OwnersAt(lines, from)
-            .Where(run => run.Value != failedNode && (during[run.Key].Any(line => line.Event is "start" or "stop")
-                || to - during[run.Key].Select(line => line.Time).DefaultIfEmpty(from).Max() > SilenceNanosecondsMax))
+            .Where(run => during[run.Key].Any(line => line.Event is "start" or "stop")
+                || to - during[run.Key].Select(line => line.Time).DefaultIfEmpty(from).Max() > SilenceNanosecondsMax)
             .Select(run => $"{run.Key} on {run.Value}").Order(StringComparer.Ordinal)];
-    }
-
-    /// <summary>The time from a node's failure until its last service started again; null while one has not.</summary>
-    public static TimeSpan? Takeover(IReadOnlyList<WitnessLine> lines, string node, long failedAt)
-    {
-        long?[] starts = [.. OwnersAt(lines, failedAt).Where(run => run.Value == node).Select(run =>
-            lines.Where(line => line.Name == run.Key && line.Event == "start" && line.Time > failedAt).Min(line => (long?)line.Time))];
-        return starts.Contains(null) ? null : TimeSpan.FromMicroseconds(((starts.Max() ?? failedAt) - failedAt) / 1000);
     }
 }

@@ -16,15 +16,8 @@ public sealed class When_interruptions_are_counted
     ];
 
     [Fact]
-    public void Stopped_and_killed_services_on_healthy_nodes_are_needless_stops() =>
-        Assert.Equal(["killed on n3", "stopped on n2"], ServiceRuns.Interrupted(Lines, 10 * Second, 30 * Second, failedNode: "n1"));
-
-    [Fact]
-    public void A_takeover_ends_when_every_service_of_the_node_has_started()
-    {
-        Assert.Equal(TimeSpan.FromSeconds(7), ServiceRuns.Takeover(Lines, "n1", 10 * Second));
-        Assert.Null(ServiceRuns.Takeover(Lines, "n3", 10 * Second));
-    }
+    public void Moved_stopped_and_killed_services_are_interrupted() =>
+        Assert.Equal(["killed on n3", "moved on n1", "stopped on n2"], ServiceRuns.Interrupted(Lines, 10 * Second, 30 * Second));
 
     private static WitnessLine Line(int second, string node, string what, string name) => new(second * Second, node, what, name);
 }

@@ -53,10 +53,10 @@ def parse_arguments() -> argparse.Namespace:
         each = actions.add_parser(name, parents=[story_options()], help=text, description=text)
         if has_layout:
             each.add_argument("--layout", choices=REDUNDANT_LAYOUTS, help="default: three, or that of the kept machines")
-            each.add_argument("--replicated-queues", "--ha", action="store_true", help="install three servers with a broker cluster")
+            each.add_argument("--replicated-queues", action="store_true", help="install three servers with a broker cluster")
         return each
 
-    action("story", "play stories of ./test --release --list, with these options").add_argument("names", nargs="+", metavar="NAME")
+    action("story", "play stories of ./test --release --all --list, with these options").add_argument("names", nargs="+", metavar="NAME")
     action("ci", "play the stories of the tier ci")
     add = action("storm", "inject random faults", has_layout=True).add_argument
     add("--minutes", type=positive, help="after this time, no random incident begins (default: 30, or 1 for ./test --storm)")
@@ -66,9 +66,9 @@ def parse_arguments() -> argparse.Namespace:
     add = action("incident", "play incidents by name", has_layout=True).add_argument
     add("names", nargs="+", choices=INCIDENTS, metavar="NAME", help=", ".join(INCIDENTS))
     add("--ansible", action="store_true", help="then let a playbook take over the cluster and correct a manual edit")
-    add = action("upgrade", "upgrade an older release, and fail over", has_layout=True).add_argument
+    add = action("upgrade", "upgrade the last release, and fail over", has_layout=True).add_argument
     add("--debian", action=argparse.BooleanOptionalAction, default=True, help="also upgrade Debian 12 to 13")
-    add("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the older release's packages")
+    add("--from", dest="old_packages", type=Path, required=True, metavar="DIR", help="the last release's packages")
     add = action("layouts", "change one server to a pair, a witness and three servers, and back").add_argument
     add("--from", dest="step", choices=layout_changes.STEPS, help="continue on kept machines, and keep them")
     add = action("clones", "run nginx, ping, PostgreSQL, Redis and MariaDB as clones").add_argument

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 import ansible_stories
 import bus_stories
@@ -24,13 +25,17 @@ import server_stories
 import setup_stories
 import upgrade as upgrades
 import upkeep
+from faults import Fault
 from guests import mounts, nfs, nodes, resources, virtual
 from guests.cluster import Cluster
 from guests.pair import Pair, pair
-from incidents import INCIDENTS, NEED_FENCE_DEVICES, incidents_of
+from incidents import INCIDENTS, NEED_FENCE_DEVICES
 from layout import CLIENT, HOSTED, NAMES, ONE_SERVER, PAIR, REDUNDANT_LAYOUTS, THREE, WITNESS
+from layout_titles import titles_on
 from shell import ROOT, run
+from sources import BED, LAB, RUNNER, module_of, sources_of
 from story import Needs, Stage, Story, Suite
+from testbed import Testbed
 
 HOSTING = ("libraries/hosting", "libraries/messaging", "libraries/platform", "libraries/fencing")
 SETUP = ("clients/cli", "deploy", "scripts/package", "services/machine")
@@ -53,7 +58,6 @@ GUEST_PAIR = replace(GUESTS, name="guest-pair", layout=PAIR, install=Pair.instal
 BLANK = Needs("setup", THREE, None, has_workload=False)
 WITH_DATABASES = replace(BLANK, layout=PAIR, image=CLONES.image)
 
-IN_CI = ("three/stalled-etcd-12s", "three/power-loss", "pair/power-loss")
 NEED_BROKER_CLUSTER = ("broker-loss", "tool-without-broker", "emptied-settings", "separate-brokers")
 DESTRUCTIVE = ("separate-brokers", "restore", "restore-running", "left-over", "slow-device")
 # The areas and the usual seconds of the incidents, by the module that defines them.
@@ -69,10 +73,10 @@ INCIDENT_MODULES = {
 
 def incident(needs: Needs, title: str) -> Story:
     fault = INCIDENTS[title]
-    areas, seconds = INCIDENT_MODULES.get(getattr(fault, "func", fault).__module__, (DAEMONS, 75))
+    areas, seconds = INCIDENT_MODULES.get(module_of(fault), (DAEMONS, 75))
     return Story(
         needs, title, lambda stage: stage.storm.play(title, fault, bool(stage.options.fence) or title in NEED_FENCE_DEVICES),
-        areas, seconds, "ci" if f"{needs.name}/{title}" in IN_CI else "release", title in DESTRUCTIVE)
+        sources_of(fault), areas, seconds, title in DESTRUCTIVE)
 
 
 def storm(needs: Needs, minutes: float = 30) -> Story:
@@ -83,17 +87,32 @@ def storm(needs: Needs, minutes: float = 30) -> Story:
             stage.storm.play("second-owner", process_faults.second_owner, False)
         stage.storm.blow(minutes, stage.options.fence, stage.options.first)
 
-    return Story(needs, "storm", play, DAEMONS, round(60 * minutes))
+    return Story(needs, "storm", play, (f"{BED}/storm.py",), DAEMONS, round(60 * minutes))
 
 
 def accounts(needs: Needs) -> Story:
-    is_in_ci = any(name.startswith(f"{needs.name}/") for name in IN_CI)
-    return Story(needs, "accounts", lambda stage: isolation.check_accounts(stage.bed.servers[0]), SETUP, 2, "ci" if is_in_ci else "release")
+    check = isolation.check_accounts
+    return Story(needs, "accounts", lambda stage: check(stage.bed.servers[0]), sources_of(check), SETUP, 2)
 
 
-def clients(needs: Needs) -> list[Story]:
+def _story(needs: Needs, title: str, play: Callable[[Stage], object], areas: tuple[str, ...], seconds: int,
+           destroys: bool = False) -> Story:
+    return Story(needs, title, play, sources_of(play), areas, seconds, destroys)
+
+
+def _fault(needs: Needs, title: str, fault: Fault, areas: tuple[str, ...], seconds: int, destroys: bool = False) -> Story:
+    """An incident that only this cluster can play, without fence devices."""
+    return Story(needs, title, lambda stage: stage.storm.play(title, fault, False), sources_of(fault), areas, seconds, destroys)
+
+
+def _procedure(needs: Needs, title: str, follow: Callable[[Testbed, Path], object], areas: tuple[str, ...], seconds: int) -> Story:
+    """A story that installs the package on blank machines."""
+    return Story(needs, title, lambda stage: follow(stage.bed, stage.package), sources_of(follow), areas, seconds, destroys=True)
+
+
+def _clients(needs: Needs) -> list[Story]:
     areas = (*DAEMONS, "clients", "examples/worker")
-    return [Story(needs, "readme", bus_stories.play_documents, areas, 45), Story(needs, "worker", bus_stories.play_worker, areas, 180)]
+    return [_story(needs, "readme", bus_stories.play_documents, areas, 45), _story(needs, "worker", bus_stories.play_worker, areas, 180)]
 
 
 def takeover(needs: Needs) -> Story:
@@ -101,47 +120,74 @@ def takeover(needs: Needs) -> Story:
         stage.judge.stop()  # the playbook replaces the judge's services
         ansible_stories.take_over(stage.bed)
 
-    return Story(needs, "ansible-takeover", play, ("deploy/ansible", "clients/cli"), 180, destroys=True)
+    sources = sources_of(ansible_stories.take_over)
+    return Story(needs, "ansible-takeover", play, sources, ("deploy/ansible", "clients/cli"), 180, destroys=True)
 
 
 def upgrade(needs: Needs, title: str, with_debian: bool = False) -> Story:
     def play(stage: Stage) -> None:
         stage.storm.play(title, partial(upgrades.upgrade, package=stage.package, with_debian=with_debian), bool(stage.options.fence))
 
-    return Story(needs, title, play, (*PRODUCT, "deploy"), 3600 if with_debian else 400, destroys=True)
+    return Story(needs, title, play, sources_of(upgrades.upgrade), (*PRODUCT, "deploy"), 3600 if with_debian else 400, destroys=True)
 
 
 def _incidents() -> Iterator[Story]:
     for needs in CLUSTERS.values():
-        incidents = [incident(needs, title) for title in incidents_of(needs.layout) if title not in NEED_BROKER_CLUSTER]
-        yield from sorted([accounts(needs), *clients(needs), *incidents, storm(needs)], key=lambda story: story.destroys)
+        incidents = [incident(needs, title) for title in titles_on(needs.layout) if title not in NEED_BROKER_CLUSTER]
+        clients = _clients(needs) if needs.layout == THREE else []
+        yield from sorted([accounts(needs), *clients, *incidents, storm(needs)], key=lambda story: story.destroys)
     yield takeover(CLUSTERS["three"])
     yield storm(REPLICATED, 15)
     yield from (incident(REPLICATED, title) for title in NEED_BROKER_CLUSTER)
     yield from (accounts(TRIXIE), incident(TRIXIE, "leader-loss"), storm(TRIXIE, 15))
-    yield Story(TRIXIE, "address", lambda stage: stage.storm.play("address", server_stories.undo_address, False), SETUP, 240, destroys=True)
-    yield Story(NEWEST, "versions", lambda stage: stage.storm.play("versions", server_stories.untested_engine, False), SETUP, 60)
+    yield _fault(TRIXIE, "address", server_stories.undo_address, SETUP, 240, destroys=True)
+    yield _fault(NEWEST, "versions", server_stories.untested_engine, SETUP, 60)
     yield from (incident(NEWEST, title) for title in ("stalled-etcd-25s", "power-loss", "tool-without-broker", "separate-brokers"))
 
 
 def _upgrades() -> Iterator[Story]:
-    """Release 0.1.0 had no package, and 0.2.0 had only three servers. suite/e2e upgrades a lab from every release."""
-
-    def released(version: str, layout: str) -> Needs:
-        return replace(CLUSTERS[layout], name=f"upgrade-{version}", package=lambda _: images.released_package(version))
+    """Only the last release may run beside this one."""
+    version = run(ROOT / "scripts/build-release", "--list").split()[-1]
+    released = {
+        layout: replace(needs, name=f"upgrade-{version}", package=lambda _: images.released_package(version))
+        for layout, needs in CLUSTERS.items()
+    }
 
     def restore(stage: Stage) -> None:
         stage.storm.play("backup", partial(upkeep.restore, keeps_services=False, package=stage.package), True)
 
-    versions = run(ROOT / "scripts/build-release", "--list").split()[1:]
-    for version in versions:
-        yield from (upgrade(released(version, layout), layout) for layout in CLUSTERS if version != "0.2.0" or layout == "three")
-    yield Story(released("0.4.0", "witness"), "backup", restore, SETUP, 240, destroys=True)
-    yield upgrade(released(versions[-1], "three"), "debian-13", with_debian=True)
+    yield from (upgrade(needs, layout) for layout, needs in released.items())
+    yield Story(released["witness"], "backup", restore, sources_of(upkeep.restore), SETUP, 240, destroys=True)
+    yield upgrade(released["three"], "debian-13", with_debian=True)
 
 
 def _group(needs: Needs, titles: Iterable[str], play: Callable[[str, Stage], None], areas: tuple[str, ...], seconds: int) -> list[Story]:
-    return [Story(needs, title, partial(play, title), areas, seconds, destroys=needs == BLANK) for title in titles]
+    return [_story(needs, title, partial(play, title), areas, seconds, destroys=needs == BLANK) for title in titles]
+
+
+def _suites() -> Iterator[Suite]:
+    simulation, clones = (*DAEMONS, "libraries/model", "tests/Simulation"), ("tests/Clones", "bench/harness", *LAB)
+    labs, compose = (*PRODUCT, "lab", "examples", "tests/EndToEnd"), (*DAEMONS, "compose.yaml", "deploy/containers", "tests/Containers")
+    yield Suite("lint", "./test --lint --ansible --bed", ("tests", "bench", "scripts", ".ci", *RUNNER),
+                ("scripts", "libraries/agents", "deploy", "bench", "tests", "services/scheduler"), 120)
+    yield Suite("unit", "./test --unit", ("tests/Unit",), (*PRODUCT, "tests/Unit"), 60)
+    yield Suite("conformance", "./test --conformance", ("tests/Conformance",),
+                ("libraries/model", "clients/cli", "services/scheduler/core"), 40)
+    yield Suite("api", "./test --api", ("tests/Compatibility",), PRODUCT, 30)
+    yield Suite("simulation", "./test --simulation --long", ("tests/Simulation",), simulation, 500)
+    yield Suite("placement", "QUORATE_CLUSTERS=0+100000 ./test --unit --long --filter When_clusters_are_generated",
+                ("tests/Unit/Placement",), ("services/scheduler/core", "libraries/model"), 700)
+    for title, options, seconds in ("integration", "--integration", 750), ("integration-long", "--integration --long", 1800):
+        yield Suite(title, f"./test {options}", ("tests/Integration", "tests/Host"), (*PRODUCT, "tests/Integration"), seconds)
+    for title, options, seconds in ("labs", "--labs", 1400), ("e2e", "--e2e --long", 2100):
+        yield Suite(title, f"./test {options}", ("tests/EndToEnd", "tests/Host", *LAB), labs, seconds)
+    for title, options, seconds in ("compose", "--containers", 500), ("compose-long", "--containers --long", 1500):
+        yield Suite(title, f"./test {options}", ("tests/Containers", "scripts/containers.sh"), compose, seconds)
+    for title, sequences, seconds in ("clone-cases", 0, 300), ("clones", 10, 600):
+        yield Suite(title, f"./test --clones --seeds {sequences}", clones, (*RESOURCES, "tests/Clones"), seconds)
+    for family in "ipv4", "ipv6":
+        yield Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss rewritten-hosts --seed 1",
+                    (*sources_of(INCIDENTS["leader-loss"]), *sources_of(INCIDENTS["rewritten-hosts"])), SETUP, 330)
 
 
 def _guests() -> Iterator[Story]:
@@ -152,47 +198,31 @@ def _guests() -> Iterator[Story]:
         (RESOURCES, 300, (mounts.netfs,)),
         (FENCING, 400, (resources.scsi,)),
     ):
-        yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), areas, seconds) for story in stories)
-    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), (*DAEMONS, "libraries/agents"), 1200)
+        yield from (Story(GUESTS, story.__name__, partial(Cluster.play, story), sources_of(story), areas, seconds) for story in stories)
+    yield Story(GUEST_PAIR, "drbd-nfs", partial(Pair.play, pair), sources_of(pair), (*DAEMONS, "libraries/agents"), 1200)
 
 
 CATALOGUE: list[Story | Suite] = [
-    Suite("lint", "./test --lint --ansible --bed",
-          ("scripts", "libraries/agents", "deploy", "bench", "tests", "services/scheduler"), 120, "ci"),
-    Suite("unit", "./test --unit", (*PRODUCT, "tests/Unit"), 60, "ci"),
-    Suite("conformance", "./test --conformance", ("libraries/model", "clients/cli", "services/scheduler/core"), 40, "ci"),
-    Suite("api", "./test --api", PRODUCT, 30, "ci"),
-    Suite("simulation", "./test --simulation --long", (*DAEMONS, "libraries/model", "tests/Simulation"), 500),
-    Suite("placement", "QUORATE_CLUSTERS=0+100000 ./test --unit --long --filter When_clusters_are_generated",
-          ("services/scheduler/core", "libraries/model"), 700),
-    Suite("integration", "./test --integration --long", (*PRODUCT, "tests/Integration"), 1800),
-    Suite("e2e", "./test --e2e --long", (*PRODUCT, "lab", "examples", "tests/EndToEnd"), 2400),
-    Suite("compose", "./test --containers --long", (*DAEMONS, "compose.yaml", "deploy/containers", "tests/Containers"), 1500),
-    Suite("clones", "./test --clones --seeds 10", (*RESOURCES, "tests/Clones"), 600),
-    *(Suite(f"bind-{family}", f"QUORATE_INSTALL_BIND={family} ./test --installed incident leader-loss rewritten-hosts --seed 1", SETUP, 330)
-      for family in ("ipv4", "ipv6")),
+    *_suites(),
     *_incidents(),
     *_group(BLANK, setup_stories.STORIES, setup_stories.play, SETUP, 400),
     Story(Needs("layouts", ONE_SERVER, installation.install, spares=NAMES[2:]), "changes",
-          lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step), SETUP, 900, destroys=True),
+          lambda stage: layout_changes.change_layouts(stage.judge, stage.options.step),
+          sources_of(layout_changes.change_layouts), SETUP, 900, destroys=True),
     *_upgrades(),
-    Story(CLONES, "frozen-nginx", lambda stage: stage.storm.play("frozen-nginx", honesty.frozen_nginx, False), RESOURCES, 60),
+    _fault(CLONES, "frozen-nginx", honesty.frozen_nginx, RESOURCES, 60),
     *_group(CLONES, clone_stories.STORIES, clone_stories.play, RESOURCES, 120),
     *_group(replace(WITH_DATABASES, name="pacemaker", layout=THREE), clone_stories.COMPARED, clone_stories.play_with_pacemaker, (), 90),
-    Story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 720, destroys=True),
+    _story(DEBIAN, "daemons", package_story.play, (*RESOURCES, "clients/cli"), 840, destroys=True),
     *_group(CONTAINERS, container_stories.STORIES, container_stories.play, RESOURCES, 90),
     *_group(HOSTS, host_stories.STORIES, host_stories.play, (*SETUP, "services/executor"), 240),
     *_group(replace(HOSTS, name="host-pair", layout=PAIR), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
     *_group(replace(HOSTS, name="host-witness", layout=WITNESS), host_stories.OF_TWO_SERVERS, host_stories.play, SETUP + FENCING, 120),
-    *(Story(replace(WITH_DATABASES, name="guides", layout=layout), f"{layout.name}-daemon",
-            lambda stage: guide_stories.play_daemon(stage.bed, stage.package), SETUP + RESOURCES, 240, destroys=True)
-      for layout in (THREE, PAIR)),
-    Story(replace(WITH_DATABASES, name="guides"), "pair-postgresql",
-          lambda stage: guide_stories.play(stage.bed, stage.package), SETUP + RESOURCES, 500, destroys=True),
-    Story(replace(WITH_DATABASES, name="migration"), "from-pacemaker",
-          lambda stage: migration.play(stage.bed, stage.package), SETUP + RESOURCES, 600, destroys=True),
-    Story(replace(BLANK, name="ansible"), "build-and-change",
-          lambda stage: ansible_stories.build_and_change(stage.bed, stage.package), SETUP, 900, destroys=True),
+    *(_procedure(replace(WITH_DATABASES, name="guides", layout=layout), f"{layout.name}-daemon", guide_stories.play_daemon,
+                 SETUP + RESOURCES, 240) for layout in (THREE, PAIR)),
+    _procedure(replace(WITH_DATABASES, name="guides"), "pair-postgresql", guide_stories.play, SETUP + RESOURCES, 500),
+    _procedure(replace(WITH_DATABASES, name="migration"), "from-pacemaker", migration.play, SETUP + RESOURCES, 600),
+    _procedure(replace(BLANK, name="ansible"), "build-and-change", ansible_stories.build_and_change, SETUP, 900),
     *_guests(),
 ]
 

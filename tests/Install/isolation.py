@@ -11,7 +11,7 @@ DOCUMENTED_DUMP = "runuser -u postgres -- env --chdir=/ PGHOST=/run/quorate-post
 OTHER_PORTS = (4369, *range(35672, 35683))  # of Debian's epmd.socket, and of a running rabbitmqctl
 
 
-def check_accounts(server: Machine, is_granted: bool = False) -> None:
+def check_accounts(server: Machine) -> None:
     for unit in (f"quorate-{engine}" for engine in ENGINES):
         user = server.run(f"stat --format=%U /proc/$(systemctl show --value --property MainPID {unit})").strip()
         if user != unit:
@@ -22,8 +22,8 @@ def check_accounts(server: Machine, is_granted: bool = False) -> None:
     if len(keys) <= len(ENGINES):
         raise Failure(f"engines on {server.name} share a key")
     server.run(f"{LOCAL_PSQL} --command 'SELECT 1'")
-    if (server.attempt(DOCUMENTED_DUMP).returncode == 0) != is_granted:
-        raise Failure(f"the user postgres {'cannot' if is_granted else 'can'} dump the database on {server.name}")
+    if server.attempt(DOCUMENTED_DUMP).returncode == 0:
+        raise Failure(f"the user postgres can dump the database on {server.name}")
 
 
 def check_listeners(machine: Machine) -> None:

@@ -46,7 +46,7 @@ MOVED_SERVICE = "moved"  # the client relocates it
 TOGGLED_SERVICE = "toggled"  # has no resources; the client disables and enables it
 WITNESS_SERVICES = (*STEADY_SERVICES, MOVED_SERVICE)
 
-# If only one standby is synchronous, as in release 0.2.0, it is "standby".
+# If only one standby is synchronous, it is "standby".
 DATABASE_ROLES = ("primary", "standby", "other")
 WITNESS_ROLE = "witness"
 

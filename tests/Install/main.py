@@ -21,6 +21,7 @@ from release import select
 from results import Results
 from shell import OUTPUT, Failure, run_main
 from story import Needs, Story, Suite
+from tiers import tier_of
 
 KEEPER_DELAY_SECONDS = 1  # until the parent has released the ports
 
@@ -46,7 +47,7 @@ def choose_cluster(options: Namespace) -> Needs:
 def choose_stories(options: Namespace) -> list[Story | Suite]:
     match options.action:
         case "ci":
-            return [story for story in catalogue.CATALOGUE if story.tier == "ci" and isinstance(story, Story)]
+            return [story for story in catalogue.CATALOGUE if tier_of(story.name) == "ci" and isinstance(story, Story)]
         case "story":
             names = options.names
         case "incident":
@@ -61,7 +62,7 @@ def choose_stories(options: Namespace) -> list[Story | Suite]:
             return [catalogue.upgrade(needs, "upgrade", options.debian)]
         case "up":
             needs = choose_cluster(options)
-            devices = Story(needs, "fence-devices", lambda stage: set_fence_devices(stage.bed.servers[0], options.fence), (), 2)
+            devices = Story(needs, "fence-devices", lambda stage: set_fence_devices(stage.bed.servers[0], options.fence), (), (), 2)
             return [catalogue.accounts(needs), *[devices] * (options.fence is not None)]
         case "guests":
             names = ["guest-pair" if name == "pair" else f"guests/{name}" for name in options.names or ["*"]]
@@ -93,9 +94,10 @@ def main() -> bool:
             raise Failure(f"there is no kept machine {options.run[0]}; run a story with --keep first")
         print(machine.run(options.run[1]))
     else:
-        stories, results = choose_stories(options), Results((options.directory or OUTPUT) / "results/last")
+        stories, directory = choose_stories(options), (options.directory or OUTPUT) / "results"
+        results = Results(directory, lambda _: "last")
         testbed.require_unused()
-        shutil.rmtree(results.directory, ignore_errors=True)
+        shutil.rmtree(directory / "last", ignore_errors=True)
         print(f"seed {options.seed}")
         play_all(stories, Lender(options), results, stops_at_failure=options.action != "guests")
         print(results.table(list(dict.fromkeys(story.name for story in stories))))

@@ -1,6 +1,7 @@
 """Plays stories and suites within a time limit, and records each result with its evidence."""
 
 import contextlib
+import math
 import os
 import signal
 import subprocess
@@ -24,11 +25,18 @@ class Overdue(BaseException):
 
 
 def play_all(stories: Sequence[Story | Suite], lender: Lender, results: Results, stops_at_failure: bool = False,
-             check_build: Callable[[], None] = lambda: None) -> None:
-    """An interrupted story gets no result. Nor do those whose cluster could not be installed for an earlier one."""
+             check_build: Callable[[Story | Suite], None] = lambda _: None, seconds: float = math.inf) -> None:
+    """No story begins after `seconds`.
+
+    An interrupted story gets no result. Nor do those whose cluster could not be installed for an earlier one.
+    """
+    deadline = time.monotonic() + seconds
     unavailable: set[Needs] = set()
     with contextlib.closing(lender):
         for number, story in enumerate(stories, 1):
+            if time.monotonic() > deadline:
+                say(f"the time is up, so {len(stories) - number + 1} stories are not played")
+                return
             if isinstance(story, Story) and story.needs in unavailable:
                 continue
             attempt = results.begin(story.name)
@@ -37,7 +45,7 @@ def play_all(stories: Sequence[Story | Suite], lender: Lender, results: Results,
                 result = _play(story, lender, attempt, unavailable)
                 say(f"=== {story.name} {result.outcome} after {result.seconds:.0f} s {result.reason}".rstrip())
                 try:
-                    check_build()
+                    check_build(story)
                     results.record(attempt, result)
                 finally:
                     if result.outcome == "FAILED":

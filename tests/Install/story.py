@@ -1,18 +1,15 @@
-"""What a story declares: the cluster that it needs, its tier, and the source that it covers."""
+"""What a story declares: the cluster that it needs, its own files, and the source that it covers."""
 
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Literal
 
 import images
 from judge import Judge
 from layout import Kind, Layout
 from storm import Storm
 from testbed import Testbed
-
-Tier = Literal["ci", "release"]
 
 
 @dataclass(frozen=True)
@@ -49,9 +46,9 @@ class Story:
     needs: Needs
     title: str
     play: Callable[[Stage], object]
+    sources: tuple[str, ...]  # its own files; see sources.py
     areas: tuple[str, ...]  # the directories of the source that it covers
     seconds: int  # an estimate for two cores, without the installation
-    tier: Tier = "release"
     destroys: bool = False  # no other story can use its cluster afterwards
 
     @property
@@ -65,9 +62,9 @@ class Suite:
 
     title: str
     command: str
+    sources: tuple[str, ...]
     areas: tuple[str, ...]
     seconds: int
-    tier: Tier = "release"
 
     @property
     def name(self) -> str:

@@ -29,37 +29,26 @@ FULL_UPGRADE = "full-upgrade --no-install-recommends"
 
 def upgrade(scene: Scene, package: Path, with_debian: bool) -> None:
     judge = scene.judge
-    judge.doctor.is_enabled = False  # the old release does not report lost redundancy
     judge.hold(HISTORY_SECONDS)
     history = {path: judge.api.get(path) for path in HISTORY}
     path = share(package)
-    is_granted = scene.testbed.servers[0].run("dpkg-query --show --showformat='${Version}' quorate").startswith(("0.2.", "0.3."))
     for machine in scene.testbed.machines.values():
         judge.touch(machine.name)
         install_package(machine, path)
         say(operate(machine, "quorate node refresh --restart"))
         judge.expect_redundancy()
     for server in scene.testbed.servers:
-        if is_granted:
-            _revoke_access(server)
         isolation.check_accounts(server)
     judge.expect_recovery()
     if with_debian:
         _upgrade_debian(scene)
-    judge.doctor.is_enabled = True
     _check_history(judge, history)
     faults.power_loss(Scene(scene.testbed, judge, scene.random, judge.redundancy.roles(), None), "primary")
 
 
-def _revoke_access(server: Machine) -> None:
-    isolation.check_accounts(server, is_granted=True)
-    if f"user postgres on {server.name}" not in " ".join(server.attempt("quorate doctor").stdout.split()):
-        raise Failure(f"doctor does not warn of the user postgres on {server.name}")
-    operate(server, "quorate database revoke")
-
-
 def _upgrade_debian(scene: Scene) -> None:
     judge, machines = scene.judge, scene.testbed.machines
+    judge.doctor.is_enabled = False  # until all machines have the same engines again
     _download_debian_13(machines[NAMES[0]])
     for machine in machines.values():
         _move_to_debian_13(scene, machine)

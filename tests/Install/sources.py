@@ -1,0 +1,30 @@
+"""The source files of a story, as Git pathspecs. A change to one of them discards the story's result."""
+
+from collections.abc import Callable
+
+BED = "tests/Install"
+LAB = ("lab", "scripts/lab-*", "scripts/node-init.sh", "scripts/mountd.sh")
+RUNNER = ("test", "scripts/test-*", "scripts/containers.sh")
+
+# The other files in which the stories of a module have their steps, including the pages whose commands they run.
+_FURTHER_FILES = {
+    "ansible_stories": (f"{BED}/playbooks.py", f"{BED}/ansible"),
+    "bus_stories": ("README.md", "docs/saga.md"),
+    "clone_stories": (f"{BED}/clone_*.py", f"{BED}/databases.py", f"{BED}/pacemaker.py"),
+    "guests.nfs": ("docs/guide-nfs.md",),
+    "guide_stories": (f"{BED}/unit_stories.py", f"{BED}/postgresql_story.py", "docs/guide-daemon.md", "docs/guide-pair.md",
+                      "docs/guide-postgresql.md"),
+    "host_stories": ("docs/containers.md",),
+    "package_story": (f"{BED}/package_trial.py", f"{BED}/debian_packages.py"),
+    "process_storm": (f"{BED}/agents",),
+}
+
+
+def module_of(steps: Callable[..., object]) -> str:
+    return getattr(steps, "func", steps).__module__
+
+
+def sources_of(steps: Callable[..., object]) -> tuple[str, ...]:
+    """The files of the story that this function plays. The code that all stories share, such as the judge, is not among them."""
+    module = module_of(steps)
+    return f"{BED}/{module.replace('.', '/')}.py", *_FURTHER_FILES.get(module, ())

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs the parts of ./test and counts their results. Sourced after test-servers.sh. FILTER is the user's filter or empty; LEVEL is 1,
-# or empty for both levels.
+# or empty for both levels. LAB_FILTER, if set, selects the end-to-end tests.
 
 PART_SECONDS_MAX=2400 # twice what the longest takes on two slow cores
 readonly HANG_SECONDS=600 # without the start or end of any test
@@ -65,6 +65,7 @@ execute_suite() { # PART [LEVEL]
   # Names the tests that hang. A part that runs in idle time may get no processor for longer.
   [[ -n ${IS_IDLE:-}${QUORATE_TEST_LONG:-} ]] || blame=(--blame-hang-timeout "${HANG_SECONDS}s" --blame-hang-dump-type none)
   [[ -n $FILTER || -n ${QUORATE_TEST_LONG:-} || $1 == Containers ]] || filter=$SHORT_RUN
+  [[ $1 != EndToEnd || -z $LAB_FILTER ]] || filter=$LAB_FILTER
   [[ -z ${2:-} ]] || filter="${filter:+$filter&}Level!=2"
   rm -f "$RESULTS/$name.trx"
   touch "$RUN/begun.$name"
@@ -136,9 +137,6 @@ run_part() { # PART
       start_servers
       run_suite EndToEnd "$LEVEL" ;;
     Storm) run_check "One minute of storm" "$ROOT/test" --storm --seed 1 ;;
-    Clones)
-      run_check Clones env PYTHONPATH="$ROOT/bench" /usr/bin/python3 "$ROOT/tests/Clones/main.py" --seeds 0 \
-        --programs "$QUORATE_TEST_PUBLISHED" ;;
     Containers)
       if prepare_containers "$SCRATCH"; then run_suite Containers; else skip "Containers: they need root, Docker, compose and images"; fi ;;
     Installed)

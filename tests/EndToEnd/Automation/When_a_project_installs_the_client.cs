@@ -6,7 +6,8 @@ namespace Quorate.Tests.EndToEnd.Automation;
 
 /// <summary>A new project outside the checkout installs the packed client, and uses it on a real cluster over HTTP and the bus.</summary>
 [Collection(SharedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/worker")]
 public sealed class When_a_project_installs_the_client(SharedLab shared)
 {
     private const string Project = """

@@ -7,7 +7,8 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Automation;
 
 [Collection(SharedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/kill-scheduler")]
 public sealed class When_the_clients_scheduler_dies(SharedLab shared)
 {
     [Fact]

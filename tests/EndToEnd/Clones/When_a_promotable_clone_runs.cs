@@ -5,7 +5,8 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Clones;
 
 /// <summary>The steps share one lab. Real agents run in <c>./test --installed clones</c>.</summary>
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "clones/pgsqlms-switchover")]
 public sealed class When_a_promotable_clone_runs : IDisposable
 {
     /// <summary>Keeps its role in a file. Its promotion needs an attribute that each other instance writes when it is notified.</summary>

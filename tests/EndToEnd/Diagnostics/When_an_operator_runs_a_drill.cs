@@ -4,7 +4,8 @@ namespace Quorate.Tests.EndToEnd.Diagnostics;
 
 /// <summary>Source: docs/doctor.md and docs/fencing.md.</summary>
 [Collection(FencedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/broken-drill")]
 public sealed class When_an_operator_runs_a_drill(FencedLab shared)
 {
     [Fact]

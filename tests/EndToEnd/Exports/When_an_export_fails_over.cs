@@ -9,7 +9,8 @@ namespace Quorate.Tests.EndToEnd.Exports;
 /// <summary>
 /// Real clients mount from a real <c>rpc.mountd</c> on each node; the export moves as planned, and then because its node dies. Source: rgmanager.md 7.5.
 /// </summary>
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "guests/nfsexport")]
 public sealed class When_an_export_fails_over(When_an_export_fails_over.Story story) : IClassFixture<When_an_export_fails_over.Story>
 {
     private const int MountPort = 20048;

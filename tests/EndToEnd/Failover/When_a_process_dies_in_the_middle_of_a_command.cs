@@ -8,7 +8,8 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// An enable whose scheduler, or whose executor, is killed with SIGKILL at each point between two steps: the command is carried out
 /// once all the same. Source: issue "The backbone", deliverable 10; DESIGN 8.4; rules S8, S12, S13.
 /// </summary>
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/process-storm")]
 public sealed class When_a_process_dies_in_the_middle_of_a_command(When_a_process_dies_in_the_middle_of_a_command.Story story)
     : IClassFixture<When_a_process_dies_in_the_middle_of_a_command.Story>
 {

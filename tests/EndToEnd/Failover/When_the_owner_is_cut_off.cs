@@ -7,7 +7,8 @@ namespace Quorate.Tests.EndToEnd.Failover;
 [Trait("Rule", "S3")]
 [Trait("Rule", "S7")]
 [Collection(SharedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/cut")]
 public sealed class When_the_owner_is_cut_off(When_the_owner_is_cut_off.Story story) : IClassFixture<When_the_owner_is_cut_off.Story>
 {
     public sealed class Story(SharedLab shared) : SharedStory(shared)

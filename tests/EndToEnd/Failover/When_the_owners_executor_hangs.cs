@@ -5,7 +5,8 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// <summary>Source: DESIGN 3, S7: the guard outlives the executor and ends its services at the lease deadline.</summary>
 [Trait("Rule", "S7")]
 [Collection(SharedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/pause-executor")]
 public sealed class When_the_owners_executor_hangs(When_the_owners_executor_hangs.Story story)
     : IClassFixture<When_the_owners_executor_hangs.Story>
 {

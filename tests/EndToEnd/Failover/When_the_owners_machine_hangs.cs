@@ -10,7 +10,8 @@ namespace Quorate.Tests.EndToEnd.Failover;
 /// </summary>
 [Trait("Rule", "S6")]
 [Collection(FencedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/pause-machine")]
 public sealed class When_the_owners_machine_hangs(When_the_owners_machine_hangs.Story story) : IClassFixture<When_the_owners_machine_hangs.Story>
 {
     public sealed class Story(FencedLab shared) : SharedStory(shared)

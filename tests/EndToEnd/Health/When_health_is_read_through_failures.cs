@@ -6,7 +6,8 @@ using Quorate.Tests.Integration.Injection;
 namespace Quorate.Tests.EndToEnd.Health;
 
 /// <summary>One cluster goes through a database outage, a lost owner, failed fencing and lost quorum. Source: docs/status.md.</summary>
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/silent-node")]
 public sealed class When_health_is_read_through_failures : IAsyncLifetime, IDisposable
 {
     private static readonly string[] Replicas = ["quorum1", "quorum2", "scheduler1", "scheduler2"];

@@ -10,7 +10,8 @@ namespace Quorate.Tests.EndToEnd.Outage;
 /// </summary>
 [Trait("Rule", "S7")]
 [Collection(SharedLabCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/loss-in-maintenance")]
 public sealed class When_an_operator_works_on_the_cluster(When_an_operator_works_on_the_cluster.Story story) : IClassFixture<When_an_operator_works_on_the_cluster.Story>
 {
     public sealed class Story(SharedLab shared) : SharedStory(shared)

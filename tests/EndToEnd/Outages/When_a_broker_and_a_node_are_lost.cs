@@ -8,7 +8,8 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// deny the features that RabbitMQ 4.3 denies.
 /// </summary>
 [Collection(OutageCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "replicated/broker-loss")]
 public sealed class When_a_broker_and_a_node_are_lost(When_a_broker_and_a_node_are_lost.Story story)
     : IClassFixture<When_a_broker_and_a_node_are_lost.Story>
 {

@@ -10,7 +10,8 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// Source: issue 3, deliverable 6.
 /// </summary>
 [Collection(OutageCollection.Name)]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "replicated/broker-loss")]
 public sealed class When_a_broker_of_the_cluster_dies(When_a_broker_of_the_cluster_dies.Story story, ITestOutputHelper output)
     : IClassFixture<When_a_broker_of_the_cluster_dies.Story>
 {

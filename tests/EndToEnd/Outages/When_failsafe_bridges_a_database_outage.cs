@@ -8,7 +8,8 @@ namespace Quorate.Tests.EndToEnd.Outages;
 /// <summary>The database is frozen, then killed. Only the node that is cut off during the outage stops its services.</summary>
 [Collection(OutageCollection.Name)]
 [Trait("Rule", "S15")]
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/leader-loss")]
 public sealed class When_failsafe_bridges_a_database_outage(ITestOutputHelper output)
 {
     private static readonly TimeSpan Outage = TimeSpan.FromMilliseconds(2 * Lab.TtlMilliseconds);

@@ -5,7 +5,8 @@ using Quorate.Tests.EndToEnd.Labs;
 namespace Quorate.Tests.EndToEnd.Recovery;
 
 /// <summary>Failed stops and repeated failures, from the agent through the guard to the scheduler.</summary>
-[Trait("Level", "2")]
+[Trait("Run", "long")]
+[Trait("Story", "three/failed-stops")]
 public sealed class When_a_stop_fails_on_a_node(When_a_stop_fails_on_a_node.Story story) : IClassFixture<When_a_stop_fails_on_a_node.Story>
 {
     private Lab Lab => story.Lab;

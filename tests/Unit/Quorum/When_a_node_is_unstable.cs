@@ -29,6 +29,22 @@ public sealed class When_a_node_is_unstable
         Assert.Equal((NodeState.Online, isFlapping), (Node.State, Node.IsFlapping));
     }
 
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(60, false)]
+    public void An_incarnation_that_is_soon_replaced_counts_as_lost(int seconds, bool isFlapping)
+    {
+        See(Live);
+
+        for (_life = 1; _life <= 3; _life++)
+        {
+            _now += TimeSpan.FromSeconds(seconds);
+            See(Live);
+        }
+
+        Assert.Equal(isFlapping, Node.IsFlapping);
+    }
+
     [Fact]
     public void The_flag_clears_in_one_new_generation()
     {

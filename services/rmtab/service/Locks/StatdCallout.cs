@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Quorate.Hosting.Timing;
 using Quorate.Rmtab.Service.Keeping;
 
 namespace Quorate.Rmtab.Service.Locks;
@@ -17,24 +18,12 @@ internal sealed class StatdCallout(RmtabSettings settings, ExportKeeper exports,
 
     private readonly string _path = Path.Combine(Path.GetDirectoryName(settings.TableFile) ?? "/", "quorate-locks.socket");
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => new PeriodicLoop("The callout of statd", time, logger)
     {
-        for (string? reported = null; ; await Task.Delay(RetryPause, time, stoppingToken))
-        {
-            try
-            {
-                await ServeAsync(stoppingToken);
-            }
-            catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentException)
-            {
-                // The directory is missing until the NFS server is installed.
-                if (reported != failure.Message)
-                {
-                    logger.CalloutNotServed(_path, reported = failure.Message);
-                }
-            }
-        }
-    }
+        // The directory is missing until the NFS server is installed.
+        IsOutage = static failure => failure is SocketException or IOException or UnauthorizedAccessException or ArgumentException,
+        LogFailure = (log, cause) => log.CalloutNotServed(_path, cause),
+    }.RunAsync(ServeAsync, stop => Task.Delay(RetryPause, time, stop), stoppingToken);
 
     private async Task ServeAsync(CancellationToken cancellation)
     {

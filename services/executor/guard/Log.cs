@@ -63,8 +63,6 @@ internal sealed class Log(Action<string, int, string> add)
 
     public void Leaving(string reason) => Add("info", 1415, $"leaving: {reason}");
 
-    public void ExecutorNotReading() => Add("fail", 1416, "the executor has stopped reading the guard's messages; terminating it");
-
     public void BadOption(string problem) => Add("fail", 1417, problem);
 
     public void StateUnusable(string problem) => Add("crit", 1418, problem);

@@ -5,7 +5,7 @@ namespace Quorate.Executor.Service;
 /// <summary>How many operations a node runs at a time; see <see cref="QuorateOptions.ConcurrentStarts"/> and the following.</summary>
 public sealed record ConcurrencyLimits(int Starts, int Stops, int Checks, int Migrations, int Slow)
 {
-    // Together these stay below the 1,024 requests that the guard accepts. The defaults also fit the 256 of release 0.1.0.
+    // Together these stay below the 1,024 requests that the guard accepts.
     private const int LimitMax = 128;
     private const int SlowMax = 256;
 

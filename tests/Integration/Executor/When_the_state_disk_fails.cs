@@ -64,7 +64,7 @@ public sealed class When_the_state_disk_fails
         await GuardedNode.UntilAsync(() => health.Problems is null, "the node is healthy again");
         await end.CancelAsync();
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        await running;
         Assert.Equal(("state-disk", true, true), (problem.Check, problem.BlocksStarts, problem.MovesServices));
         directory.Delete(recursive: true);
     }

@@ -78,6 +78,7 @@ public sealed class When_a_guard_says_its_last_word
     {
         Protocol = GuardLine.ProtocolVersion, Node = new NodeName("n1"), Incarnation = incarnation, ProvenEnded = [], StopDeadlineMilliseconds = 1_000,
         IsSelfFencing = false, WatchdogMilliseconds = 0, BootTimeMilliseconds = 0, LeaseDeadlineMilliseconds = 0, Containment = "none", Entries = 0,
+        FindsStarters = true,
     });
 
     private static GuardReport.Ended Ended(Incarnation incarnation) => new() { Incarnation = incarnation, Reason = "test", IsLeaving = true };

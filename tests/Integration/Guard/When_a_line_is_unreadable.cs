@@ -56,6 +56,7 @@ public sealed class When_a_line_is_unreadable
             BootTimeMilliseconds = 1,
             LeaseDeadlineMilliseconds = 0,
             Containment = "processes",
+            FindsStarters = true,
             Entries = 0,
         }));
         await greeted.WaitAsync(GuardedNode.Patience);

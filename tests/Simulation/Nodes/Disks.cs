@@ -111,7 +111,7 @@ internal sealed class ExecutorDisk(NodeMachine machine, Life life, LeaseJudge ju
     public void UpdateShared(string path, Func<string?, string?> change) =>
         machine.Attributes = change(machine.Attributes) ?? machine.Attributes;
 
-    public Task WatchAsync(NodeHealth health, string? guardDirectory, CancellationToken cancellation) => Task.CompletedTask;
+    public Task WatchAsync(NodeHealth health, string guardDirectory, CancellationToken cancellation) => Task.CompletedTask;
 
     public IEnumerable<TakenOperation> Read() => machine.Operations.Taken.Values;
 

@@ -30,7 +30,7 @@ public sealed record AgentResult
     /// <summary>The first 64 KiB of standard error.</summary>
     public string Errors { get; init; } = "";
 
-    /// <summary>The last 4 KiB of what did not fit into <see cref="Output"/>; null from an older guard.</summary>
+    /// <summary>The last 4 KiB of what did not fit into <see cref="Output"/>; null if all of it did.</summary>
     public string? OutputTail { get; init; }
 
     /// <summary>The same for <see cref="Errors"/>.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Quorate.Contracts;
 
 namespace Quorate.Executor.Core.Agents;
@@ -11,4 +12,8 @@ public static class OnNode
     /// <summary>The same run, with the node's name in its environment.</summary>
     public static AgentInvocation Named(AgentInvocation run, NodeName node) =>
         run with { Environment = run.Environment.SetItem(Variable, node.Value) };
+
+    /// <summary>The same for several runs. A null, which stands for an action that a resource lacks, is omitted.</summary>
+    public static ImmutableArray<AgentInvocation> Named(IEnumerable<AgentInvocation?> runs, NodeName node) =>
+        [.. runs.OfType<AgentInvocation>().Select(run => Named(run, node))];
 }

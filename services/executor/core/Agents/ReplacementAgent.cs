@@ -5,7 +5,7 @@ namespace Quorate.Executor.Core.Agents;
 
 /// <summary>Marks an invocation of a distribution's agent for which Quorate ships a replacement.</summary>
 /// <remarks>
-/// The invocation remains valid for the agent that it names: a site's own copy of that agent and an older guard both run it as it is.
+/// The invocation remains valid for the agent that it names: a site's own copy of that agent runs it as it is.
 /// </remarks>
 public static class ReplacementAgent
 {

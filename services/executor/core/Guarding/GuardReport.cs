@@ -63,23 +63,26 @@ public abstract record GuardReport
         /// <summary>How a service's processes are held together: <c>cgroup</c> or <c>processes</c>.</summary>
         public required string Containment { get; init; }
 
-        /// <summary>The file through which agents read and write attributes; null from a guard that cannot run clones.</summary>
+        /// <summary>The file through which agents read and write attributes; null in a simulation without clones.</summary>
         public string? AttributeFile { get; init; }
 
         /// <summary>True for the first incarnation since this guard began: the machine, or a person, may have started what nobody ordered.</summary>
         public bool IsFirst { get; init; }
 
-        /// <summary>True if the guard knows the action <c>check-installed</c>. An older one might pass it to a script.</summary>
+        /// <summary>Always true. An executor of 0.5.0 does not use the action <c>check-installed</c> without it.</summary>
         public bool ChecksInstallation { get; init; }
+
+        /// <summary>True from release 0.5.0 on. An earlier guard might pass the action <c>find-starters</c> to a script.</summary>
+        public bool FindsStarters { get; init; }
 
         /// <summary>True if the guard takes <see cref="GuardRequest.Reserve"/>.</summary>
         public bool ReservesUnits { get; init; }
 
-        /// <summary>The directories given with <c>--agents</c>; null from an older guard.</summary>
-        public IReadOnlyList<string>? AgentDirectories { get; init; }
+        /// <summary>The directories given with <c>--agents</c>.</summary>
+        public IReadOnlyList<string> AgentDirectories { get; init; } = [];
 
-        /// <summary>The guard's state directory, whose disk the executor monitors; null from an older guard.</summary>
-        public string? StateDirectory { get; init; }
+        /// <summary>The guard's state directory, whose disk the executor monitors.</summary>
+        public string StateDirectory { get; init; } = "";
 
         /// <summary>How many <see cref="Entry"/> lines follow.</summary>
         public required int Entries { get; init; }

@@ -56,7 +56,7 @@ public abstract record GuardRequest
         /// <summary>True for a start that takes over a running copy.</summary>
         public bool Adopts { get; init; }
 
-        /// <summary>The old name of a renamed service. A rename needs no <see cref="Finish"/>; an older guard refuses it.</summary>
+        /// <summary>The old name of a renamed service. A rename needs no <see cref="Finish"/>.</summary>
         public ServiceName? RenamedFrom { get; init; }
 
         /// <inheritdoc cref="OperateService.RenamedBelowEpoch"/>

@@ -27,4 +27,13 @@ public sealed record OperationResult
 
     /// <inheritdoc cref="OperationEnded.LeftStopped"/>
     public IReadOnlyList<string>? LeftStopped { get; init; }
+
+    /// <summary>The refusal of an operation that needs a running service.</summary>
+    public static OperationResult NotRunningHere => Refused("it does not run here");
+
+    /// <summary>The operation has changed nothing.</summary>
+    public static OperationResult Refused(string reason) => new() { Outcome = OperationOutcome.Refused, Detail = reason };
+
+    public static OperationResult Succeeded(bool? isRunning, string detail) =>
+        new() { Outcome = OperationOutcome.Succeeded, IsRunning = isRunning, Detail = detail };
 }

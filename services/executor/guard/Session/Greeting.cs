@@ -29,6 +29,7 @@ internal static class Greeting
             Containment = parts.Containment.Name,
             StateDirectory = parts.Disk.Location,
             ChecksInstallation = true,
+            FindsStarters = true,
             ReservesUnits = parts.Reservations is not null,
             AgentDirectories = parts.Options.AgentDirectories,
             AttributeFile = parts.Agents.AttributeFile,

@@ -35,7 +35,7 @@ internal sealed class ExecutorBus(IBusSender sender, IBusEndpoints endpoints, Bu
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>After an upgrade, the broker may lack the permission for clones until an operator loads it.</summary>
+    /// <summary>The broker may lack the permission for clones until an operator loads it.</summary>
     private static readonly TimeSpan PermissionPause = TimeSpan.FromSeconds(15);
 
     /// <summary>Spread by receiver, so that a node whose broker hangs rarely delays another.</summary>

@@ -66,16 +66,20 @@ internal sealed class AttributeExchange(
         }
     }
 
-    public async Task RunAsync(CancellationToken cancellation)
+    public Task RunAsync(CancellationToken cancellation)
     {
-        while (true)
-        {
-            Task due = _due.Next;
-            Update(static attributes => attributes);
-            bool isInUse = !View.Pending.IsEmpty || View.All.Any(attribute =>
-                attribute.Node == View.Node && attribute.Name.StartsWith(AttributeNames.State, StringComparison.Ordinal));
-            await clock.WaitAsync(due, isInUse ? Interval : Timeout.InfiniteTimeSpan, cancellation);
-        }
+        Task due = Task.CompletedTask;
+        return new PeriodicLoop(clock).RunAsync(
+            _ =>
+            {
+                due = _due.Next;
+                Update(static attributes => attributes);
+                return Task.CompletedTask;
+            },
+            stop => clock.WaitAsync(due, IsInUse() ? Interval : Timeout.InfiniteTimeSpan, stop), cancellation);
+
+        bool IsInUse() => !View.Pending.IsEmpty || View.All.Any(attribute =>
+            attribute.Node == View.Node && attribute.Name.StartsWith(AttributeNames.State, StringComparison.Ordinal));
     }
 
     /// <summary>Applies a pure change, and sends whatever is new, including the writes of tools.</summary>

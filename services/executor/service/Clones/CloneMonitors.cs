@@ -13,7 +13,7 @@ internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances i
 
     public Task<AgentResult> RunAsync(CloneStep step) =>
         !step.InClone.IsRole ? CheckInstanceAsync(step)
-        : instances.RoleOf(step.InClone) is not { MayRun: true } ? SearchAsync(step)
+        : instances.RoleOf(step.InClone) is not { Service.MayRun: true } ? SearchAsync(step)
         // Agents learn from a probe that a primary which they did not promote is the cluster's.
         : StateOf(step) == AttributeNames.FoundPromoted && CloneRuns.IsPeriodic(step.Run)
             ? instances.CheckAsync(step with { Run = CloneRuns.As(step.Run, CloneRuns.Monitor) with { IsDirect = true } })
@@ -23,7 +23,7 @@ internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances i
 
     /// <summary>True if the role's checks and actions replace the instance's check. A demotion may repair a failed instance.</summary>
     private bool IsCovered(CloneStep step) => Demoting.ContainsKey(step.Id)
-        || (instances.RoleOf(step.InClone) is { IsStarted: true } && !exchange.View.HasFailed(exchange.View.Node, step.Id));
+        || (instances.RoleOf(step.InClone) is { Service.IsStarted: true } && !exchange.View.HasFailed(exchange.View.Node, step.Id));
 
     /// <summary>An instance that was promoted by hand has failed if another primary works. Otherwise it gets the role.</summary>
     private async Task<AgentResult> CheckInstanceAsync(CloneStep step)
@@ -37,7 +37,7 @@ internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances i
         AgentResult result = await instances.CheckAsync(step);
         bool IsSecond() => StateOf(step) == AttributeNames.FoundPromoted
             && exchange.View.OtherPrimaries(step.Id).Any(node => !exchange.View.HasFailed(node, step.Id));
-        if (!IsSecond() || instances.InstanceOf(step.InClone) is not { IsStarted: true })
+        if (!IsSecond() || instances.InstanceOf(step.InClone) is not { Service.IsStarted: true })
         {
             return result;
         }
@@ -52,7 +52,7 @@ internal sealed class CloneMonitors(AttributeExchange exchange, LocalInstances i
     {
         AgentResult result = await instances.CheckAsync(step);
         instances.ReportTrouble(step);
-        bool isInDoubt = instances.InstanceOf(step.InClone) is { IsStarted: true }
+        bool isInDoubt = instances.InstanceOf(step.InClone) is { Service.IsStarted: true }
             && result is { End: AgentEnd.TimedOut } or { ExitCode: (int)OcfExitCode.FailedPromoted };
         return CloneRuns.IsPromoted(result) || isInDoubt ? result : CloneRuns.Exit(OcfExitCode.NotRunning);
     }

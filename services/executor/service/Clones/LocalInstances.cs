@@ -18,7 +18,7 @@ internal sealed class LocalInstances(AttributeExchange exchange, IReadOnlyDictio
     public CloneStep? Find(string id, CancellationToken cancellation) => (
         from actor in actors
         where actor.Key.Type == CloneMember.CloneType
-        from run in actor.Value.Running?.Monitor ?? []
+        from run in actor.Value.Service.Running?.Monitor ?? []
         select run.InClone is { } clone && CloneRuns.IdOf(run) == id ? new CloneStep(actor.Key, run, clone, cancellation) : null)
         .FirstOrDefault(step => step is not null);
 
@@ -27,14 +27,14 @@ internal sealed class LocalInstances(AttributeExchange exchange, IReadOnlyDictio
     /// <summary>Runs the monitor of the step's service.</summary>
     public async Task<AgentResult> CheckAsync(CloneStep step)
     {
-        bool HasRole() => RoleOf(step.InClone) is { MayRun: true };
+        bool HasRole() => RoleOf(step.InClone) is { Service.MayRun: true };
         bool hadRole = HasRole();
         AgentResult result =
             await RunAsync(step, step.Run.Action == CloneRuns.Monitor ? step.Run : CloneRuns.As(step.Run, CloneRuns.Monitor));
         (bool hasRole, ServiceActor? instance) = (hadRole || HasRole(), InstanceOf(step.InClone));
         AgentResult seen = !step.InClone.IsPromotable && CloneRuns.IsPromoted(result) ? CloneRuns.Exit(OcfExitCode.Success) : result;
-        exchange.Update(attributes => step.InClone.IsRole && instance is not { MayRun: true } ? attributes
-            : attributes.AfterCheck(step.Id, seen, hasRole, instance is { IsStarted: true }));
+        exchange.Update(attributes => step.InClone.IsRole && instance is not { Service.MayRun: true } ? attributes
+            : attributes.AfterCheck(step.Id, seen, hasRole, instance is { Service.IsStarted: true }));
         return result;
     }
 
@@ -42,7 +42,7 @@ internal sealed class LocalInstances(AttributeExchange exchange, IReadOnlyDictio
     public void ReportTrouble(CloneStep step)
     {
         LocalAttributes view = exchange.View;
-        (ServiceActor? actor, string expected) = RoleOf(step.InClone) is { IsStarted: true } role
+        (ServiceActor? actor, string expected) = RoleOf(step.InClone) is { Service.IsStarted: true } role
             ? (role, InstanceStates.Promoted) : (InstanceOf(step.InClone), InstanceStates.Started);
         if (view.HasFailed(view.Node, step.Id) || view.StateOf(view.Node, step.Id) != expected)
         {

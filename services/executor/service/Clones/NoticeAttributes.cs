@@ -5,7 +5,7 @@ using Quorate.Hosting.Timing;
 namespace Quorate.Executor.Service.Clones;
 
 /// <summary>
-/// Exchanges notices as attributes, as release 0.3.0 does. It is used while a node cannot use <see cref="NoticeMessages"/>.
+/// Exchanges notices as attributes, while a node has not yet connected its queue for <see cref="NoticeMessages"/>.
 /// </summary>
 internal sealed class NoticeAttributes(AttributeExchange exchange, NoticeQueue queue)
 {
@@ -15,7 +15,7 @@ internal sealed class NoticeAttributes(AttributeExchange exchange, NoticeQueue q
     /// <summary>Followed by the same key: the node's agent has been notified.</summary>
     private const string Seen = "#seen.";
 
-    /// <summary>Returns the peers that have not confirmed in time. Release 0.3.0 knows no checks.</summary>
+    /// <summary>Returns the peers that have not confirmed in time. A request for a check is not sent this way.</summary>
     public async Task<NodeName[]> SendAsync(Notice notice, TimeSpan timeout, CancellationToken cancellation)
     {
         if (notice.IsCheck)

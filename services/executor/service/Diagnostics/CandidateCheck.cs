@@ -21,11 +21,6 @@ internal static class CandidateCheck
         NodeInspection response, InspectNode query, GuardReport.Hello greeting, Func<ServiceDefinition, string, bool> isManaged,
         Func<AgentInvocation, CancellationToken, Task<AgentResult>> run, CancellationToken cancellation)
     {
-        if (!greeting.ChecksInstallation)
-        {
-            return response with { Incomplete = "the guard is of an older release and quorate-node needs a restart" };
-        }
-
         if (ClusterConfigurationReader.Read(query.ConfigurationText ?? "", ResourceTypeCatalog.BuiltIn).Configuration is not { } read)
         {
             return response with { Incomplete = "the node cannot load the configuration" };

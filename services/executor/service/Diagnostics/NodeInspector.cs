@@ -64,9 +64,10 @@ internal sealed class NodeInspector(
                 ? await reports.Of(logged).ReadOutputAsync(run => parts.Guard.RunAsync(CheckGroup, run, cancellation))
                 : null,
         };
-        if (query.Agent is { } agent && greeting.AgentDirectories is { } paths)
+        if (query.Agent is { } agent)
         {
-            response = await AgentInventory.AddAsync(response, agent, paths, run => parts.Guard.RunAsync(CheckGroup, run, cancellation));
+            response = await AgentInventory.AddAsync(
+                response, agent, greeting.AgentDirectories, run => parts.Guard.RunAsync(CheckGroup, run, cancellation));
         }
 
         if (query.ConfigurationText is not null)
@@ -80,15 +81,10 @@ internal sealed class NodeInspector(
 
     private async Task<NodeInspection> CheckAsync(NodeInspection response, string digest, CancellationToken cancellation)
     {
-        if (!greeting.ChecksInstallation)
-        {
-            return response with { Incomplete = "the guard is of an older release and quorate-node needs a restart" };
-        }
-
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         timeout.CancelAfter(ChecksTimeout);
-        RequestConfiguration request = new() { Digest = digest, Node = greeting.Node, Incarnation = greeting.Incarnation };
-        if (await parts.Configurations.GetAsync(digest, () => parts.Bus.Publish(request), cancellation) is not { Configuration: { } read })
+        if (await parts.FetchConfigurationAsync(digest, greeting.Node, greeting.Incarnation, cancellation)
+            is not { Configuration: { } read })
         {
             return response with { Incomplete = "the node cannot load the configuration" };
         }

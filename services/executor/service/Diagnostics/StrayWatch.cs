@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Diagnostics;
@@ -24,26 +25,24 @@ internal sealed class StrayWatch(
     private readonly HashSet<ServiceName> _found = [];
 
     /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(TimeSpan interval, CancellationToken cancellation)
+    public Task RunAsync(TimeSpan interval, CancellationToken cancellation)
     {
-        for (TimeSpan pause = interval; ;)
-        {
-            await parts.Clock.DelayAsync(pause, cancellation);
-            long next = parts.Clock.Now + (long)interval.TotalMilliseconds;
-            try
-            {
-                if (!parts.Adoption.IsOpen && await load(cancellation) is { } configuration)
-                {
-                    await SurveyAsync(configuration, interval, cancellation);
-                }
-            }
-            catch (Exception failure) when (!cancellation.IsCancellationRequested)
-            {
-                // A diagnostic query must never end the executor.
-                parts.Logger.InspectionFailed(failure.Message);
-            }
+        long next = parts.Clock.Now + (long)interval.TotalMilliseconds;
 
-            pause = parts.Clock.Until(next);
+        // A diagnostic query must never end the executor.
+        PeriodicLoop loop = new("The search for strays", parts.Clock, parts.Logger)
+        {
+            PausesFirst = true, IsOutage = static _ => true, LogFailure = Log.InspectionFailed,
+        };
+        return loop.RunAsync(RunRoundAsync, stop => parts.Clock.DelayAsync(parts.Clock.Until(next), stop), cancellation);
+
+        async Task RunRoundAsync(CancellationToken stop)
+        {
+            next = parts.Clock.Now + (long)interval.TotalMilliseconds;
+            if (!parts.Adoption.IsOpen && await load(stop) is { } configuration)
+            {
+                await SurveyAsync(configuration, interval, stop);
+            }
         }
     }
 

@@ -3,6 +3,7 @@ using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Sessions;
 using Quorate.Hosting.Fencing;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 using Quorate.Model.Fencing;
 
@@ -53,35 +54,28 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
     }
 
     /// <summary>Unfences, retries failures and follows configuration changes until the incarnation ends.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    public Task RunAsync(CancellationToken cancellation)
     {
         parts.Health.Clear(Check);
-        try
-        {
-            while (true)
-            {
-                Task[] changes = [lease.AnswerChanged.Next, _offered.Next];
-                await FollowQuorumAsync(cancellation);
-                if (Pending() is not { } pending)
-                {
-                    Report(null);
-                    if (lease.NewestAnswer is not { HasUnfencing: true })
-                    {
-                        await Task.WhenAny(changes).WaitAsync(cancellation);
-                    }
-                }
-                else if (IsPermitted() && await UnfenceAsync(pending, cancellation) is { } failure)
-                {
-                    Report($"unfencing failed: {failure}");
-                    await parts.Clock.DelayAsync(RetryInterval, cancellation);
-                }
+        return new PeriodicLoop(parts.Clock).RunAsync(RunRoundAsync, stop => parts.Clock.DelayAsync(PollInterval, stop), cancellation);
+    }
 
-                await parts.Clock.DelayAsync(PollInterval, cancellation);
+    private async Task RunRoundAsync(CancellationToken cancellation)
+    {
+        Task[] changes = [lease.AnswerChanged.Next, _offered.Next];
+        await FollowQuorumAsync(cancellation);
+        if (Pending() is not { } pending)
+        {
+            Report(null);
+            if (lease.NewestAnswer is not { HasUnfencing: true })
+            {
+                await Task.WhenAny(changes).WaitAsync(cancellation);
             }
         }
-        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        else if (IsPermitted() && await UnfenceAsync(pending, cancellation) is { } failure)
         {
-            // The next incarnation unfences again.
+            Report($"unfencing failed: {failure}");
+            await parts.Clock.DelayAsync(RetryInterval, cancellation);
         }
     }
 
@@ -107,8 +101,7 @@ internal sealed class Unfencing(SessionParts parts, NodeName node, Incarnation i
         if (lease.NewestAnswer is { Verdict: HeartbeatVerdict.Granted, ConfigurationDigest: { Length: 64 } digest } answer
             && (answer.HasUnfencing || Pending() is not null) && digest != _wanted?.Digest && digest.All(char.IsAsciiHexDigitLower))
         {
-            RequestConfiguration request = new() { Digest = digest, Node = node, Incarnation = incarnation };
-            Offer((await parts.Configurations.GetAsync(digest, () => parts.Bus.Publish(request), cancellation))?.Configuration);
+            Offer((await parts.FetchConfigurationAsync(digest, node, incarnation, cancellation))?.Configuration);
         }
     }
 

@@ -13,13 +13,19 @@ internal sealed class GreetingReader
     public GuardReport.Hello? Newest => _hello;
 
     /// <summary>Returns the greeting if it is complete.</summary>
-    /// <exception cref="InvalidDataException">The guard has another protocol.</exception>
+    /// <exception cref="InvalidDataException">The guard has another protocol, or is older than release 0.5.0.</exception>
     public GuardHello? Take(GuardReport.Hello hello)
     {
         if (hello.Protocol != GuardLine.ProtocolVersion)
         {
             throw new InvalidDataException(
                 $"the guard speaks protocol {hello.Protocol}, this executor {GuardLine.ProtocolVersion}: install both from one release");
+        }
+
+        if (!hello.FindsStarters)
+        {
+            throw new InvalidDataException(
+                "the running guard is older than release 0.5.0: install 0.5.0 first, and restart quorate-node before the next upgrade");
         }
 
         (_hello, _journal) = (hello, ImmutableArray.CreateBuilder<JournalEntry>());

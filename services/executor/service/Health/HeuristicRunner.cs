@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Quorate.Executor.Core.Health;
-using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Timing;
 using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Health;
@@ -34,26 +34,24 @@ internal sealed class HeuristicRunner : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _running.SettleAsync();
+        await _running;
         _stop.Dispose();
     }
 
-    private async Task RepeatAsync(Heuristic heuristic, int index)
+    private Task RepeatAsync(Heuristic heuristic, int index) =>
+        new PeriodicLoop(TimeProvider.System).EveryAsync(heuristic.Interval, _ => TryRunAsync(heuristic, index), _stop.Token);
+
+    private async Task TryRunAsync(Heuristic heuristic, int index)
     {
-        using PeriodicTimer timer = new(heuristic.Interval);
-        do
+        try
         {
-            try
-            {
-                await RunAsync(heuristic, index);
-            }
-            catch (Exception failure) when (failure is Win32Exception or AggregateException)
-            {
-                _logger.HeuristicNotRun(index + 1, failure.Message);
-                Record(index, CannotExecute);
-            }
+            await RunAsync(heuristic, index);
         }
-        while (await timer.WaitForNextTickAsync(_stop.Token));
+        catch (Exception failure) when (failure is Win32Exception or AggregateException)
+        {
+            _logger.HeuristicNotRun(index + 1, failure.Message);
+            Record(index, CannotExecute);
+        }
     }
 
     private async Task RunAsync(Heuristic heuristic, int index)

@@ -1,4 +1,3 @@
-using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Service.Leases;
 using Quorate.Executor.Service.Sessions;
@@ -49,13 +48,7 @@ internal sealed class HeuristicsCheck(SessionParts parts, GuardReport.Hello gree
         while (true)
         {
             Task changed = lease.AnswerChanged.Next;
-            // An older quorum replica names no digest, which changes nothing once one is known.
-            string? digest = lease.NewestAnswer switch
-            {
-                null => null,
-                { ConfigurationDigest: null } => current ?? "",
-                var answer => answer.HasHeuristics ? answer.ConfigurationDigest : "",
-            };
+            string? digest = lease.NewestAnswer is not { } answer ? null : answer.HasHeuristics ? answer.ConfigurationDigest : "";
             if (digest is null || digest == current || !digest.All(char.IsAsciiHexDigitLower))
             {
                 await changed.WaitAsync(cancellation);
@@ -67,8 +60,7 @@ internal sealed class HeuristicsCheck(SessionParts parts, GuardReport.Hello gree
                 return (digest, null);
             }
 
-            RequestConfiguration request = new() { Digest = digest, Node = greeting.Node, Incarnation = greeting.Incarnation };
-            if (await parts.Configurations.GetAsync(digest, () => parts.Bus.Publish(request), cancellation) is { } result)
+            if (await parts.FetchConfigurationAsync(digest, greeting.Node, greeting.Incarnation, cancellation) is { } result)
             {
                 return (digest, result.Configuration?.Quorum.TieBreaker);
             }

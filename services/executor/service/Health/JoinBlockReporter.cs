@@ -1,6 +1,7 @@
 using Quorate.Contracts.Catalogue;
 using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Service.Sessions;
+using Quorate.Hosting.Timing;
 using Quorate.Model;
 
 namespace Quorate.Executor.Service.Health;
@@ -18,6 +19,9 @@ internal sealed class JoinBlockReporter : BackgroundService
 
     private readonly SessionParts _parts;
     private volatile string? _reason;
+    private string? _raised;
+    private long _pause;
+    private long _due;
 
     /// <summary>Subscribes here, before any hosted service starts to read from the guard.</summary>
     public JoinBlockReporter(SessionParts parts)
@@ -28,22 +32,21 @@ internal sealed class JoinBlockReporter : BackgroundService
     }
 
     /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using PeriodicTimer timer = new(PollInterval);
-        (string? raised, long pause, long due) = (null, 0, 0);
-        while (await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            string? reason = _reason;
-            if (reason is not null && (reason != raised || _parts.Clock.Now >= due))
-            {
-                _parts.Messages.Raise(CatalogueMessage.NodeCannotJoin, service: null, _parts.Settings.Node, reason);
-                pause = reason != raised ? PauseMinMilliseconds : Math.Min(pause * 2, PauseMaxMilliseconds);
-                due = _parts.Clock.Now + pause;
-            }
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        new PeriodicLoop(_parts.Clock) { PausesFirst = true }.EveryAsync(PollInterval, _ => ReportAsync(), stoppingToken);
 
-            raised = reason;
+    private Task ReportAsync()
+    {
+        string? reason = _reason;
+        if (reason is not null && (reason != _raised || _parts.Clock.Now >= _due))
+        {
+            _parts.Messages.Raise(CatalogueMessage.NodeCannotJoin, service: null, _parts.Settings.Node, reason);
+            _pause = reason != _raised ? PauseMinMilliseconds : Math.Min(_pause * 2, PauseMaxMilliseconds);
+            _due = _parts.Clock.Now + _pause;
         }
+
+        _raised = reason;
+        return Task.CompletedTask;
     }
 
     private void Take(GuardReport.Unproven report)

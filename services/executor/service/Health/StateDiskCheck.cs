@@ -1,4 +1,5 @@
 using Quorate.Contracts.V1;
+using Quorate.Hosting.Timing;
 
 namespace Quorate.Executor.Service.Health;
 
@@ -14,6 +15,8 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     /// <summary>A full or read-only disk shows without a flush, so a healthy one is flushed only in every fifth round.</summary>
     private const int RoundsPerFlush = 5;
 
+    private long _rounds;
+
     /// <summary>The pause between probes.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -21,29 +24,27 @@ internal sealed class StateDiskCheck(NodeHealth health, IReadOnlyList<string> di
     public TimeSpan HungAfter { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Probes until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellation)
+    public Task RunAsync(CancellationToken cancellation) =>
+        new PeriodicLoop(TimeProvider.System).RunAsync(CheckAsync, stop => Task.Delay(Interval, stop), cancellation);
+
+    private async Task CheckAsync(CancellationToken cancellation)
     {
-        for (long round = 0; ; round++)
+        bool hadFailed = health.Problems?.Any(problem => problem.Check == Check) == true;
+        bool flushes = _rounds++ % RoundsPerFlush == 0 || hadFailed;
+        string? reason = null;
+        foreach (string directory in directories)
         {
-            bool hadFailed = health.Problems?.Any(problem => problem.Check == Check) == true;
-            bool flushes = hadFailed || round % RoundsPerFlush == 0;
-            string? reason = null;
-            foreach (string directory in directories)
-            {
-                reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, flushes, cancellation);
-            }
+            reason ??= await ProbeAsync(directory, hadFailed ? FreeBytesToRecover : FreeBytesMin, flushes, cancellation);
+        }
 
-            if (reason is null)
-            {
-                health.Clear(Check);
-            }
-            else
-            {
-                // A single failure does not justify interrupting services.
-                Report(reason, movesServices: hadFailed);
-            }
-
-            await Task.Delay(Interval, cancellation);
+        if (reason is null)
+        {
+            health.Clear(Check);
+        }
+        else
+        {
+            // A single failure does not justify interrupting services.
+            Report(reason, movesServices: hadFailed);
         }
     }
 

@@ -19,6 +19,12 @@ internal sealed record ActorContext
 
     public required FactStore Facts { get; init; }
 
+    public required OperationJournal Journal { get; init; }
+
+    public required ResourceRunner Resources { get; init; }
+
+    public required SharedMounts Mounts { get; init; }
+
     public required TreeRunner Runner { get; init; }
 
     /// <summary>The NFS clients of what services export.</summary>
@@ -44,7 +50,6 @@ internal sealed record ActorContext
     /// <summary>The slots for slow work; see <see cref="OperationSlots"/>.</summary>
     public SlotPool? Slow { get; init; }
 
-    /// <summary>Where numbered messages are raised.</summary>
     /// <summary>Stops have a pool of their own, so that hung starts cannot delay what another node waits for.</summary>
     public SlotPool PoolOf(OperateService order) => order.Action switch
     {
@@ -91,7 +96,7 @@ internal sealed record ActorContext
     public bool IsUsedByOthers(ServiceName service, ResourceNode tree, string resource)
     {
         Holding[] held = [.. ResourceHoldings.OfTree(tree).Where(holding => holding.Resource == resource)];
-        return Actors.Any(other => other.Key != service && other.Value.Running is { } running
+        return Actors.Any(other => other.Key != service && other.Value.Service.Running is { } running
             && (running.Monitor.Any(run => run.Resource == resource)
                 || running.Holdings.Any(own => held.Any(holding => holding.OverlapWith(own) == Overlap.Same))));
     }

@@ -8,10 +8,9 @@ namespace Quorate.Executor.Service.Operations;
 /// <summary>Keeps the facts of each service with its newest operation, where they survive a restart of the executor.</summary>
 /// <param name="store">The operations of this incarnation.</param>
 /// <param name="gate">Serializes the writers of the store.</param>
-/// <param name="actors">Only the facts of a service that may run here can change.</param>
-/// <param name="changed">Stores and reports the changed operation. It is called with the gate held.</param>
-internal sealed class FactStore(
-    OperationStore store, Lock gate, IReadOnlyDictionary<ServiceName, ServiceActor> actors, Action<TakenOperation> changed)
+/// <param name="find">Returns the state of a service. Only the facts of one that may run here can change.</param>
+/// <param name="sendInventory">Reports changed facts. It is called with the gate held.</param>
+internal sealed class FactStore(OperationStore store, Lock gate, Func<ServiceName, LocalService?> find, Action sendInventory)
 {
     /// <inheritdoc cref="ResourceFacts.Of"/>
     public ImmutableSortedDictionary<string, string>? Of(ServiceName service, string resource) =>
@@ -24,7 +23,7 @@ internal sealed class FactStore(
     /// <summary>The facts after an operation. A start or a completed change drops those of removed resources.</summary>
     public IReadOnlyList<ResourceFact>? After(OperationEnded result) =>
         result is { Action: NodeAction.Start or NodeAction.Condstart, Outcome: OperationOutcome.Succeeded }
-        && actors.GetValueOrDefault(result.Service)?.Running?.Tree is { } tree
+        && find(result.Service)?.Running?.Tree is { } tree
             ? ResourceFacts.Within(store.Find(result.Service)?.Facts, tree)
             : store.Find(result.Service)?.Facts;
 
@@ -38,7 +37,13 @@ internal sealed class FactStore(
             {
                 if (Merged() is { } next)
                 {
-                    changed(next);
+                    store.Keep(next);
+
+                    // The result of an operation carries the facts, so that many starts do not each cause an inventory.
+                    if (!next.IsBusy)
+                    {
+                        sendInventory();
+                    }
                 }
             }
         }
@@ -48,5 +53,5 @@ internal sealed class FactStore(
                 ? newest with { Facts = facts } : null;
     }
 
-    private bool MayRun(ServiceName service) => actors.GetValueOrDefault(service) is { MayRun: true };
+    private bool MayRun(ServiceName service) => find(service) is { MayRun: true };
 }

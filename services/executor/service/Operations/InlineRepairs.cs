@@ -25,7 +25,7 @@ internal sealed class InlineRepairs(ServiceName service, ActorContext context, R
     {
         foreach ((ResourceNode subtree, InlineRecovery next) in Recovery.Convalesce())
         {
-            if (await context.Runner.StartSubtreeAsync(service, subtree, context.Node, cancellation) is { } failure)
+            if (await context.Runner.StartSubtreeAsync(service, subtree, cancellation) is { } failure)
             {
                 await LeaveStoppedAsync(subtree, cancellation);
                 return failure;
@@ -77,7 +77,7 @@ internal sealed class InlineRepairs(ServiceName service, ActorContext context, R
     /// <summary>What is not critical fails nothing, not even by its stop: the stop of the whole service has to prove it anyway.</summary>
     private async Task LeaveStoppedAsync(ResourceNode subtree, CancellationToken cancellation)
     {
-        if (await context.Runner.StopSubtreeAsync(service, subtree, context.Node, cancellation) is { } failure)
+        if (await context.Runner.StopSubtreeAsync(service, subtree, cancellation) is { } failure)
         {
             context.Logger.SubtreeNotStopped(service.Value, subtree.Label, failure);
         }
@@ -86,8 +86,8 @@ internal sealed class InlineRepairs(ServiceName service, ActorContext context, R
     /// <returns>Why the restart failed; null if it succeeded.</returns>
     public async Task<string?> RestartAsync(ResourceNode subtree, CancellationToken cancellation)
     {
-        string? failure = await context.Runner.StopSubtreeAsync(service, subtree, context.Node, cancellation)
-            ?? await context.Runner.StartSubtreeAsync(service, Recovery.Remaining(subtree), context.Node, cancellation);
+        string? failure = await context.Runner.StopSubtreeAsync(service, subtree, cancellation)
+            ?? await context.Runner.StartSubtreeAsync(service, Recovery.Remaining(subtree), cancellation);
         if (failure is null)
         {
             started(subtree);

@@ -39,8 +39,8 @@ internal sealed record LocalTree
         ConfigurationDigest = order.ConfigurationDigest,
         ConfigurationVersion = order.ConfigurationVersion,
         Tree = tree,
-        Stop = [.. StopPlan.Of(tree).Select(run => OnNode.Named(run, order.Node))],
-        Monitor = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, order.Node))],
+        Stop = OnNode.Named(StopPlan.Of(tree), order.Node),
+        Monitor = OnNode.Named(ProbePlan.Of(tree), order.Node),
         MountPoints = SharedFileSystem.MountPointsOf(tree),
         Holdings = ResourceHoldings.OfTree(tree),
     };
@@ -55,8 +55,8 @@ internal sealed record LocalTree
         ConfigurationDigest = digest,
         ConfigurationVersion = version,
         Tree = tree,
-        Stop = [.. StopPlan.Of(tree).Select(run => OnNode.Named(run, node))],
-        Monitor = [.. ProbePlan.Of(tree).Select(run => OnNode.Named(run, node))],
+        Stop = OnNode.Named(StopPlan.Of(tree), node),
+        Monitor = OnNode.Named(ProbePlan.Of(tree), node),
         MountPoints = SharedFileSystem.MountPointsOf(tree),
         Holdings = ResourceHoldings.OfTree(tree),
     };

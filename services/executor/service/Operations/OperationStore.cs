@@ -10,7 +10,7 @@ namespace Quorate.Executor.Service.Operations;
 /// The newest operation of each service, so that the same order gets the same answer even from an executor that was started anew in
 /// the same incarnation (rule S8). One writer at a time, the session has a gate for it; readers never wait for the disk.
 /// </summary>
-internal sealed class OperationStore(IOperationFiles files)
+internal sealed class OperationStore(IOperationFiles files, ILogger logger)
 {
     private ImmutableSortedDictionary<ServiceName, TakenOperation> _newest =
         files.Read().ToImmutableSortedDictionary(taken => taken.Order.Service, taken => taken);
@@ -26,6 +26,15 @@ internal sealed class OperationStore(IOperationFiles files)
     {
         Volatile.Write(ref _newest, _newest.SetItem(taken.Order.Service, taken));
         return files.Write(taken);
+    }
+
+    /// <summary>As <see cref="Put"/>, but only logs a failure. A restarted executor finds a lost result again by probing.</summary>
+    public void Keep(TakenOperation taken)
+    {
+        if (Put(taken) is { } failure and not TimeoutException) // After a timeout, the write is still queued.
+        {
+            logger.AnswerNotKept(taken.Order.Service.Value, taken.Order.Epoch, failure.Message);
+        }
     }
 
     /// <summary>False while the newest operation of a service is in memory only.</summary>

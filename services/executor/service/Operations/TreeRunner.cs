@@ -2,63 +2,89 @@ using System.Collections.Immutable;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Executor.Core.Agents;
-using Quorate.Executor.Core.Guarding;
 using Quorate.Executor.Core.Operations;
 using Quorate.Executor.Core.Trees;
-using Quorate.Executor.Service.Guard;
 using Quorate.Hosting.Timing;
 using Quorate.Model.Resources;
 
 namespace Quorate.Executor.Service.Operations;
 
-/// <summary>Runs one service's tree through the guard: start, stop with proof, probe (rules S9 and S10).</summary>
-internal sealed partial class TreeRunner(
-    GuardClient guard, AgentRuns agents, Func<ServiceName, string, bool> isUsedByOthers, BootClock clock, ILogger logger)
+/// <summary>Starts resources in order, and stops them with verification (rule S9). The caller journals the operation.</summary>
+/// <remarks>Every method throws <see cref="IOException"/> if the guard is gone.</remarks>
+internal sealed class TreeRunner(NodeName node, ResourceRunner resources, SharedMounts mounts, BootClock clock, ILogger logger)
 {
-    private const string StopAction = "stop";
-    private const string MonitorAction = "monitor";
-
     /// <summary>Operations on the service queue behind the stop of a stray, and a hook script always looks like one.</summary>
     private const long StrayWaitMilliseconds = 1_000;
 
-    /// <summary>Starts the tree, journalled first. The first failure ends it; undoing is the scheduler's next order.</summary>
-    /// <param name="begun">Called once the guard has it on disk, before anything runs.</param>
-    /// <exception cref="IOException">The guard is gone.</exception>
+    /// <summary>Runs starts in order. A failure ends the operation, unless <paramref name="additions"/> can do without it.</summary>
     public async Task<OperationResult> StartAsync(
-        OperateService order, LocalTree local, ResourceNode tree, Additions additions, Action begun, CancellationToken cancellation)
+        ServiceName service, IEnumerable<(ResourceNode, AgentInvocation)> steps, Additions additions, CancellationToken cancellation)
     {
-        if (await TryBeginAsync(order, local, cancellation) is { } refused)
+        HashSet<ResourceNode> leftOut = new(ReferenceEqualityComparer.Instance);
+        List<(ResourceNode Resource, string Detail)> failures = [];
+        foreach ((ResourceNode resource, AgentInvocation planned) in steps)
         {
-            return refused;
+            if (leftOut.Contains(resource))
+            {
+                continue;
+            }
+
+            AgentInvocation run = OnNode.Named(planned, node);
+            AgentResult ended = await mounts.StartAsync(service, run, cancellation);
+            if (AgentMeaning.IsStarted(run.Class, ended))
+            {
+                continue;
+            }
+
+            string detail = resources.ReportFailure(service, run, ended);
+            if (additions.LeftOutWith(resource) is not { IsEmpty: false } dispensable)
+            {
+                return new() { Outcome = OperationOutcome.Failed, Resource = run.Resource, ExitCode = ended.ExitCode, Detail = detail };
+            }
+
+            leftOut.UnionWith(dispensable);
+            failures.Add((resource, detail));
         }
 
-        begun();
-        await ArriveAsync(order, tree, cancellation);
-        OperationResult result = await StartResourcesAsync(order, StartPlan.WithResources(tree), additions, cancellation);
-        return await FinishAsync(order, local, result, isStopProven: false, cancellation);
+        // After all starts, so that no healthy resource waits for it. The journal keeps the failed ones, so a later stop verifies them.
+        foreach ((ResourceNode failed, _) in failures)
+        {
+            logger.SubtreeLeftStopped(service.Value, failed.Label);
+            if (await StopSubtreeAsync(service, failed with { Children = [] }, cancellation) is { } problem)
+            {
+                logger.SubtreeNotStopped(service.Value, failed.Label, problem);
+            }
+        }
+
+        ImmutableArray<string> leftStopped = additions.LeftStopped(leftOut);
+        OperationResult result = OperationResult.Succeeded(isRunning: true, string.Join("; ", failures.Select(failure => failure.Detail)));
+        return leftStopped.IsEmpty ? result : result with { LeftStopped = leftStopped };
     }
 
-    /// <summary>Stops the tree: every stop is tried, and then every resource's monitor must say that it does not run.</summary>
-    /// <param name="order">The stop.</param>
-    /// <param name="local">What was started.</param>
-    /// <param name="letGo">Told each mount point of a shared file system that the service uses no more.</param>
-    /// <param name="progress">Receives the reason of a wait, and delivers an operator's confirmation.</param>
-    /// <param name="cancellation">The end of the incarnation.</param>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<OperationResult> StopAsync(
-        OperateService order, LocalTree local, Action<string> letGo, StopProgress progress, CancellationToken cancellation)
+    /// <summary>Starts one subtree of a running service. Returns the first failure, or null.</summary>
+    public async Task<string?> StartSubtreeAsync(ServiceName service, ResourceNode subtree, CancellationToken cancellation)
     {
-        if (await TryBeginAsync(order, local, cancellation) is { } refused)
+        foreach (AgentInvocation start in OnNode.Named(StartPlan.Of(subtree), node))
         {
-            return refused;
+            AgentResult result = await mounts.StartAsync(service, start, cancellation);
+            if (!AgentMeaning.IsStarted(start.Class, result))
+            {
+                return resources.ReportFailure(service, start, result);
+            }
         }
 
+        return null;
+    }
+
+    /// <summary>Stops and verifies a whole service. If that takes long, the requests to its NFS servers are aborted.</summary>
+    public async Task<OperationResult> StopAsync(
+        ServiceName service, LocalTree local, Action<string> release, StopProgress progress, CancellationToken cancellation)
+    {
         using CancellationTokenSource isOver = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        Task aborts = Task.WhenAll(NfsAbort.Of(local.Tree).Select(abort => AbortAsync(order.Service, abort, isOver.Token)));
-        OperationResult ended;
+        Task aborts = Task.WhenAll(NfsAbort.Of(local.Tree).Select(abort => mounts.AbortAsync(service, abort, isOver.Token)));
         try
         {
-            ended = await StopAndVerifyAsync(order.Service, local.Stop, local.Monitor, letGo, waitMax: null, cancellation, progress);
+            return await StopAndVerifyAsync(service, local.Stop, local.Monitor, cancellation, release, progress);
         }
         finally
         {
@@ -66,100 +92,40 @@ internal sealed partial class TreeRunner(
             isOver.Cancel();
             await aborts.ConfigureAwait(ConfigureAwaitOptions.ContinueOnCapturedContext | ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        return await FinishAsync(order, local, ended, isStopProven: ended.IsRunning == false, cancellation);
     }
 
-    /// <summary>Stops one subtree of a running service, children first; every stop is tried, and then each monitor must say that it does not run.</summary>
-    /// <returns>What is not proven stopped; null when all is.</returns>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<string?> StopSubtreeAsync(ServiceName service, ResourceNode subtree, NodeName node, CancellationToken cancellation)
-    {
-        ImmutableArray<AgentInvocation> stops = [.. StopPlan.Of(subtree).Select(run => OnNode.Named(run, node))];
-        ImmutableArray<AgentInvocation> monitors = [.. ProbePlan.Of(subtree).Select(run => OnNode.Named(run, node))];
+    /// <summary>Stops and verifies one subtree of a running service. Returns what is not verified stopped, or null.</summary>
+    /// <remarks>No shared mount point is released, because the subtree usually starts again.</remarks>
+    public async Task<string?> StopSubtreeAsync(ServiceName service, ResourceNode subtree, CancellationToken cancellation) =>
+        ProblemOf(await StopAndVerifyAsync(
+            service, OnNode.Named(StopPlan.Of(subtree), node), OnNode.Named(ProbePlan.Of(subtree), node), cancellation));
 
-        // The service does not let go: what stops here mostly starts again.
-        return ProblemOf(await StopAndVerifyAsync(service, stops, monitors, letGo: null, waitMax: null, cancellation));
-    }
-
-    /// <summary>Stops and verifies resources that the cluster did not start.</summary>
-    /// <returns>What is not proven stopped; null when all is.</returns>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<string?> StopStrayAsync(
+    /// <summary>Stops and verifies resources that the cluster did not start. Returns false, and logs why, if some may still run.</summary>
+    public async Task<bool> StopStrayAsync(
         ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors,
-        CancellationToken cancellation) =>
-        ProblemOf(await StopAndVerifyAsync(service, stops, monitors, letGo: null, StrayWaitMilliseconds, cancellation));
-
-    /// <summary>Starts one subtree of a running service; the first failure ends it.</summary>
-    /// <returns>What did not start; null when all did.</returns>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<string?> StartSubtreeAsync(ServiceName service, ResourceNode subtree, NodeName node, CancellationToken cancellation)
+        CancellationToken cancellation)
     {
-        foreach (AgentInvocation start in StartPlan.Of(subtree).Select(run => OnNode.Named(run, node)))
+        string? problem = ProblemOf(await StopAndVerifyAsync(service, stops, monitors, cancellation, waitMax: StrayWaitMilliseconds));
+        if (problem is not null)
         {
-            AgentResult result = await StartAsync(service, start, cancellation);
-            if (!AgentMeaning.IsStarted(start.Class, result))
-            {
-                return Told(service, start, result);
-            }
+            logger.StrayNotStopped(service.Value, node.Value, problem);
         }
 
-        return null;
-    }
-
-    /// <summary>Asks every monitor of the tree.</summary>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public Task<TreeProbe> ProbeAsync(ServiceName service, LocalTree local, CancellationToken cancellation) =>
-        ProbeAsync(service, local.Monitor, cancellation);
-
-    /// <summary>Asks these monitors.</summary>
-    /// <exception cref="IOException">The guard is gone.</exception>
-    public async Task<TreeProbe> ProbeAsync(ServiceName service, ImmutableArray<AgentInvocation> monitors, CancellationToken cancellation)
-    {
-        List<(AgentInvocation Run, AgentResult Result, ResourceRunState State)> answers = [];
-        foreach (AgentInvocation monitor in monitors)
-        {
-            AgentResult result = await RunAsync(service, monitor, cancellation);
-            answers.Add((monitor, result, AgentMeaning.Judge(monitor.Class, result)));
-        }
-
-        return TreeProbe.Of(answers);
-    }
-
-    /// <summary>What the guard does not take down did not happen: a stop it refuses is not proven, a start it refuses failed.</summary>
-    private async Task<OperationResult> FinishAsync(
-        OperateService order, LocalTree local, OperationResult result, bool isStopProven, CancellationToken cancellation)
-    {
-        try
-        {
-            await guard.FinishAsync(FinishOf(order, local, result, isStopProven), cancellation);
-            return result;
-        }
-        catch (GuardRefusedException refusal) when (!cancellation.IsCancellationRequested)
-        {
-            logger.FinishRefused(order.Action, order.Service.Value, order.Epoch, refusal.Message);
-            return result with
-            {
-                Outcome = OperationOutcome.Failed,
-                IsRunning = null,
-                // A process that waits in the kernel for its storage dies when the storage is back.
-                IsVerificationTimedOut = isStopProven || result.IsVerificationTimedOut,
-                Detail = $"the guard rejected the result: {refusal.Message}; {result.Detail}",
-            };
-        }
+        return problem is null;
     }
 
     /// <summary>Runs every stop in order, waits for each resource before stopping the next, and verifies all at the end.</summary>
-    private async Task<OperationResult> StopAndVerifyAsync(
-        ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors, Action<string>? letGo,
-        long? waitMax, CancellationToken cancellation, StopProgress? progress = null)
+    /// <remarks><paramref name="release"/> receives each shared mount point that the service no longer uses.</remarks>
+    public async Task<OperationResult> StopAndVerifyAsync(
+        ServiceName service, ImmutableArray<AgentInvocation> stops, ImmutableArray<AgentInvocation> monitors,
+        CancellationToken cancellation, Action<string>? release = null, StopProgress? progress = null, long? waitMax = null)
     {
-        StopVerification verification = new(service, run => RunAsync(service, run, cancellation), progress, clock, logger);
-        List<string> complaints = [];
+        StopVerification verification = new(service, run => resources.RunAsync(service, run, cancellation), progress, clock, logger);
+        List<string> failures = [];
         foreach ((int index, AgentInvocation stop) in stops.Index())
         {
             long deadline = clock.Now + (waitMax ?? StopRules.WindowMilliseconds(stop));
-            if (await ReleaseAsync(service, stop, letGo, cancellation) is not { } result)
+            if (await mounts.StopAsync(service, stop, release, cancellation) is not { } result)
             {
                 monitors = monitors.RemoveAll(run => run.Resource == stop.Resource);
                 continue;
@@ -167,7 +133,7 @@ internal sealed partial class TreeRunner(
 
             if (!AgentMeaning.IsStopped(result))
             {
-                complaints.Add(Told(service, stop, result));
+                failures.Add(resources.ReportFailure(service, stop, result));
             }
 
             verification.Record(stop, result, deadline);
@@ -178,68 +144,10 @@ internal sealed partial class TreeRunner(
             }
         }
 
-        OperationResult ended = await verification.ConcludeAsync(() => OwnOf(service, monitors), cancellation)
-            ?? new OperationResult { Outcome = OperationOutcome.Succeeded, IsRunning = false, Detail =
-                "every resource is verified stopped" };
-        return ended with { Detail = Joined(complaints, ended.Detail) };
-    }
-
-    private async Task<AgentResult> RunAsync(ServiceName service, AgentInvocation run, CancellationToken cancellation)
-    {
-        AgentResult result;
-        try
-        {
-            result = await agents.RunAsync(service, run, cancellation);
-        }
-        catch (GuardRefusedException refusal) when (!cancellation.IsCancellationRequested)
-        {
-            result = new AgentResult { End = AgentEnd.NotStarted, Reason = refusal.Message };
-        }
-
-        logger.AgentRan(service.Value, run.Resource, run.Action, result.End, result.ExitCode, result.DurationMilliseconds);
-        return result;
-    }
-
-    private string Told(ServiceName service, AgentInvocation run, AgentResult result)
-    {
-        string said = AgentMeaning.Describe(run, result);
-        logger.AgentFailed(service.Value, said, result.Errors, result.DroppedBytes);
-        return said;
+        OperationResult ended = await verification.ConcludeAsync(() => mounts.OwnOf(service, monitors), cancellation)
+            ?? OperationResult.Succeeded(isRunning: false, "every resource is verified stopped");
+        return ended with { Detail = string.Join("; ", [.. failures, ended.Detail]) };
     }
 
     private static string? ProblemOf(OperationResult stop) => stop.IsRunning == false ? null : stop.Detail;
-
-    private static string Joined(List<string> complaints, string conclusion) => string.Join("; ", [.. complaints, conclusion]);
-
-    private static OperationResult Refused(string reason) => new() { Outcome = OperationOutcome.Refused, Detail = reason };
-
-    public static GuardRequest.Begin BeginOf(OperateService order, LocalTree local) => new()
-    {
-        Id = 0,
-        Incarnation = order.Incarnation,
-        Service = order.Service,
-        Epoch = order.Epoch,
-        Action = order.Action,
-        ConfigurationDigest = local.ConfigurationDigest,
-        ConfigurationVersion = local.ConfigurationVersion,
-        Tree = local.Tree,
-        Stop = local.Stop,
-        Monitor = local.Monitor,
-        Adopts = order.Adopts,
-    };
-
-    private static GuardRequest.Finish FinishOf(OperateService order, LocalTree local, OperationResult result, bool isStopProven) => new()
-    {
-        Id = 0,
-        Incarnation = order.Incarnation,
-        Service = order.Service,
-        Epoch = order.Epoch,
-        Outcome = result.Outcome,
-        StartEpoch = local.StartEpoch,
-        IsStopProven = isStopProven,
-        Resource = result.Resource,
-        ExitCode = result.ExitCode,
-        Detail = result.Detail,
-        LeftStopped = result.LeftStopped,
-    };
 }

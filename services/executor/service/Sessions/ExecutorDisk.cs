@@ -17,7 +17,7 @@ internal interface IExecutorDisk
     void UpdateShared(string path, Func<string?, string?> change);
 
     /// <summary>Reports failures of this directory and the guard's, until cancelled.</summary>
-    Task WatchAsync(NodeHealth health, string? guardDirectory, CancellationToken cancellation);
+    Task WatchAsync(NodeHealth health, string guardDirectory, CancellationToken cancellation);
 }
 
 internal sealed class ExecutorDisk(string directory, ILogger logger) : IExecutorDisk
@@ -29,6 +29,6 @@ internal sealed class ExecutorDisk(string directory, ILogger logger) : IExecutor
 
     public void UpdateShared(string path, Func<string?, string?> change) => SharedFile.Update(path, change);
 
-    public Task WatchAsync(NodeHealth health, string? guardDirectory, CancellationToken cancellation) =>
-        new StateDiskCheck(health, [.. new[] { directory, guardDirectory ?? directory }.Distinct()]).RunAsync(cancellation);
+    public Task WatchAsync(NodeHealth health, string guardDirectory, CancellationToken cancellation) =>
+        new StateDiskCheck(health, [.. new[] { directory, guardDirectory }.Distinct()]).RunAsync(cancellation);
 }

@@ -9,21 +9,21 @@ internal static class InventoryOf
 {
     /// <summary>One line.</summary>
     /// <param name="taken">The newest operation taken for the service.</param>
-    /// <param name="actor">Whoever works on it; null where nobody has yet.</param>
-    public static InventoryEntry Entry(TakenOperation taken, ServiceActor? actor) => new()
+    /// <param name="service">Its state; null if it has had no work here.</param>
+    public static InventoryEntry Entry(TakenOperation taken, LocalService? service) => new()
     {
         Service = taken.Order.Service,
         Epoch = taken.Order.Epoch,
-        IsRunning = actor is { MayRun: true },
+        IsRunning = service is { MayRun: true },
         IsBusy = taken.IsBusy,
         IsFrozen = taken.IsFrozen,
-        Facts = actor is { MayRun: true } ? taken.Facts : null,
-        StopWaitReason = taken.IsBusy ? actor?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
-        IsPartial = actor is { IsPartial: true },
-        LeftStopped = actor is { IsPartial: true } ? taken.LeftStopped : null,
-        FailedResource = actor?.FailedResource,
-        CheckResult = actor?.CheckResult,
-        Degradation = actor?.Degradation,
-        NotStarted = actor is { MayRun: true } ? actor.NotStarted : null,
+        Facts = service is { MayRun: true } ? taken.Facts : null,
+        StopWaitReason = taken.IsBusy ? service?.LastStop?.WaitReasonOf(taken.Order.Epoch) : null,
+        IsPartial = service is { Checks.IsPartial: true },
+        LeftStopped = service is { Checks.IsPartial: true } ? taken.LeftStopped : null,
+        FailedResource = service?.Checks?.FailedResource,
+        CheckResult = service?.Checks?.Result,
+        Degradation = service?.Checks?.Degradation,
+        NotStarted = service is { MayRun: true } ? service.NotStarted : null,
     };
 }

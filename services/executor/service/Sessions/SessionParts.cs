@@ -1,3 +1,5 @@
+using Quorate.Contracts;
+using Quorate.Contracts.V1;
 using Quorate.Executor.Service.Bus;
 using Quorate.Executor.Service.Configuration;
 using Quorate.Executor.Service.Guard;
@@ -6,6 +8,7 @@ using Quorate.Executor.Service.Leases;
 using Quorate.Hosting.Crashing;
 using Quorate.Hosting.Telemetry;
 using Quorate.Hosting.Timing;
+using Quorate.Model.Configuration;
 
 namespace Quorate.Executor.Service.Sessions;
 
@@ -50,4 +53,9 @@ internal sealed record SessionParts
     public required ICrashPoint Crash { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>Finds a configuration in the cache, or requests it from the schedulers. Null if none responds in time.</summary>
+    public Task<ConfigurationResult?> FetchConfigurationAsync(
+        string digest, NodeName node, Incarnation incarnation, CancellationToken cancellation) => Configurations.GetAsync(
+            digest, () => Bus.Publish(new RequestConfiguration { Digest = digest, Node = node, Incarnation = incarnation }), cancellation);
 }

@@ -16,17 +16,20 @@ internal sealed class UnitReserver(SessionParts parts, GuardReport.Hello greetin
     private readonly Lock _gate = new();
     private (int Version, string[]? Units, Task<bool> Done) _last = (0, null, Task.FromResult(true));
 
+    /// <summary>False if the guard cannot reserve units.</summary>
+    public bool IsEnabled => greeting.ReservesUnits;
+
     /// <summary>Follows the active configuration until cancelled.</summary>
-    public async Task RunAsync(
-        LeaseKeeper lease, Func<CancellationToken, Task<ClusterConfiguration?>> loadActive, CancellationToken cancellation)
+    public Task RunAsync(LeaseKeeper lease, Func<CancellationToken, Task<ClusterConfiguration?>> loadActive, CancellationToken cancellation)
     {
-        while (greeting.ReservesUnits)
-        {
-            Task changed = lease.AnswerChanged.Next;
-            bool isDone = await loadActive(cancellation) is { } active && await ReserveAsync(active, isActive: true, cancellation);
-            await parts.Clock.WaitAsync(changed, isDone ? Timeout.InfiniteTimeSpan : RetryPause, cancellation);
-            cancellation.ThrowIfCancellationRequested();
-        }
+        (Task changed, bool isDone) = (Task.CompletedTask, false);
+        return !IsEnabled ? Task.CompletedTask : new PeriodicLoop(parts.Clock).RunAsync(
+            async stop =>
+            {
+                changed = lease.AnswerChanged.Next;
+                isDone = await loadActive(stop) is { } active && await ReserveAsync(active, isActive: true, stop);
+            },
+            stop => parts.Clock.WaitAsync(changed, isDone ? Timeout.InfiniteTimeSpan : RetryPause, stop), cancellation);
     }
 
     /// <summary>Reserves the units of a configuration. False if the guard has failed.</summary>
@@ -43,7 +46,7 @@ internal sealed class UnitReserver(SessionParts parts, GuardReport.Hello greetin
         ];
         lock (_gate)
         {
-            if (greeting.ReservesUnits && (isActive || configuration.Version >= _last.Version))
+            if (IsEnabled && (isActive || configuration.Version >= _last.Version))
             {
                 bool isKnown =
                     _last.Units?.SequenceEqual(units) == true && _last.Done is not { IsCompletedSuccessfully: true, Result: false };

@@ -6,9 +6,9 @@ namespace Quorate.Cli;
 internal static partial class Companion
 {
     /// <summary>Replaces this process, which keeps its id, terminal and environment. Returns only on failure.</summary>
-    public static int Execute(string[] args, string name = "quorate-admin")
+    public static int Execute(string[] args)
     {
-        string program = Path.Combine(AppContext.BaseDirectory, name);
+        string program = Path.Combine(AppContext.BaseDirectory, "quorate-admin");
         _ = Execv(program, [program, .. args, null]);
         string reason = Marshal.GetLastPInvokeErrorMessage();
         Console.Error.WriteLine($"quorate: cannot run {program}: {reason}. Install all programs of Quorate in one directory");

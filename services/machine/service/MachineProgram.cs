@@ -35,9 +35,6 @@ internal static class MachineProgram
                 ["maintain"] => MachineRefresh.MaintainAsync(machine),
                 ["check"] => CheckAsync(machine),
                 ["hosts"] => HostsFile.RestoreAsync(machine),
-
-                // An operator's copy of quorate-etcd.service from release 0.4.0 runs this.
-                ["check-term"] => TermCheck.RunAsync((await Survey.TakeAsync(machine)).Newest, machine),
                 ["depart"] => Departure.RunAsync(machine),
 
                 ["compose"] => machine.Store.WriteAsync(

@@ -50,7 +50,7 @@ public sealed class When_machines_join
     {
         ClusterRecord cluster = Cluster("a", "b").Admit("w", SecretOf("w"), "a", isWitness: true);
 
-        string[] paths = [.. MachineFiles.Of(cluster.For("w"), new("w", SecretOf("w")), _ => "").Select(file => file.Path)];
+        string[] paths = [.. MachineFiles.Of(cluster.CopyFor("w"), new("w", SecretOf("w")), _ => "").Select(file => file.Path)];
 
         Assert.Contains("/etc/quorate/etcd/environment", paths);
         Assert.Contains(MachineFiles.DropInOf("quorum"), paths);
@@ -79,8 +79,8 @@ public sealed class When_machines_join
     {
         ClusterRecord cluster = Cluster("a", "b", "c", "d");
 
-        string copy = JsonSerializer.Serialize(cluster.For("d"));
-        IEnumerable<GeneratedFile> files = MachineFiles.Of(cluster.For("d"), new("d", SecretOf("d")), _ => "");
+        string copy = JsonSerializer.Serialize(cluster.CopyFor("d"));
+        IEnumerable<GeneratedFile> files = MachineFiles.Of(cluster.CopyFor("d"), new("d", SecretOf("d")), _ => "");
 
         Assert.DoesNotMatch($"PRIVATE KEY|{cluster.RequireSecrets().Seed}|{SecretOf("a")}", copy);
         Assert.Equal(
@@ -105,7 +105,7 @@ public sealed class When_machines_join
     {
         ClusterRecord cluster = Cluster("a");
         JoinToken token = JoinToken.Issue(cluster.RequireSecrets(), "a", new string('f', 43), Now.AddHours(1));
-        SetupRequest join = new(SetupRequest.Join, "b", SecretOf("b")) { Token = $"{token}" };
+        SetupRequest join = new(SetupRequest.Join, "b", SecretOf("b")) { Token = $"{token}", KnowsFoundings = true };
         JoinToken extended = token with { Expires = token.Expires + 1 };
 
         SetupServer.Authorize(cluster, join, Now);

@@ -74,12 +74,12 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
         foreach (IEngine engine in IEngine.Of(machine).Where(engine => engine.Unit != EngineUnit.Broker))
         {
             EngineWatch watch = Watches[engine.Unit] = new(engine.CreateRepair(), machine);
-            _world.Begin(process, () => Retry.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, machine));
+            _world.Begin(process, () => Loops.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, machine));
         }
 
         if (cluster.WatchesPrimary)
         {
-            _world.Begin(process, () => Retry.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine));
+            _world.Begin(process, () => Loops.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine));
         }
     }
 
@@ -203,7 +203,11 @@ internal sealed class RepairedServer(RepairCluster cluster, int index) : IHost
 
     public async Task<SetupResponse> SendAsync(string server, SetupRequest request, CancellationToken cancellation) =>
         await ReachAsync(server).OrNullAsync() is null ? throw new SetupException($"no response from {server}") { IsTransient = true }
-            : new() { Revision = cluster.Record.Revision, Cluster = cluster.Record };
+            : new()
+            {
+                Revision = cluster.Record.Revision, Cluster = cluster.Record,
+                Facts = new(server) { Revision = cluster.Record.Revision, KnowsSender = true },
+            };
 
     public void Log(LogEvent id, string text) => _world.Tell($"{Process}: {text}");
 

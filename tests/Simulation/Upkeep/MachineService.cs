@@ -89,8 +89,8 @@ internal sealed class MachineService
         EngineWatch[] watches = Record.Founding == 0 ? [new(new DatabaseRepair(local), local), new(Broker.RepairOn(local), local)] : [];
         BelongingWatch belonging = new(local);
         Array.ForEach(watches, watch =>
-            _site.World.Begin(Repair, () => Retry.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, local)));
-        _site.World.Begin(Repair, () => Retry.RepeatAsync(() => belonging.CheckAsync(!_site.IsRedundant), BelongingWatch.Interval, local));
+            _site.World.Begin(Repair, () => Loops.RepeatAsync(watch.CheckAsync, RepairService.CheckInterval, local)));
+        _site.World.Begin(Repair, () => Loops.RepeatAsync(() => belonging.CheckAsync(!_site.IsRedundant), BelongingWatch.Interval, local));
     }
 
     public (Life Process, LocalMachine Machine) NewProcess(string name)

@@ -21,14 +21,7 @@ internal sealed class BrokerSecrets
     {
         _directory = Path.GetFullPath(directory);
         _broker = broker;
-        if (OperatingSystem.IsWindows())
-        {
-            Directory.CreateDirectory(_directory);
-        }
-        else
-        {
-            Directory.CreateDirectory(_directory, OwnerOnly | UnixFileMode.UserExecute);
-        }
+        Directory.CreateDirectory(_directory, OwnerOnly | UnixFileMode.UserExecute);
     }
 
     /// <summary>The user with the password of its file; a new one where there is none, or where it shall be replaced.</summary>
@@ -61,18 +54,11 @@ internal sealed class BrokerSecrets
     /// <summary>In place, so that the file stays that of the user a service runs as; the new text first, then the end, so that it is never empty.</summary>
     private static void Write(string file, byte[] content)
     {
-        FileStreamOptions options = new() { Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.Read, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
+        using FileStream stream = new(file, new FileStreamOptions
         {
-            options.UnixCreateMode = OwnerOnly;
-        }
-
-        using FileStream stream = new(file, options);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(stream.SafeFileHandle, OwnerOnly);
-        }
-
+            Mode = FileMode.OpenOrCreate, Access = FileAccess.Write, Share = FileShare.Read, BufferSize = 0, UnixCreateMode = OwnerOnly,
+        });
+        File.SetUnixFileMode(stream.SafeFileHandle, OwnerOnly);
         stream.Write(content);
         stream.SetLength(content.Length);
         stream.Flush(flushToDisk: true);

@@ -12,7 +12,6 @@ using Quorate.Hosting.Bus;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Settings;
 using Quorate.Model.Configuration;
-using Quorate.Model.Resources;
 using Quorate.Quorum.Service;
 using Quorate.Scheduler.Service;
 
@@ -49,9 +48,7 @@ internal sealed class DemoCluster : IAsyncDisposable
         _busLoggers = new LoggerFactory([log.For("bus")]);
         _bus = BusConnection.Create(new QuorateOptions { Bus = "memory" }, _busLoggers);
         _database = DatabaseFactory.Create($"sqlite:{directory.Database}");
-        Configuration =
-            ClusterConfigurationReader.Read(File.ReadAllText(directory.ConfigurationFile), ResourceTypeCatalog.BuiltIn).Configuration
-            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is not a valid cluster configuration");
+        Configuration = directory.ReadConfiguration();
         Nodes = [.. Configuration.Nodes.Select(node => new DemoNode(node.Name, directory, log, _bus, guardProgram))];
     }
 

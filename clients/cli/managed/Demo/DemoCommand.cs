@@ -3,7 +3,6 @@ using System.Globalization;
 using Quorate.Cli.Demo.Live;
 using Quorate.Cli.Demo.Script;
 using Quorate.Model.Configuration;
-using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Demo;
 
@@ -77,9 +76,7 @@ internal static class DemoCommand
 
     private static async Task<int> PlayAsync(DemoDirectory directory, DemoLog log, CancellationToken cancellation)
     {
-        ClusterConfiguration configuration =
-            ClusterConfigurationReader.Read(await File.ReadAllTextAsync(directory.ConfigurationFile, cancellation), ResourceTypeCatalog.BuiltIn).Configuration
-            ?? throw new InvalidDataException($"{directory.ConfigurationFile} is not a valid cluster configuration");
+        ClusterConfiguration configuration = directory.ReadConfiguration();
         ScriptReport report = new(Console.Out);
         report.Write(
             $"Quorate demo: a cluster of {configuration.Nodes.Length} nodes in this process; guards and agents run as separate processes.");

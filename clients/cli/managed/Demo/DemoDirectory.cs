@@ -1,4 +1,6 @@
 using System.Security;
+using Quorate.Model.Configuration;
+using Quorate.Model.Resources;
 
 namespace Quorate.Cli.Demo;
 
@@ -28,6 +30,10 @@ internal sealed class DemoDirectory
     public string Witness => Path.Combine(Root, "witness");
 
     public string StateOf(string node) => Path.Combine(Root, "nodes", node);
+
+    public ClusterConfiguration ReadConfiguration() =>
+        ClusterConfigurationReader.Read(File.ReadAllText(ConfigurationFile), ResourceTypeCatalog.BuiltIn).Configuration
+        ?? throw new InvalidDataException($"{ConfigurationFile} is not a valid cluster configuration");
 
     /// <summary>Makes the directory, with the configuration in it.</summary>
     /// <exception cref="FileNotFoundException">The examples are not beside the program.</exception>

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Quorate.Cli.Demo;
 
 /// <summary>What all hosts and guards of the demo log, in one file: the screen is for people.</summary>
-internal sealed class DemoLog : ILoggerProvider
+internal sealed class DemoLog : IDisposable
 {
     private const int TailMax = 200;
 
@@ -45,9 +45,6 @@ internal sealed class DemoLog : ILoggerProvider
 
     /// <summary>A logger of one host, so that three executors can be told apart.</summary>
     public ILoggerProvider For(string host) => new HostLog(this, host);
-
-    /// <inheritdoc/>
-    public ILogger CreateLogger(string categoryName) => new Category(this, categoryName);
 
     /// <inheritdoc/>
     public void Dispose()

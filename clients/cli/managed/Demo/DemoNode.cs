@@ -177,12 +177,10 @@ internal sealed class DemoNode(NodeName name, DemoDirectory directory, DemoLog l
     private async Task DestroyAsync()
     {
         // In a session of its own: an impatient Ctrl-C must not end what clears up.
-        ProcessStartInfo command = new("setsid") { RedirectStandardError = true };
-        command.ArgumentList.Add("--wait");
-        command.ArgumentList.Add(guardProgram);
-        command.ArgumentList.Add("--state");
-        command.ArgumentList.Add(GuardState);
-        command.ArgumentList.Add("--destroy");
+        ProcessStartInfo command = new("setsid", ["--wait", guardProgram, "--state", GuardState, "--destroy"])
+        {
+            RedirectStandardError = true,
+        };
         using Process process = Process.Start(command) ?? throw new InvalidOperationException($"{guardProgram} was not started");
         using CancellationTokenSource limit = new(DestroyTimeMax);
         string said = await process.StandardError.ReadToEndAsync(limit.Token);

@@ -50,8 +50,8 @@ internal sealed class InitOptions
     {
         (string text, ClusterConfiguration configuration) = ReadConfiguration(parsed);
         List<string> nodes = [.. configuration.Nodes.Select(node => node.Name.Value)];
-        nodes.ForEach(ClusterRecord.CheckName);
-        string self = parsed.GetValue(_node) ?? ClusterRecord.MatchHost(nodes, Environment.MachineName);
+        nodes.ForEach(MachineNames.Check);
+        string self = parsed.GetValue(_node) ?? MachineNames.MatchHost(nodes, Environment.MachineName);
         if (!nodes.Contains(self))
         {
             throw new SetupException($"{self} is not among the nodes ({string.Join(", ", nodes)}); give this machine's name with --node");
@@ -148,7 +148,7 @@ internal sealed class InitOptions
     {
         string[] nodes = (parsed.GetValue(_nodes) ?? parsed.GetValue(_node) ?? Environment.MachineName)
             .Split(',', StringSplitOptions.TrimEntries);
-        Array.ForEach(nodes, ClusterRecord.CheckName);
+        Array.ForEach(nodes, MachineNames.Check);
         string name = parsed.GetValue(_name) ?? "quorate";
         string created = name.Any(char.IsControl) ? throw new SetupException("--name has a control character")
             : NodeList.Create(name, nodes);

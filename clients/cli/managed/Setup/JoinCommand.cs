@@ -48,8 +48,7 @@ internal static class JoinCommand
             MachineRole role = !startsOver && machine.Store.FindCluster() is { } cluster
                 && (kind != JoinKind.Server || cluster.IsServer(name))
                 ? await Enrollment.ResumeJoinAsync(cluster, token, parsed.GetValue(node), kind, machine)
-                : await Enrollment.JoinAsync(
-                    token, name, kind, parsed.GetValue(adopt), parsed.GetValue(replace), parsed.GetValue(address), steps, machine);
+                : await Enrollment.JoinAsync(token, name, kind, parsed.GetValue(replace), parsed.GetValue(address), steps, machine);
             await (parsed.GetValue(adopt) ? Adoption.ApplyAsync(steps, machine) : Task.CompletedTask);
             await new MachineSetup(role, steps, machine).RunAsync(isJoining: true);
             steps.Result["node"] = role.Node;

@@ -20,7 +20,6 @@ internal static class NodeCommand
     public static Command Create() => new("node", "Manage the machines of a cluster that quorate init created.")
     {
         Status.ListCommands.Nodes(), Token(), Remove(), Pair(), Refresh(), Resume(), WriteEngineSettings(), ContinueAlone(),
-        OfUnit("repair"), OfUnit("watch-peer"), OfUnit("serve"), OfUnit("maintain"), OfUnit("hand-over"),
     };
 
     private static Command Token()
@@ -100,15 +99,6 @@ internal static class NodeCommand
                 (var chosen, _, false) => MachineRefresh.BindAsync(chosen, steps, machine),
                 _ => throw new SetupException("a change of the address takes effect with a reboot; omit --restart"),
             });
-    }
-
-    /// <summary>An operator's copy of a unit from release 0.3.0 starts the machine service by this name.</summary>
-    private static Command OfUnit(string name)
-    {
-        Argument<string[]> words = new("ARGUMENT");
-        Command command = new(name, $"The same as quorate-machine {name}.") { Arguments = { words }, Hidden = true };
-        command.SetAction(parsed => Companion.Execute([name, .. parsed.GetValue(words) ?? []], "quorate-machine"));
-        return command;
     }
 
     private static Command ContinueAlone()

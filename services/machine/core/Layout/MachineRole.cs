@@ -4,7 +4,7 @@ namespace Quorate.Machine.Core.Layout;
 internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase, bool RunsBroker, IReadOnlyList<string> Servers)
 {
     /// <summary>See <see cref="ClusterRecord.PlannedNodes"/>.</summary>
-    public IReadOnlyList<string> PlannedNodes { get => field ?? []; init; } = [];
+    public IReadOnlyList<string> PlannedNodes { get; init; } = [];
 
     /// <summary>See <see cref="ClusterRecord.PostgresVersion"/>.</summary>
     public int? PostgresVersion { get; init; }
@@ -20,7 +20,7 @@ internal sealed record MachineRole(string Node, bool IsServer, bool RunsDatabase
     public bool HasProxy { get; init; }
 
     /// <summary>The ports that this machine must reach on a server.</summary>
-    public IReadOnlyList<int> ServerPorts { get => field ?? []; init; } = [];
+    public IReadOnlyList<int> ServerPorts { get; init; } = [];
 
     public static MachineRole Of(ClusterRecord cluster, string node) => new(
         node, cluster.IsServer(node), cluster.RunsDatabase(node), cluster.RunsBroker(node), [.. cluster.Servers.Except(cluster.Vacancies)])

@@ -43,7 +43,7 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
     /// <summary>The step of a rotation that is confirmed, or that ends.</summary>
     public RotationStep Step { get; init; }
 
-    /// <summary>What a joining machine asks to become; null from a release that knows no pairs.</summary>
+    /// <summary>What a joining machine asks to become; null in other requests.</summary>
     public JoinKind? Kind { get; init; }
 
     /// <summary>The <see cref="MachineState.Address"/> that the sender is about to use.</summary>
@@ -58,10 +58,10 @@ internal sealed record SetupRequest(string Action, string Node, string Secret)
 
     public ClusterRecord? Cluster { get; init; }
 
-    /// <summary>The sender's release keeps the fields that 0.4.0 added to the cluster record.</summary>
-    public bool KnowsProxies { get; init; }
+    /// <summary>A server of release 0.5.0 refuses some joins without this field.</summary>
+    public bool KnowsProxies { get; } = true;
 
-    /// <summary>The sender's release keeps the founding of the cluster record.</summary>
+    /// <summary>Set by a joining machine of release 0.5.0 or later.</summary>
     public bool KnowsFoundings { get; init; }
 
     /// <summary>The joining machine takes the place of the member that has its name.</summary>

@@ -17,13 +17,13 @@ internal sealed record SetupResponse
     /// <summary>After a check, the server's clock.</summary>
     public DateTimeOffset? Time { get; init; }
 
-    /// <summary>After a check, true if the server's release supports <c>--adopt</c>.</summary>
-    public bool CanAdopt { get; init; }
+    /// <summary>Release 0.5.0 refuses <c>join --adopt</c> without this field.</summary>
+    public bool CanAdopt { get; } = true;
 
-    /// <summary>After a check or a fetch, true if the server's release supports pairs and witnesses.</summary>
-    public bool KnowsPairs { get; init; }
+    /// <summary>Release 0.5.0 refuses to form a pair or to add a witness without this field.</summary>
+    public bool KnowsPairs { get; } = true;
 
-    /// <summary>After a fetch, true if the server can use independent brokers: its release has them, and its broker its own key.</summary>
+    /// <summary>After a fetch, false while the server's broker has no user and key of its own; see <see cref="EngineAccounts"/>.</summary>
     public bool KnowsProxies { get; init; }
 
     /// <summary>The sender's copy of the record; null after a fetch if the sender is not a member.</summary>
@@ -38,6 +38,10 @@ internal sealed record SetupResponse
     /// <summary>After a fetch, the term to which the server's data belongs.</summary>
     public int Term { get; init; }
 
-    /// <summary>After a fetch. A release before 0.5.0 sends none.</summary>
+    /// <summary>After a fetch.</summary>
     public MachineFacts? Facts { get; init; }
+
+    /// <summary>Refuses the response to a fetch if it is from a release before 0.5.0, which sends no facts.</summary>
+    public MachineFacts RequireFacts(string server) =>
+        Facts ?? throw new SetupException($"{server} runs a release before 0.5.0; install 0.5.0 there first");
 }

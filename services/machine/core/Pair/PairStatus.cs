@@ -12,7 +12,7 @@ internal sealed record PairStatus(string Peer)
     public const string PoweredOff = "powered-off";
     public const string StartAlone = "start-alone";
 
-    /// <summary>Not the confirmation file, in which release 0.3.0 would take any word to mean that the peer is off.</summary>
+    /// <summary>Written by <c>quorate fence</c> to force an attempt to fence the peer.</summary>
     public const string RequestFile = $"{Directory}/fence-request";
     public const string FenceFile = $"{Directory}/fenced.json";
 

@@ -34,7 +34,7 @@ internal sealed record MachineFacts(string Node)
 
     public DateTimeOffset AcknowledgedAt { get; init; }
 
-    public IReadOnlyList<Resumption> Resumptions { get => field ?? []; init; } = [];
+    public IReadOnlyList<Resumption> Resumptions { get; init; } = [];
 
     public Exclusion? Exclusion { get; init; }
 }

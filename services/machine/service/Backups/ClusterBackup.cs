@@ -50,7 +50,7 @@ internal sealed class ClusterBackup(SetupSteps steps, LocalMachine machine)
         DatabaseDump dump = new(archive, machine);
         await dump.CheckAsync();
         Enrollment.RequireSameAddress(address, machine);
-        string self = node ?? ClusterRecord.MatchHost(saved.Servers, Environment.MachineName);
+        string self = node ?? MachineNames.MatchHost(saved.Servers, Environment.MachineName);
         SetupException.ThrowIfAny(machine.Store.FindCluster() is null && saved.Witness is { } witness
             ? await Preflight.FindMembersAsync(saved, [witness], machine) : []);
         MachineRole role = machine.Store.FindCluster() is null

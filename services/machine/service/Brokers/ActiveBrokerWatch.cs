@@ -66,18 +66,8 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     }
 
     /// <summary>Runs beside the tests. If the port accepts no connection, the next test needs a new one.</summary>
-    public async Task TestPortAsync(BrokerChoice? choice)
-    {
-        using CancellationTokenSource limit = new(PortInterval / 2, machine.Host.Time);
-        try
-        {
-            _isPortClosed = choice?.Active is { } server && server != machine.Node && !await AcceptsConnectionAsync(server, limit.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            _isPortClosed = true;
-        }
-    }
+    public async Task TestPortAsync(BrokerChoice? choice) =>
+        _isPortClosed = choice?.Active is { } server && server != machine.Node && !await AcceptsWithinAsync(server, PortInterval / 2);
 
     /// <summary>Withdraws a failure if a new connection works. After a network outage, the old one is still waiting to resend.</summary>
     public async Task RetestAsync(BrokerChoice choice)
@@ -116,12 +106,15 @@ internal sealed class ActiveBrokerWatch(TimeSpan silenceMax, LocalMachine machin
     private static bool Works(Task<BrokerState> test) => test is { IsCompletedSuccessfully: true, Result: BrokerState.Works };
 
     /// <summary>The kernel accepts connections for a starved broker, but not for one that has exited or whose machine is lost.</summary>
-    private async Task<bool> IsOnlySlowAsync(string server, TimeSpan timeout)
+    private async Task<bool> IsOnlySlowAsync(string server, TimeSpan timeout) =>
+        _sinceWorked?.Elapsed < SlownessMax && await AcceptsWithinAsync(server, timeout);
+
+    private async Task<bool> AcceptsWithinAsync(string server, TimeSpan timeout)
     {
         using CancellationTokenSource limit = new(timeout, machine.Host.Time);
         try
         {
-            return _sinceWorked?.Elapsed < SlownessMax && await AcceptsConnectionAsync(server, limit.Token);
+            return await AcceptsConnectionAsync(server, limit.Token);
         }
         catch (OperationCanceledException)
         {

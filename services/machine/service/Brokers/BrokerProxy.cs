@@ -49,10 +49,10 @@ internal sealed class BrokerProxy : IAsyncDisposable
         await using BrokerProxy proxy = new(machine);
         onReady();
         await await Task.WhenAny(
-            Retry.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine),
-            Retry.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
-            Retry.RepeatAsync(() => proxy._watch.TestPortAsync(proxy._choice), ActiveBrokerWatch.PortInterval, machine),
-            Retry.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
+            Loops.RepeatAsync(proxy.TestOwnAsync, CheckInterval, machine),
+            Loops.RepeatAsync(() => proxy._watch.TestAsync(proxy._choice), proxy._silenceMax / TestsPerSilence, machine),
+            Loops.RepeatAsync(() => proxy._watch.TestPortAsync(proxy._choice), ActiveBrokerWatch.PortInterval, machine),
+            Loops.RepeatAsync(proxy.ReviewAsync, ReviewInterval, machine));
     }
 
     public async ValueTask DisposeAsync()

@@ -1,6 +1,3 @@
-using System.Runtime.CompilerServices;
-using Quorate.Hosting.Processes;
-
 namespace Quorate.Machine.Service.Host;
 
 /// <summary>Bounded waits for servers that are starting.</summary>
@@ -8,7 +5,6 @@ internal static class Retry
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan LongStepMax = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Repeats an attempt until it returns true, also after transient failures.</summary>
@@ -62,39 +58,4 @@ internal static class Retry
             await step();
             return true;
         }, machine, timeMax);
-
-    /// <summary>Repeats a step until cancelled, also after an expected failure.</summary>
-    /// <param name="isLong">A step can include repairs, so the watchdog allows it more time than any of those has.</param>
-    /// <param name="isDone">Ends the repetition earlier.</param>
-    public static async Task RepeatAsync(
-        Func<Task> step, TimeSpan pause, LocalMachine machine, bool isLong = false, Func<bool>? isDone = null,
-        [CallerArgumentExpression(nameof(step))] string name = "")
-    {
-        string? lastFailure = null;
-        while (!machine.Cancellation.IsCancellationRequested && isDone?.Invoke() != true)
-        {
-            using IDisposable? round = LoopWatchdog.Watch(name, isLong ? LongStepMax : pause);
-            try
-            {
-                await step();
-                lastFailure = null;
-            }
-            catch (OperationCanceledException) when (machine.Cancellation.IsCancellationRequested)
-            {
-                return;
-            }
-            catch (Exception failure) when (Failure.IsExpected(failure))
-            {
-                if (failure.Message != lastFailure)
-                {
-                    machine.Host.Log(LogEvent.Warning, $"a check or repair failed, and will be repeated: {failure.Message}");
-                }
-
-                lastFailure = failure.Message;
-            }
-
-            await machine.DelayAsync(pause)
-                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        }
-    }
 }

@@ -22,7 +22,7 @@ internal sealed class ServerPeers(LocalMachine machine)
         SetupResponse response =
             await machine.Host.SendAsync(server, new(action, machine.Node, machine.Secret) { Cluster = record }, machine.Cancellation);
         return response.Facts?.Exclusion is { } exclusion ? throw new SetupException(exclusion.Text)
-            : action == SetupRequest.Fetch && (response.Facts?.Founding ?? 0) != machine.Cluster.Founding
+            : action == SetupRequest.Fetch && response.RequireFacts(server).Founding != machine.Cluster.Founding
                 ? throw new SetupException($"{server} belongs to another founding of the cluster")
             : response;
     }
@@ -32,10 +32,8 @@ internal sealed class ServerPeers(LocalMachine machine)
     {
         SetupRequest request = new(SetupRequest.Fetch, machine.Node, machine.Secret) { SeeksNamesake = seeksNamesake };
         SetupResponse response = await machine.WithinAsync(timeMax, limit => machine.Host.SendAsync(server, request, limit));
-        return response with
-        {
-            Facts = response.Facts ?? new(server) { Revision = response.Revision, KnowsSender = response.Cluster is not null },
-        };
+        response.RequireFacts(server);
+        return response;
     }
 
     public Task SendAsync(string server, string action, RotationStep step) =>

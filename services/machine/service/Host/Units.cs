@@ -23,11 +23,9 @@ internal sealed class Units(LocalMachine machine)
 
     public Task ReloadAsync(params string[] units) => RunAsync(["try-reload-or-restart", .. units]);
 
-    public Task StopAllAsync(params string[] units) => RunAsync(["stop", .. units]);
+    public Task StopAsync(params string[] units) => RunAsync(["stop", .. units]);
 
     public Task StartAsync(string unit, TimeSpan? timeMax = null) => RunAsync(["start", unit], timeMax);
-
-    public Task StopAsync(string unit, TimeSpan? timeMax = null) => RunAsync(["stop", unit], timeMax);
 
     /// <summary>Does not wait for the stop of a unit that is ordered after this one.</summary>
     public Task StopFirstAsync(string unit, TimeSpan timeMax) => RunAsync(["stop", "--job-mode=ignore-dependencies", unit], timeMax);

@@ -58,7 +58,7 @@ internal sealed class BrokerSeparation(SetupSteps steps, LocalMachine machine)
     {
         await using BrokerRepair brokers = new(machine);
         return !(await machine.Peers.SendAsync(server, SetupRequest.Fetch)).KnowsProxies
-            ? $"upgrade {server} first, and run there: quorate node refresh --restart"
+            ? $"RabbitMQ on {server} has no key of its own; run there: quorate node refresh --restart"
             : machine.Cluster.HasBrokerCluster && !await brokers.WorksAsync(server)
             ? $"RabbitMQ on {server} does not work; repeat this command when quorate doctor reports no lost redundancy"
             : await NetworkChecks.CheckPortAsync(server, Ports.AmqpDirect, isTls: false, machine.Cancellation, mayBeClosed: true);

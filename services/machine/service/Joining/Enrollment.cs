@@ -69,7 +69,7 @@ internal static class Enrollment
         machine.Store.RequireNoExclusion();
         string self = machine.Node;
         bool isSameJoin = cluster.IsServer(token.Server) && cluster.Get(self).Sponsor is not null
-            && ClusterRecord.MatchHost([self], node ?? self) == self
+            && MachineNames.MatchHost([self], node ?? self) == self
             && ((kind == JoinKind.Witness) == (cluster.Witness == self) || cluster.Get(self).IsReplacement)
             && (await machine.Peers.SendAsync(token.Server, SetupRequest.Fetch)).Cluster is not null;
         return isSameJoin ? MachineRole.Of(cluster, self) : throw new SetupException(
@@ -77,7 +77,7 @@ internal static class Enrollment
     }
 
     public static async Task<MachineRole> JoinAsync(
-        JoinToken token, string node, JoinKind kind, bool adopts, bool replaces, IPAddress? address, SetupSteps steps, LocalMachine machine)
+        JoinToken token, string node, JoinKind kind, bool replaces, IPAddress? address, SetupSteps steps, LocalMachine machine)
     {
         bool resets = replaces && machine.Store.FindExclusion() is not null;
         string secret = resets || machine.Store.FindState() is null ? AccessToken.NewSecret() : machine.Secret;
@@ -85,12 +85,12 @@ internal static class Enrollment
             new(token.Server, Ports.Setup), SetupChannel.Trusting(token),
             new(action, name, secret)
             {
-                Token = $"{token}", Kind = kind, Address = address?.ToString(), Replaces = replaces,
-                KnowsProxies = true, KnowsFoundings = true,
+                Token = $"{token}", Kind = kind, Address = address?.ToString(), Replaces = replaces, KnowsFoundings = true,
             },
             machine.Cancellation);
 
         SetupException.ThrowIfAny([NetworkChecks.CheckLocal(address)]);
+        (await SendAsync(SetupRequest.Fetch, node)).RequireFacts(token.Server);
         SetupResponse offer = await SendAsync(SetupRequest.Check, node);
         MachineRole role = offer.Role ?? throw new SetupException($"{token.Server} assigned no role");
         await (resets ? new Replacement(role.Node, machine).ResetAsync(steps) : Task.CompletedTask);
@@ -98,8 +98,6 @@ internal static class Enrollment
         [
             (offer.Time - machine.Host.Time.GetUtcNow())?.Duration() > Certificates.ClockSkewMax
                 ? $"the clock of {token.Server} shows {offer.Time:u}, so certificates would be invalid; synchronize the clocks" : null,
-            adopts && !offer.CanAdopt ? $"{token.Server} runs a release that cannot adopt services; upgrade the servers first" : null,
-            kind != JoinKind.Node && !offer.KnowsPairs ? $"{token.Server} runs a release without this layout; upgrade it first" : null,
             .. resets && steps.IsDryRun ? [] : await Preflight.CheckAsync(role, address, machine, isNode: kind == JoinKind.Server),
             .. await Task.WhenAll(
                 role.ServerPorts.Select(port => NetworkChecks.CheckPortAsync(token.Server, port, false, machine.Cancellation))),

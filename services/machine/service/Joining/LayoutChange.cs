@@ -73,13 +73,12 @@ internal sealed class LayoutChange(SetupSteps steps, LocalMachine machine)
         }
     }
 
-    /// <summary>Refuses a change that another server would miss, or not understand.</summary>
-    public async Task RequireServersAsync()
+    /// <summary>Refuses a change that another server would miss.</summary>
+    private async Task RequireServersAsync()
     {
         foreach (string server in machine.Layout.PeersOf(EngineUnit.Database))
         {
-            bool isCurrent = (await machine.Peers.SendAsync(server, SetupRequest.Fetch)).KnowsPairs;
-            SetupException.ThrowIfAny([isCurrent ? null : $"{server} runs a release without this layout; upgrade it first"]);
+            await machine.Peers.SendAsync(server, SetupRequest.Fetch);
         }
     }
 

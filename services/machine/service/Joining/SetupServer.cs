@@ -24,6 +24,7 @@ internal static class SetupServer
         if (isJoining)
         {
             JoinToken.Parse(request.Token ?? "").Verify(cluster.RequireSecrets(), now);
+            SetupException.ThrowIfAny([request.KnowsFoundings ? null : "install release 0.5.0 or later on the joining machine first"]);
         }
 
         bool isAllowed = isJoining ? request.Secret.Length is >= SecretCharactersMin and <= SecretCharactersMax
@@ -44,7 +45,7 @@ internal static class SetupServer
             // The revision alone tells a machine whether it was removed or this server is behind.
             return new()
             {
-                Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.For(request.Node) : null, KnowsPairs = true,
+                Revision = cluster.Revision, Cluster = IsMember(cluster, request) ? cluster.CopyFor(request.Node) : null,
                 Term = machine.Standing.Term, KnowsProxies = !EngineAccounts.IsShared(EngineUnit.Broker, machine.Host.Read),
                 Facts = await OwnFacts.ReadAsync(request, IsMember(cluster, request), machine),
             };
@@ -58,7 +59,7 @@ internal static class SetupServer
             JoinToken.Parse(request.Token).VerifyIssuer(Certificates.Fingerprint(certificate));
         }
 
-        ClusterRecord.CheckName(request.Node);
+        MachineNames.Check(request.Node);
         machine.Host.Log(LogEvent.Progress, $"setup request from {request.Node}: {request.Action}");
         switch (request.Action)
         {

@@ -12,7 +12,7 @@ internal sealed class Sponsorship(LocalMachine machine)
     {
         ClusterRecord cluster = machine.Cluster;
         string[] names = [.. cluster.PlannedNodes, .. request.Replaces ? cluster.Members.Select(member => member.Name) : []];
-        request = request with { Node = ClusterRecord.MatchHost(names, request.Node) };
+        request = request with { Node = MachineNames.MatchHost(names, request.Node) };
         MachineRole role = MachineRole.Of(Admit(cluster, request), request.Node);
         if (IsReplacement(cluster, request))
         {
@@ -21,7 +21,7 @@ internal sealed class Sponsorship(LocalMachine machine)
         }
 
         SetupException.ThrowIfAny(role.IsServer || role.IsWitness ? [await CheckNameAsync(role, request)] : []);
-        return new() { Role = role, Time = machine.Host.Time.GetUtcNow(), CanAdopt = true, KnowsPairs = true };
+        return new() { Role = role, Time = machine.Host.Time.GetUtcNow() };
     }
 
     public async Task<SetupResponse> AdmitAsync(SetupRequest request)
@@ -37,7 +37,7 @@ internal sealed class Sponsorship(LocalMachine machine)
 
         cluster = await machine.Peers.ChangeAsync(newest => Admit(newest, request) with { LeaseMilliseconds = lease }, request.Node);
         await BrokerUsers.ImportAsync(cluster, machine);
-        return new() { Cluster = cluster.For(request.Node) };
+        return new() { Cluster = cluster.CopyFor(request.Node) };
     }
 
     public async Task<string?> CheckNameAsync(MachineRole role, SetupRequest request) =>
@@ -62,14 +62,9 @@ internal sealed class Sponsorship(LocalMachine machine)
         [
             request is { Replaces: true, Kind: not JoinKind.Witness } && !cluster.PlannedNodes.Contains(request.Node)
                 ? $"there is no machine {request.Node} to replace; give its name with --node, or omit --replace" : null,
-            cluster.Founding != 0 && !request.KnowsFoundings ? "this cluster needs release 0.5.0 or later on the joining machine" : null,
         ]);
-        ClusterRecord after = request.Kind == JoinKind.Server ? cluster.Promote(request.Node, request.Secret, self)
+        return request.Kind == JoinKind.Server ? cluster.Promote(request.Node, request.Secret, self)
             : cluster.Admit(request.Node, request.Secret, self, isWitness: request.Kind == JoinKind.Witness);
-        bool isTooOld = after.HasStandbyBrokers && after.RunsReplica(request.Node) && !request.KnowsProxies;
-        SetupException.ThrowIfAny([isTooOld ? "this cluster needs release 0.4.0 or later on the joining machine" : null]);
-        return request.Kind is not null || !(cluster.IsPair || after.IsPair) ? after
-            : throw new SetupException("this cluster needs release 0.3.0 or later on the joining machine");
     }
 
     /// <summary>A third etcd member must not be added while one server could still continue alone.</summary>

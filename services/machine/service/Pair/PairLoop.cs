@@ -1,5 +1,4 @@
 using Quorate.Contracts;
-using Quorate.Hosting.Processes;
 using Quorate.Machine.Core.Pair;
 using Quorate.Quorum.Drivers;
 
@@ -51,29 +50,28 @@ internal sealed class PairLoop(PairSituation first, IPairMachine machine, IPairE
     /// <summary>Settles <see cref="PairState.OwesEra"/>.</summary>
     public void NoteEra(long term) => Volatile.Write(ref _termWithEra, term);
 
-    public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(_sensors.RunAsync(cancellation), DecideAsync(cancellation));
+    public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(
+        _sensors.RunAsync(cancellation),
+        Loops.RunAsync(() => DecideAsync(cancellation), time, cancellation, watchdog: ("a step of the pair", ActionMax)));
 
-    private async Task DecideAsync(CancellationToken cancellation)
+    /// <summary>Runs one round, and returns the pause before the next.</summary>
+    private async Task<TimeSpan> DecideAsync(CancellationToken cancellation)
     {
-        while (true)
+        TimeSpan pause = Tick;
+        try
         {
-            using IDisposable? round = LoopWatchdog.Watch("a step of the pair", ActionMax);
-            TimeSpan pause = Tick;
-            try
-            {
-                await (_sensors.HasAsked || _now.HasWitness ? TickAsync(cancellation) : Task.CompletedTask);
-                _loggedFailure = "";
-            }
-            catch (Exception failure) when (!cancellation.IsCancellationRequested)
-            {
-                // Every failure is retried, because Patroni and the bus depend on this process.
-                LogOnce(ref _loggedFailure, $"the last step failed, and will be repeated: {failure.Message}");
-                pause = _now.Timing.TickInterval;
-            }
-
-            Volatile.Write(ref _tickedAt, time.GetTimestamp());
-            await Task.Delay(pause, time, cancellation);
+            await (_sensors.HasAsked || _now.HasWitness ? TickAsync(cancellation) : Task.CompletedTask);
+            _loggedFailure = "";
         }
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
+        {
+            // Every failure is retried, because Patroni and the bus depend on this process.
+            LogOnce(ref _loggedFailure, $"the last step failed, and will be repeated: {failure.Message}");
+            pause = _now.Timing.TickInterval;
+        }
+
+        Volatile.Write(ref _tickedAt, time.GetTimestamp());
+        return pause;
     }
 
     private async Task TickAsync(CancellationToken cancellation)

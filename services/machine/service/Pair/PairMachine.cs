@@ -54,9 +54,8 @@ internal sealed class PairMachine(
     /// <summary>In another layout the state does not follow etcd, so it must not be used again.</summary>
     public static void Forget(LocalMachine machine) => machine.Host.Delete(StateFile, $"{PairStatus.Directory}/{Armed}");
 
-    /// <summary>No evidence is needed while the pair is being set up, or after an upgrade of the running service.</summary>
-    public bool NeedsEvidence(ClusterRecord cluster) =>
-        machine.Host.Exists(StateFile) && cluster.JoinedServers().Length > 1 && !machine.Host.Exists(PeerFacts.VolatileCopy);
+    /// <summary>No evidence is needed while the pair is being set up.</summary>
+    public bool NeedsEvidence(ClusterRecord cluster) => machine.Host.Exists(StateFile) && cluster.JoinedServers().Length > 1;
 
     public void Save(PairState state) => machine.Host.Write(new(StateFile, MachineJson.Write(state), "root"));
 

@@ -20,8 +20,10 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
     /// <summary>False until the first request to the peer has ended.</summary>
     public bool HasAsked => _hasAsked;
 
-    public Task RunAsync(CancellationToken cancellation) =>
-        Task.WhenAll(AskAsync(cancellation), ReadAsync(cancellation), CheckAsync(cancellation));
+    public Task RunAsync(CancellationToken cancellation) => Task.WhenAll(
+        Loops.RunAsync(() => AskAsync(cancellation), time, cancellation),
+        Loops.RunAsync(() => ReadAsync(cancellation), time, cancellation),
+        Loops.RunAsync(() => CheckAsync(cancellation), time, cancellation));
 
     /// <summary>Call after changing etcd. Readings that began earlier no longer count.</summary>
     public void NoteChange() => Interlocked.Increment(ref _changes);
@@ -58,44 +60,35 @@ internal sealed class PairSensors(IPairMachine machine, IPairEtcd etcd, TimeProv
         };
     }
 
-    private async Task AskAsync(CancellationToken cancellation)
+    private async Task<TimeSpan> AskAsync(CancellationToken cancellation)
     {
-        while (true)
+        if (await machine.AskPeerAsync(machine.Timing.Ttl, cancellation) is { } report)
         {
-            if (await machine.AskPeerAsync(machine.Timing.Ttl, cancellation) is { } report)
-            {
-                _heard = new(report);
-            }
-
-            _hasAsked = true;
-            await Task.Delay(machine.Timing.TickInterval, time, cancellation);
+            _heard = new(report);
         }
+
+        _hasAsked = true;
+        return machine.Timing.TickInterval;
     }
 
-    private async Task ReadAsync(CancellationToken cancellation)
+    private async Task<TimeSpan> ReadAsync(CancellationToken cancellation)
     {
-        while (true)
-        {
-            int changes = Volatile.Read(ref _changes);
-            _read = new(await etcd.ReadAsync(cancellation), changes);
-            TimeSpan interval = machine.Timing.HeartbeatInterval;
-            await Task.Delay(interval < ReadIntervalMax ? interval : ReadIntervalMax, time, cancellation);
-        }
+        int changes = Volatile.Read(ref _changes);
+        _read = new(await etcd.ReadAsync(cancellation), changes);
+        TimeSpan interval = machine.Timing.HeartbeatInterval;
+        return interval < ReadIntervalMax ? interval : ReadIntervalMax;
     }
 
     /// <summary>Checks this machine while a race may come. A handicap lasts for the rest of that silence.</summary>
-    private async Task CheckAsync(CancellationToken cancellation)
+    private async Task<TimeSpan> CheckAsync(CancellationToken cancellation)
     {
-        while (true)
+        if (_silence is { } silence && !(_checked is { Handicap: not null } last && last.Silence == silence))
         {
-            if (_silence is { } silence && !(_checked is { Handicap: not null } last && last.Silence == silence))
-            {
-                _checked = new(silence, await machine.FindHandicapAsync(cancellation));
-                await Task.Delay(machine.Timing.HeartbeatInterval, time, cancellation);
-            }
-
-            await Task.Delay(machine.Timing.TickInterval, time, cancellation);
+            _checked = new(silence, await machine.FindHandicapAsync(cancellation));
+            await Task.Delay(machine.Timing.HeartbeatInterval, time, cancellation);
         }
+
+        return machine.Timing.TickInterval;
     }
 
     private sealed record Checked(object Silence, Handicap? Handicap);

@@ -55,10 +55,10 @@ internal sealed class PairService(LocalMachine machine)
         [
             loop.RunAsync(stop.Token),
             channel.ServeAsync(() => loop.Report is { } own ? gate.Complete(own, loop.Current.IsLeaving) : null, stop.Token),
-            Retry.RepeatAsync(facts.RefreshAsync, CheckInterval, running, isLong: true),
-            Retry.RepeatAsync(new EraWatch(loop, running).ReviewAsync, CheckInterval, running, isLong: true),
-            Retry.RepeatAsync(gate.TestAsync, CheckInterval, running),
-            Retry.RepeatAsync(() => ReviewAsync(loop, gate), ReviewInterval, running),
+            Loops.RepeatAsync(facts.RefreshAsync, CheckInterval, running, isLong: true),
+            Loops.RepeatAsync(new EraWatch(loop, running).ReviewAsync, CheckInterval, running, isLong: true),
+            Loops.RepeatAsync(gate.TestAsync, CheckInterval, running),
+            Loops.RepeatAsync(() => ReviewAsync(loop, gate), ReviewInterval, running),
         ];
         Task ended = await Task.WhenAny([.. loops, Task.Delay(Timeout.Infinite, stopping)]);
         await (stopping.IsCancellationRequested ? LeaveAsync(loop) : Task.CompletedTask);

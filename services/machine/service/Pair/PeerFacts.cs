@@ -11,9 +11,6 @@ namespace Quorate.Machine.Service.Pair;
 /// <summary>Copies what fencing needs from this server's database, which cannot be relied on when the peer is lost.</summary>
 internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachine machine)
 {
-    /// <summary>Where release 0.3.0 keeps the <see cref="Copy"/>.</summary>
-    public const string VolatileCopy = $"{PairStatus.Directory}/cluster.conf";
-
     /// <summary>For a boot without the database. The file that init wrote may name devices that have been replaced.</summary>
     private const string Copy = $"{PairMachine.StateDirectory}/cluster.conf";
 
@@ -57,7 +54,7 @@ internal sealed class PeerFacts(PairNames names, IFenceAgents agents, LocalMachi
     {
         if (_sinceClassified is null || (_fencing.Delay is null && _sinceClassified?.Elapsed > ClassifyInterval))
         {
-            await ClassifyAsync(machine.Host.Read(machine.Host.Exists(Copy) ? Copy : VolatileCopy));
+            await ClassifyAsync(machine.Host.Read(Copy));
         }
 
         // Without the database, which quorate-repair reports, the facts that were read last remain.

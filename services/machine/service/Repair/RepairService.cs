@@ -67,19 +67,19 @@ internal static class RepairService
         // Each engine has its own loop, so that a long repair delays no other check.
         Task[] loops =
         [
-            .. watches.Select(watch => Retry.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine, isLong: true)),
-            Retry.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine, isLong: true),
-            Retry.RepeatAsync(subscribers.CheckAsync, SubscriberWatch.Interval, machine, isLong: true),
-            Retry.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
-            Retry.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
-            Retry.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
-            Retry.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
-            Retry.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
-            Retry.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
-            Retry.RepeatAsync(() => checks.CheckAsync(IsEngineDown()), MachineInterval, machine, isLong: true),
-            Retry.RepeatAsync(() => belonging.CheckAsync(IsEngineDown() || layout.LacksPeer), BelongingWatch.Interval, machine),
-            Retry.RepeatAsync(ReportAsync, ReportInterval, machine),
+            .. watches.Select(watch => Loops.RepeatAsync(() => CheckAsync(watch), CheckInterval, machine, isLong: true)),
+            Loops.RepeatAsync(new PrimaryWatch(machine).CheckAsync, PrimaryWatch.Interval, machine, isLong: true),
+            Loops.RepeatAsync(subscribers.CheckAsync, SubscriberWatch.Interval, machine, isLong: true),
+            Loops.RepeatAsync(new DrainWatch(machine).CheckAsync, CheckInterval, machine),
+            Loops.RepeatAsync(new TermWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
+            Loops.RepeatAsync(() => CertificateWatch.CheckAsync(machine), CheckInterval, machine),
+            Loops.RepeatAsync(new PasswordWatch(machine).CheckAsync, ReportInterval, machine, isLong: true),
+            Loops.RepeatAsync(definitions.CheckAsync, CheckInterval, machine, isLong: true),
+            Loops.RepeatAsync(() => Task.Run(flushes.CheckAsync), FlushHistory.Interval, machine, isLong: true),
+            Loops.RepeatAsync(layout.CheckAsync, CheckInterval, machine),
+            Loops.RepeatAsync(() => checks.CheckAsync(IsEngineDown()), MachineInterval, machine, isLong: true),
+            Loops.RepeatAsync(() => belonging.CheckAsync(IsEngineDown() || layout.LacksPeer), BelongingWatch.Interval, machine),
+            Loops.RepeatAsync(ReportAsync, ReportInterval, machine),
         ];
         await await Task.WhenAny(loops);
     }

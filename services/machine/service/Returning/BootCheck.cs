@@ -38,8 +38,8 @@ internal sealed class BootCheck(LocalMachine machine)
 
         onReady();
         await Task.WhenAll(
-            Retry.RepeatAsync(SurveyAsync, SurveyPause, machine, isDone: () => IsExcluded || !(IsUnconfirmed || AwaitsServer)),
-            Retry.RepeatAsync(_copy.CheckAsync, ComparisonPause, machine, isDone: () => IsExcluded || !IsUncompared));
+            Loops.RepeatAsync(SurveyAsync, SurveyPause, machine, isDone: () => IsExcluded || !(IsUnconfirmed || AwaitsServer)),
+            Loops.RepeatAsync(_copy.CheckAsync, ComparisonPause, machine, isDone: () => IsExcluded || !IsUncompared));
     }
 
     private async Task BeginAsync()

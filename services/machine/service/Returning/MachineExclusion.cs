@@ -37,7 +37,7 @@ internal static class MachineExclusion
         SetupException.ThrowIfAny([(now with { Own = own, AtBoot = own }).Decide()?.ToString()]);
         await steps.RunAsync("start the units; quorate status shows when the cluster has accepted this machine", async () =>
         {
-            await machine.Units.StopAllAsync([BootCheck.Unit, .. ControlPlane, "quorate-node"]);
+            await machine.Units.StopAsync([BootCheck.Unit, .. ControlPlane, "quorate-node"]);
             machine.Host.Delete(
                 [BootFiles.Directory, .. machine.RemovablePartsOf(PairStatus.Directory), TermStanding.ConfirmedFile, Exclusion.File]);
             await machine.Units.StartAsync(BootCheck.Unit);

@@ -17,7 +17,6 @@ internal sealed class RotationPart(LocalMachine machine)
             return;
         }
 
-        await (cluster.Rotation == RotationStep.Trust ? RequireCurrentDaemonsAsync() : Task.CompletedTask);
         if (cluster.Secrets is not null)
         {
             // The engines read the authorities only at their start. A restart also ends the sessions of the old passwords.
@@ -36,21 +35,4 @@ internal sealed class RotationPart(LocalMachine machine)
         await Retry.DoAsync(
             "the new password", () => ExistingEngines.FindPrimaryAsync(DatabaseAccess.WriterConnection(machine.Cluster), machine), machine);
     }
-
-    /// <summary>A daemon of an earlier release would keep its passwords, and be locked out.</summary>
-    private async Task RequireCurrentDaemonsAsync()
-    {
-        foreach (string unit in (string[])["quorate-node", "quorate-rmtab", .. machine.Layout.Replicas.Select(replica => replica.Unit)])
-        {
-            string? program = await machine.TryRunAsync(["readlink", $"/proc/{await machine.Units.ShowAsync(unit, "MainPID")}/exe"]);
-            if (!machine.IsContainerHost && program is not null && !IsInstalled(program.Trim()))
-            {
-                throw new SetupException($"{unit} was not restarted after an upgrade; run there: quorate node refresh --restart");
-            }
-        }
-    }
-
-    /// <summary>Each build has a directory of its own.</summary>
-    private bool IsInstalled(string program) =>
-        machine.Host.Exists(program) && Path.GetDirectoryName(program) == Path.GetDirectoryName(Environment.ProcessPath);
 }

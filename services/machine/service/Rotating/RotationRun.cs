@@ -56,7 +56,7 @@ internal sealed class RotationRun(SetupSteps steps, LocalMachine machine)
     private async Task<string?> FindObstacleAsync(string server) => await machine.Peers.TrySendAsync(server, SetupRequest.Fetch) switch
     {
         null => $"{server} does not respond; start it, replace it, or run: quorate node remove {server}",
-        { KnowsProxies: false } => $"upgrade {server} first, and run there: quorate node refresh --restart",
+        { KnowsProxies: false } => $"RabbitMQ on {server} has no key of its own; run there: quorate node refresh --restart",
         _ => null,
     };
 

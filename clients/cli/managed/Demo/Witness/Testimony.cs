@@ -24,7 +24,4 @@ internal sealed record Testimony(ImmutableArray<WitnessLine> Events, ImmutableAr
     /// <summary>The first sign of life that the resource gave on the node of that start after it.</summary>
     public WitnessLine? SignAfter(WitnessLine start) =>
         Signs.FirstOrDefault(sign => sign.Name == start.Name && sign.Node == start.Node && sign.Time >= start.Time);
-
-    /// <summary>The newest sign of life on a node, of any resource; null where there is none.</summary>
-    public WitnessLine? LastSignOn(string node) => Signs.Where(sign => sign.Node == node).MaxBy(sign => sign.Time);
 }

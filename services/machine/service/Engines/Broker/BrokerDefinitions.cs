@@ -1,7 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorate.Hosting.Access;
+using Quorate.Machine.Core;
 
 namespace Quorate.Machine.Service.Engines.Broker;
 
@@ -14,53 +15,36 @@ internal static class BrokerDefinitions
 {
     private const int SaltBytes = 4;
 
-    private static readonly JsonWriterOptions Indented = new() { Indented = true };
-
     /// <summary>The document, UTF-8, with hashes and no password.</summary>
     /// <param name="users">Who.</param>
     /// <param name="virtualHost">Where; made if it is not there.</param>
     /// <param name="prefix"><c>Quorate:BusPrefix</c>.</param>
     public static byte[] Of(IReadOnlyList<BrokerUser> users, string virtualHost, string prefix)
     {
-        using MemoryStream document = new();
-        using (Utf8JsonWriter json = new(document, Indented))
+        JsonObject document = new()
         {
-            json.WriteStartObject();
-            WriteList(json, "vhosts", [virtualHost], static (list, name) => list.WriteString("name", name));
-            WriteList(json, "users", users, static (list, user) =>
-            {
-                list.WriteString("name", user.Grant.User);
-                list.WriteString("password_hash", HashOf(user.Password));
-                list.WriteString("hashing_algorithm", "rabbit_password_hashing_sha256");
-                // No tags: none of them may use the management plugin.
-                list.WriteStartArray("tags");
-                list.WriteEndArray();
-            });
-            WriteList(json, "permissions", users, (list, user) =>
-            {
-                list.WriteString("user", user.Grant.User);
-                list.WriteString("vhost", virtualHost);
-                list.WriteString("configure", user.Grant.Configure);
-                list.WriteString("write", user.Grant.Write);
-                list.WriteString("read", user.Grant.Read);
-            });
-            // As the transport declares them, so that an observer can subscribe before the first message of a kind was published.
-            WriteList(json, "exchanges", BusTraffic.Routes, (list, route) =>
-            {
-                list.WriteString("name", prefix + route.Message);
-                list.WriteString("vhost", virtualHost);
-                list.WriteString("type", "fanout");
-                list.WriteBoolean("durable", true);
-                list.WriteBoolean("auto_delete", false);
-                list.WriteBoolean("internal", false);
-                list.WriteStartObject("arguments");
-                list.WriteEndObject();
-            });
-            json.WriteEndObject();
-        }
+            ["vhosts"] = new JsonArray(new JsonObject { ["name"] = virtualHost }),
 
-        document.WriteByte((byte)'\n');
-        return document.ToArray();
+            // No user has tags, so none can use the management plugin.
+            ["users"] = new JsonArray([.. users.Select(user => new JsonObject
+            {
+                ["name"] = user.Grant.User, ["password_hash"] = HashOf(user.Password),
+                ["hashing_algorithm"] = "rabbit_password_hashing_sha256", ["tags"] = new JsonArray(),
+            })]),
+            ["permissions"] = new JsonArray([.. users.Select(user => new JsonObject
+            {
+                ["user"] = user.Grant.User, ["vhost"] = virtualHost,
+                ["configure"] = user.Grant.Configure, ["write"] = user.Grant.Write, ["read"] = user.Grant.Read,
+            })]),
+
+            // As the transport declares them, so that an observer can subscribe before the first message of a kind was published.
+            ["exchanges"] = new JsonArray([.. BusTraffic.Routes.Select(route => new JsonObject
+            {
+                ["name"] = prefix + route.Message, ["vhost"] = virtualHost, ["type"] = "fanout",
+                ["durable"] = true, ["auto_delete"] = false, ["internal"] = false, ["arguments"] = new JsonObject(),
+            })]),
+        };
+        return Encoding.UTF8.GetBytes(document.ToJsonString(MachineJson.Default.Options) + "\n");
     }
 
     public static bool IsHashOf(string password, string hash) =>
@@ -70,18 +54,5 @@ internal static class BrokerDefinitions
     {
         salt ??= RandomNumberGenerator.GetBytes(SaltBytes);
         return Convert.ToBase64String([.. salt, .. SHA256.HashData([.. salt, .. Encoding.UTF8.GetBytes(password)])]);
-    }
-
-    private static void WriteList<T>(Utf8JsonWriter json, string name, IReadOnlyList<T> items, Action<Utf8JsonWriter, T> write)
-    {
-        json.WriteStartArray(name);
-        foreach (T item in items)
-        {
-            json.WriteStartObject();
-            write(json, item);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
     }
 }

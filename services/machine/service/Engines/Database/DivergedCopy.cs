@@ -12,7 +12,7 @@ internal static class DivergedCopy
     {
         // Killed, because they must send nothing more from the old database.
         await machine.Units.KillAsync([.. Replicas, EngineUnit.Database.Name]);
-        await machine.Units.StopAllAsync([.. Replicas, EngineUnit.Database.Name]);
+        await machine.Units.StopAsync([.. Replicas, EngineUnit.Database.Name]);
         await (mayHaveContinued ? machine.Units.RestartIfRunningAsync("quorate-node") : Task.CompletedTask);
         await EngineUnit.Database.ClearAsync(machine);
         machine.Host.Delete(MachinePaths.PositionFile);

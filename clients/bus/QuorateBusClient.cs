@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Quorate.Contracts;
-using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using RabbitMQ.Client;
 
@@ -76,19 +75,12 @@ public sealed class QuorateBusClient : QuorateClient
     /// <inheritdoc/>
     protected override async Task<CommandResult?> SendOnceAsync(ICommand command, CancellationToken cancellationToken)
     {
-        ICommand message = command is IServiceCommand ofService ? CompatibleMessage.Of(ofService) : command;
-        if (await RequestAsync(message, ResendInterval, cancellationToken).ConfigureAwait(false) is not { } response)
+        if (await RequestAsync(command, ResendInterval, cancellationToken).ConfigureAwait(false) is not { } response)
         {
             return null;
         }
 
         CommandAnswered answer = Read(response, BusJson.Default.CommandAnswered);
-        if (answer is { Result: ResultCode.Success, Changed: null }
-            && command is ApplyConfiguration and not ApplyConfiguration { DryRun: null, IfVersion: null, Strict: null })
-        {
-            throw new QuorateException("a scheduler before 0.3.0 ignored the options and applied the file; see quorate config history");
-        }
-
         // This response means that the message was parked. The command takes effect if an operator replays it.
         return answer is { Operation: "", Result: ResultCode.Fail, IsRefused: false }
             ? throw new OutcomeUnknownException(command.RequestId, string.Join("; ", answer.Reasons))

@@ -1,10 +1,6 @@
 namespace Quorate.Client;
 
 /// <summary>The options of <see cref="QuorateCommands.ApplyConfigurationAsync"/>.</summary>
-/// <remarks>
-/// All but <see cref="IsForced"/> need schedulers of release 0.3.0. Over HTTP, an older one refuses the command. On the bus, it ignores
-/// the options and applies the file, even in a dry run; the client then throws <see cref="QuorateException"/>.
-/// </remarks>
 public sealed record ApplyOptions : CommandOptions
 {
     /// <summary>Ignores the file's <c>config_version</c>: changed content gets the next version, and unchanged content gets none.</summary>

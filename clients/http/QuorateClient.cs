@@ -199,7 +199,7 @@ public abstract class QuorateClient(ClientOptions options) : IAsyncDisposable
     }
 
     private static (ServiceHealth Health, string Reason) HealthOf(ServiceView view) =>
-        (view.Health ?? ServiceHealth.Unknown, view.HealthReason ?? "the scheduler does not report health; upgrade the schedulers");
+        (view.Health ?? ServiceHealth.Unknown, view.HealthReason ?? view.Reason);
 
     private async Task<T> AskAsync<T>(IQuery query, CancellationToken cancellationToken) =>
         (T)await RetryAsync(token => QueryOnceAsync(query, token), Options.RetryTimeout, cancellationToken).ConfigureAwait(false);

@@ -219,7 +219,7 @@ public static class QuorateCommands
         return client.ExecuteAsync(command, options?.Timeout, cancellationToken);
     }
 
-    /// <summary>Omits a false option, so that a plain command also suits an older scheduler.</summary>
+    /// <summary>A false option is left out of the message.</summary>
     private static bool? IfSet(bool? option) => option == true ? true : null;
 
     private static string IdOf(CommandOptions? options) => options?.RequestId ?? Guid.NewGuid().ToString("N");

@@ -160,7 +160,8 @@ public sealed class QuorateHttpClient : QuorateClient, IDisposable
     /// <inheritdoc/>
     protected override async Task<object> QueryOnceAsync(IQuery query, CancellationToken cancellationToken) => query switch
     {
-        GetCluster { IncludeControlPlane: true } => await GetStatusOnceAsync(cancellationToken).ConfigureAwait(false),
+        GetCluster { IncludeControlPlane: true } =>
+            await Transport.GetAsync("api/status", ClientJson.Default.ClusterView, cancellationToken).ConfigureAwait(false),
         GetCluster => await Transport.GetAsync("api/cluster", ClientJson.Default.ClusterView, cancellationToken).ConfigureAwait(false),
         GetService one => await Transport.GetAsync(ApiPath.Of(one.Service), ClientJson.Default.ServiceView, cancellationToken)
             .ConfigureAwait(false),
@@ -179,19 +180,6 @@ public sealed class QuorateHttpClient : QuorateClient, IDisposable
     protected override async Task<CommandResult?> SendOnceAsync(ICommand command, CancellationToken cancellationToken) =>
         (await Transport.PostAsync(CommandRoute.Of(command), ResultWait, cancellationToken).ConfigureAwait(false))
         .ToResult(command.RequestId);
-
-    private async Task<ClusterView> GetStatusOnceAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await Transport.GetAsync("api/status", ClientJson.Default.ClusterView, cancellationToken).ConfigureAwait(false);
-        }
-        catch (RequestRejectedException rejection) when (rejection.IsNotFound)
-        {
-            // Schedulers of release 0.1.0 lack the route.
-            return await Transport.GetAsync("api/cluster", ClientJson.Default.ClusterView, cancellationToken).ConfigureAwait(false);
-        }
-    }
 
     private Task<T> GetAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellationToken) =>
         RetryAsync(token => Transport.GetAsync(path, shape, token), Options.RetryTimeout, cancellationToken);

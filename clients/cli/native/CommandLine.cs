@@ -16,7 +16,6 @@ using Quorate.Cli.Faces;
 using Quorate.Cli.Fence;
 using Quorate.Cli.Health;
 using Quorate.Cli.Help;
-using Quorate.Cli.Maintenance;
 using Quorate.Cli.Messages;
 using Quorate.Cli.Operations;
 using Quorate.Cli.Queues;
@@ -30,6 +29,7 @@ using Quorate.Cli.Validate;
 using Quorate.Cli.Waiting;
 using Quorate.Cli.Why;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 
 namespace Quorate.Cli;
 
@@ -61,26 +61,15 @@ internal static class CommandLine
         ("history", WhyCommand.History),
         ("events", EventsCommand.Create),
         ("operations", OperationsCommand.Create),
-        ("enable", ServiceCommands.Enable),
-        ("disable", ServiceCommands.Disable),
-        ("stop", ServiceCommands.Stop),
-        ("restart", ServiceCommands.Restart),
-        ("relocate", ServiceCommands.Relocate),
-        ("migrate", ServiceCommands.Migrate),
-        ("ban", ServiceCommands.Ban),
-        ("unban", ServiceCommands.Unban),
-        ("freeze", ServiceCommands.Freeze),
-        ("unfreeze", ServiceCommands.Unfreeze),
-        ("convalesce", ServiceCommands.Convalesce),
-        ("unpark", ServiceCommands.Unpark),
+        .. CommandCatalogue.Subcommands.Select(command => (command.Name, new Func<Command>(() => ServiceCommands.Create(command)))),
         ("drain", DrainCommands.Drain),
         ("undrain", DrainCommands.Undrain),
         ("attributes", AttributeCommand.Create),
-        ("lock", LockCommands.Lock),
-        ("unlock", LockCommands.Unlock),
+        ("lock", ClusterSwitchCommands.Lock),
+        ("unlock", ClusterSwitchCommands.Unlock),
         ("fence", FenceCommand.Create),
         ("queues", QueuesCommand.Create),
-        ("maintenance", MaintenanceCommand.Create),
+        ("maintenance", ClusterSwitchCommands.Maintenance),
         ("arbiter", ArbiterCommand.Create),
         ("health", HealthCommand.Create),
         ("token", TokenCommand.Create),

@@ -27,7 +27,7 @@ internal static class ApiResponse
     public static CommandReply ReadReply(HttpResponseMessage response, string body, CommandRoute route) => response.StatusCode switch
     {
         HttpStatusCode.OK or HttpStatusCode.Accepted => Read(body, ClientJson.Default.CommandReply, response),
-        HttpStatusCode.NotFound => Refusal(route.MissingReason ?? body, route.Unknown),
+        HttpStatusCode.NotFound => Refusal(body, route.Unknown),
         HttpStatusCode.Conflict => Refusal(body, ResultCode.Fail),
         HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity or HttpStatusCode.RequestEntityTooLarge =>
             Refusal(body, ResultCode.Invalid),

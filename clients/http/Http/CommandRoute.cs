@@ -16,9 +16,6 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
     /// <summary>For a route that always responds with the result: how long it may take.</summary>
     public TimeSpan? SynchronousTimeout { get; init; }
 
-    /// <summary>For a route that older schedulers lack: the reason that a 404 stands for.</summary>
-    public string? MissingReason { get; init; }
-
     public static CommandRoute Of(ServiceName service, string verb, CommandRequest request) =>
         Of($"{ApiPath.Of(service)}/{verb}", ResultCode.NoService, request);
 
@@ -57,18 +54,11 @@ internal sealed record CommandRoute(string Path, ResultCode Unknown, byte[] Body
     private static CommandRoute Of(string path, ResultCode unknown, CommandRequest request) =>
         new(path, unknown, JsonSerializer.SerializeToUtf8Bytes(request, ClientJson.Default.CommandRequest));
 
-    /// <summary>With options, uses a route that older schedulers lack, because they would ignore the options and apply the file.</summary>
-    private static CommandRoute OfConfiguration(ApplyConfiguration command)
-    {
-        byte[] body = JsonSerializer.SerializeToUtf8Bytes(command, ClientJson.Default.ApplyConfiguration);
-        CommandRoute route = new("api/config", ResultCode.Invalid, body) { SynchronousTimeout = ApplyTimeout };
-        return command is { AutoVersion: null, IfVersion: null, DryRun: null, Strict: null } ? route : route with
+    private static CommandRoute OfConfiguration(ApplyConfiguration command) =>
+        new("api/config", ResultCode.Invalid, JsonSerializer.SerializeToUtf8Bytes(command, ClientJson.Default.ApplyConfiguration))
         {
-            Path = "api/config/apply",
-            MissingReason = "a scheduler before 0.3.0 responded, which does not support these options; nothing was applied. "
-                + "Upgrade the schedulers",
+            SynchronousTimeout = ApplyTimeout,
         };
-    }
 
     private static CommandRoute OfService(string verb, ServiceArguments given) => Of(
         given.Service, verb, new() { RequestId = given.Id, Node = given.Node?.Value, Seconds = given.Seconds, Resource = given.Resource });

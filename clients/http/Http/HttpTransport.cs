@@ -10,8 +10,6 @@ namespace Quorate.Client.Http;
 /// <remarks>Trying the next address is safe for commands too, because a request id is executed only once.</remarks>
 internal sealed class HttpTransport : IDisposable
 {
-    private const string ApplyPath = "api/config/apply";
-
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly HttpOptions _options;
@@ -73,11 +71,13 @@ internal sealed class HttpTransport : IDisposable
     public void PreferNext() => _preferred = (_preferred + 1) % _addresses.Length;
 
     public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) =>
-        GetAsync(path, shape, RequestTimeout, cancellation);
+        RequestAsync(HttpMethod.Get, path, null, shape, RequestTimeout, cancellation);
 
-    public async Task<T> GetAsync<T>(string path, JsonTypeInfo<T> shape, TimeSpan timeout, CancellationToken cancellation)
+    /// <summary>Reads a response with status 200, and throws the exception of any other status.</summary>
+    public async Task<T> RequestAsync<T>(
+        HttpMethod method, string path, byte[]? content, JsonTypeInfo<T> shape, TimeSpan timeout, CancellationToken cancellation)
     {
-        using HttpResponseMessage response = await SendAsync(HttpMethod.Get, path, null, timeout, cancellation).ConfigureAwait(false);
+        using HttpResponseMessage response = await SendAsync(method, path, content, timeout, cancellation).ConfigureAwait(false);
         string body = await response.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false);
         return response.StatusCode == HttpStatusCode.OK
             ? ApiResponse.Read(body, shape, response)
@@ -105,7 +105,6 @@ internal sealed class HttpTransport : IDisposable
     {
         List<string> tried = [];
         Exception? last = null;
-        bool mayBeDelivered = false;
         for (int index = _preferred; tried.Count < _addresses.Length; index = (index + 1) % _addresses.Length)
         {
             using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -121,14 +120,6 @@ internal sealed class HttpTransport : IDisposable
             try
             {
                 HttpResponseMessage response = await _client.SendAsync(request, completion, bound.Token).ConfigureAwait(false);
-                if (mayBeDelivered && response.StatusCode == HttpStatusCode.NotFound && path == ApplyPath)
-                {
-                    // An older scheduler lacks the route, and cannot say what became of the earlier attempt.
-                    response.Dispose();
-                    tried.Add($"{_addresses[index]} (older than 0.3.0)");
-                    continue;
-                }
-
                 // A scheduler can be cut off from the database while the others are not.
                 _preferred = response.StatusCode >= HttpStatusCode.InternalServerError ? (index + 1) % _addresses.Length : index;
                 await ThrowIfDeniedAsync(response, bound.Token).ConfigureAwait(false);
@@ -136,7 +127,6 @@ internal sealed class HttpTransport : IDisposable
             }
             catch (HttpRequestException unreachable)
             {
-                mayBeDelivered |= unreachable.HttpRequestError is HttpRequestError.ResponseEnded or HttpRequestError.Unknown;
                 // For a refused certificate, the outer message only refers to the inner exception.
                 last = unreachable.HttpRequestError == HttpRequestError.SecureConnectionError
                     ? unreachable.GetBaseException()
@@ -145,7 +135,6 @@ internal sealed class HttpTransport : IDisposable
             }
             catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
             {
-                mayBeDelivered |= bound.IsCancellationRequested;
                 string when = bound.IsCancellationRequested ? $"after {timeout.TotalSeconds:0.#} s" : "while connecting";
                 tried.Add($"{_addresses[index]} (timed out {when})");
             }

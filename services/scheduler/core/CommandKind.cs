@@ -24,3 +24,10 @@ public enum CommandKind
     Unban,
     RestartResource,
 }
+
+internal static class CommandKinds
+{
+    /// <summary>True for a command about where a service runs. In a clone, only the primary can move.</summary>
+    public static bool IsAboutLocation(this CommandKind kind) =>
+        kind is CommandKind.Relocate or CommandKind.Migrate or CommandKind.Ban or CommandKind.Unban;
+}

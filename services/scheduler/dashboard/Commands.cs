@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Scheduler.Dashboard;
@@ -43,8 +44,7 @@ internal static class Commands
     /// <summary>The node where a service runs, or where it may still run after an unverified stop.</summary>
     public static NodeName? HostOf(ServiceView service) => service.Owner ?? (service.Flags.Contains("held") ? service.LastOwner : null);
 
-    public static bool IsOfService(string command) => command is "enable" or "disable" or "stop" or "stop-hold" or "restart" or "relocate"
-        or "migrate" or "freeze" or "unfreeze" or "convalesce" or ConfirmStopped or Unpark or "ban" or "unban" or RestartResource;
+    public static bool IsOfService(string command) => CommandCatalogue.FindOfService(command) is { Effect: not null };
 
     public static bool IsOfNode(string command) =>
         command is OrderName.Drain or DrainRestarting or OrderName.Undrain or OrderName.Fence or OrderName.AcknowledgeFence or SimulateLoss;
@@ -55,7 +55,8 @@ internal static class Commands
     /// <summary>The command as <c>GET /api/preview</c> names it; null if that route does not simulate it.</summary>
     public static string? PreviewOf(string command) => command switch
     {
-        Unpark or RestartResource or Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
+        _ when CommandCatalogue.FindOfService(command) is { HasPreview: false } => null,
+        Replay or Drop or SimulateLoss or OrderName.AcceptArbiter => null,
         DrainRestarting => OrderName.Drain,
         "stop" => "stop-hold",
         _ => command,
@@ -75,21 +76,9 @@ internal static class Commands
 
     public static (string Label, string Effect) Describe(string command) => command switch
     {
-        "enable" => ("Enable", "Starts the service and keeps it running."),
-        "disable" => ("Disable", "Stops the service until it is enabled again."),
-        "stop" or "stop-hold" => ("Stop", "Stops the service until it is enabled."),
-        "restart" => ("Restart", "Stops the service and starts it on the same node."),
-        "relocate" => ("Relocate", "Stops the service and starts it on another node."),
-        RestartResource => ("Restart resource", "Restarts the resource and those that depend on it. The others keep running."),
-        "ban" => ("Ban", "Keeps the service off a node, also in a failover. If it runs there, it moves."),
-        "unban" => ("Unban", "Lets the service run on the node again."),
-        "migrate" => ("Migrate", "Moves the virtual machine while it runs."),
-        "freeze" => ("Freeze", "Suspends recovery. The service is not started, stopped or moved."),
-        "unfreeze" => ("Unfreeze", "Resumes recovery."),
-        "convalesce" => ("Convalesce", "Starts the failed non-critical resources."),
-        ConfirmStopped => ("Confirm stopped", "Lets other nodes start the service although its stop was not verified. "
-            + "If it is still running, a second instance can corrupt shared data."),
-        Unpark => ("Unpark", "Resumes management of a quarantined service. If it runs on a node that is not its owner, it can run twice."),
+        "stop-hold" => Describe("stop"),
+        _ when CommandCatalogue.FindOfService(command) is { Effect: { } effect } =>
+            (char.ToUpperInvariant(command[0]) + command[1..].Replace('-', ' '), effect),
         OrderName.Drain => ("Drain", "Moves all services off the node, and starts none there."),
         DrainRestarting => ("Drain with restart", "Moves all services off the node. A guest that cannot migrate is restarted elsewhere."),
         OrderName.Undrain => ("Undrain", "Lets the node run services again."),

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Hosting;
 using Quorate.Hosting.Access;
@@ -76,8 +77,7 @@ public static class SchedulerHost
         services.AddQuorateParkedMessages(
             "scheduler", static (provider, token) => QueuesApi.NamesAsync(provider.GetRequiredService<UnitOfWorkFactory>(), token));
         services.AddSingleton<IGaugeSource, ServiceGauges>();
-        services.AddSingleton<IGaugeSource, FenceGauges>();
-        services.AddSingleton<IGaugeSource, FlappingGauges>();
+        services.AddSingleton<IGaugeSource, MembershipGauges>();
         services.AddHostedService<Evaluator>();
         services.AddHostedService<DeadlineTicker>();
         services.AddSingleton<CommandSweep>().AddHostedService(static provider => provider.GetRequiredService<CommandSweep>());
@@ -168,7 +168,7 @@ public static class SchedulerHost
             .Bounds(prefetch: 32, concurrency: 32)
             .OnConnected(static provider => provider.GetRequiredService<CommandSweep>().NoteConnection())
             .Batches<ServiceSaga, OperationEnded>(singlesMax: 6) // each session is a server process, and needs a verification (rule S14)
-            .BindsWhenPossible(typeof(BanService), typeof(UnbanService)) // the broker may still have the permissions of 0.4.0
+            .BindsWhenPossible([.. CommandCatalogue.OfServices.Where(command => command.IsNew).Select(command => command.Message)])
             .Saga<ServiceStateMachine, ServiceSaga, ServiceSagaStore>()
             .Consumer<ConfigurationConsumer, RequestConfiguration>()
             .Consumer<ApplyConfigurationConsumer, ApplyConfiguration>()

@@ -111,27 +111,23 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
 
     [Fact]
     [Trait("Run", "long")]
-    public async Task The_scheduler_and_the_clients_work_before_the_permissions_are_upgraded()
+    public async Task The_scheduler_works_before_the_broker_permits_an_exchange_and_binds_it_later()
     {
         await using AmqpUser administrator = await AmqpUser.ConnectAsync(new UriBuilder(broker.Address) { Path = "cluster" }.ToString());
-        await administrator.MayAsync(channel => channel.ExchangeDeleteAsync($"{Prefix}UnbanService"));
+        await administrator.MayAsync(channel => channel.ExchangeDeleteAsync($"{Prefix}GetHistory"));
         try
         {
-            await broker.GrantAsync(WithoutBans(BusParty.Scheduler));
-            await broker.GrantAsync(WithoutBans(BusParty.Operator) with { Configure = @"^acme\.operator\..+$" });
+            await broker.GrantAsync(WithoutHistory(BusParty.Scheduler));
             await using ClusterOfUsers cluster = await StartClusterAsync();
             await using QuorateBusClient client = new([broker.AddressOf("operator")], new() { Prefix = Prefix });
-            await using var program = await MassTransitProgram.StartAsync(Credentials("operator", broker.EncryptedPort));
 
             await client.BanAsync("web", "n1");
-            Assert.Contains("banned", (await QueryAsync(program.Bus.CreateRequestClient<GetService>())).Flags);
-            Assert.Contains(cluster.Log.Lines, line => line.Contains($"permit the exchange {Prefix}BanService", StringComparison.Ordinal));
+            Assert.Contains("banned", (await client.GetServiceAsync("web")).Flags);
+            Assert.Contains(cluster.Log.Lines, line => line.Contains($"permit the exchange {Prefix}GetHistory", StringComparison.Ordinal));
             await broker.UsersAsync("cluster", "--management", broker.Management);
 
             await Eventually.HoldsAsync(
-                "UnbanService is bound",
-                async () => await Record.ExceptionAsync(() => program.Bus.Publish(Unban).WaitAsync(WaitMax)) is null, WaitMax);
-            await Eventually.HoldsAsync("the ban has ended", async () => !(await cluster.GetAsync("web")).Flags.Contains("banned"));
+                "GetHistory is bound", async () => await Record.ExceptionAsync(() => client.GetHistoryAsync("web")) is null, WaitMax);
         }
         finally
         {
@@ -177,11 +173,11 @@ public sealed class When_a_program_uses_MassTransit(BrokerWithUsers broker)
     private static async Task ExpectRefusalAsync<T>(IBus bus, T command) where T : class, ICommand =>
         Assert.True((await bus.CreateRequestClient<T>().ExecuteAsync(command, WaitMax)).IsRefused, typeof(T).Name);
 
-    private static BusGrant WithoutBans(BusParty party)
+    private static BusGrant WithoutHistory(BusParty party)
     {
         BusGrant grant = BusPermissions.Of(party, Prefix, null);
-        const string NoBan = "^(?!.*(Ban|Unban)Service)";
-        return new(grant.User, NoBan + grant.Configure, NoBan + grant.Write, NoBan + grant.Read);
+        const string NoHistory = "^(?!.*GetHistory)";
+        return new(grant.User, NoHistory + grant.Configure, NoHistory + grant.Write, NoHistory + grant.Read);
     }
 
     private static IRequestClient<T> Addressed<T>(MassTransitProgram program) where T : class =>

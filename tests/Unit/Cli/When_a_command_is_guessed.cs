@@ -10,6 +10,7 @@ public sealed class When_a_command_is_guessed
     [InlineData("help", "-h")]
     [InlineData("help service create", "service add -h")]
     [InlineData("service start web", "enable web")]
+    [InlineData("service unban web n1", "unban web n1")]
     [InlineData("--token-file start start start", "--token-file start enable start")]
     [InlineData("list nodes --json", "node list --json")]
     [InlineData("node drain n1", "drain n1")]

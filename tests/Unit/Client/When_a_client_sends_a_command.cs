@@ -130,27 +130,16 @@ public sealed class When_a_client_sends_a_command
     }
 
     [Fact]
-    public async Task A_dry_run_never_reaches_the_route_on_which_an_old_scheduler_would_apply_it()
+    public async Task The_options_of_a_configuration_travel_in_the_body()
     {
-        using Schedulers schedulers = new((HttpStatusCode.NotFound, ""), Done);
+        using Schedulers schedulers = new(Done);
         using QuorateHttpClient client = schedulers.Connect();
 
-        var failure = await Assert.ThrowsAsync<CommandFailedException>(() => client.ApplyConfigurationAsync("x", new() { DryRun = true }));
-        await client.ApplyConfigurationAsync("x", new());
+        await client.ApplyConfigurationAsync("x", new() { RequestId = "r1", DryRun = true });
 
-        Assert.Contains("nothing was applied", failure.Message, StringComparison.Ordinal);
-        Assert.Equal(["http://one/api/config/apply", "http://one/api/config"], schedulers.Requests.Select(sent => sent.Address));
-    }
-
-    [Fact]
-    public async Task An_old_scheduler_does_not_deny_a_change_whose_response_was_lost()
-    {
-        using Schedulers schedulers = new(null, (HttpStatusCode.NotFound, ""), Done);
-        using QuorateHttpClient client = schedulers.Connect();
-
-        await client.ApplyConfigurationAsync("x", new() { AutoVersion = true });
-
-        Assert.Equal(["one", "two", "one"], schedulers.Hosts);
+        var sent = Assert.Single(schedulers.Requests);
+        Assert.Equal("http://one/api/config", sent.Address);
+        Assert.Contains("\"dryRun\":true", sent.Body, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -30,12 +30,11 @@ public sealed class When_status_is_printed
     public void A_redirected_row_stays_on_one_line() =>
         Assert.Matches("service:web +started +n1 .* end", string.Join('\n', StatusTable.Lines(Wide, int.MaxValue, hasColor: false)));
 
-    [Theory]
-    [InlineData(ServiceHealth.Unknown)]
-    [InlineData(null)] // from an older scheduler
-    public void A_service_whose_owner_is_lost_is_not_green(ServiceHealth? health)
+    [Fact]
+    public void A_service_whose_owner_is_lost_is_not_green()
     {
-        ClusterView lost = Status with { Nodes = [Node with { State = NodeState.Lost }], Services = [Web with { Health = health }] };
+        ServiceView web = Web with { Health = ServiceHealth.Unknown };
+        ClusterView lost = Status with { Nodes = [Node with { State = NodeState.Lost }], Services = [web] };
 
         Assert.DoesNotContain("\e[32m", string.Concat(StatusTable.Lines(lost, 80, hasColor: true)), StringComparison.Ordinal);
     }

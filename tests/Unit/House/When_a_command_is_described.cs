@@ -52,14 +52,28 @@ public sealed class When_a_command_is_described
     }
 
     [Fact]
-    public void A_ban_is_sent_with_the_fields_that_older_schedulers_know()
+    public void The_ban_fields_of_a_relocation_mean_the_same_commands()
     {
-        BanService ban = new() { RequestId = "r", Service = new("s"), Node = new("n"), Seconds = 5, ExpiresAt = DateTimeOffset.UnixEpoch };
-        UnbanService unban = new() { RequestId = "r", Service = ban.Service, Node = ban.Node };
-        RelocateService released = new() { RequestId = "r", Service = ban.Service };
+        RelocateService relocation = new() { RequestId = "r", Service = new("s") };
+        NodeName node = new("n");
 
-        Assert.Equal(released with { Ban = ban.Node, BanSeconds = 5, ExpiresAt = ban.ExpiresAt }, CompatibleMessage.Of(ban));
-        Assert.Equal(released with { Unban = ban.Node }, CompatibleMessage.Of(unban));
+        IServiceCommand? Meant(RelocateService sent) => CommandCatalogue.Of(sent).Create?.Invoke(ServiceArguments.Of(sent));
+
+        Assert.Equal(
+            new BanService { RequestId = "r", Service = relocation.Service, Node = node, Seconds = 5 },
+            Meant(relocation with { Ban = node, BanSeconds = 5 }));
+        Assert.Equal(
+            new UnbanService { RequestId = "r", Service = relocation.Service, Node = node }, Meant(relocation with { Unban = node }));
+    }
+
+    /// <summary>MassTransit binds an exchange for each valid correlation.</summary>
+    [Fact]
+    public void The_saga_consumes_every_service_command()
+    {
+        IEnumerable<Type> consumed = Machine.Correlations.Where(one => one.ConfigureConsumeTopology && !one.Validate().Any())
+            .Select(one => one.DataType);
+
+        Assert.Empty(CommandCatalogue.OfServices.Select(command => command.Message).Except(consumed));
     }
 
     [Fact]
@@ -88,16 +102,13 @@ public sealed class When_a_command_is_described
             yield break;
         }
 
-        ICommand sent = message is IServiceCommand newest ? CompatibleMessage.Of(newest) : message;
-        yield return ("its message in BusJson", BusJson.Default.GetTypeInfo(sent.GetType()) is not null);
+        yield return ("its message in BusJson", BusJson.Default.GetTypeInfo(message.GetType()) is not null);
         yield return ("a route in CommandRoute", Record.Exception(() => CommandRoute.Of(message)) is null);
-        if (sent is IServiceCommand ofService)
+        if (message is IServiceCommand ofService)
         {
-            Type trigger = typeof(MassTransit.Event<>).MakeGenericType(command.Message);
             string kind = command.Name == "restart-rolling" ? "restart" : command.Name.Replace("-", "", StringComparison.Ordinal);
-            yield return ("an event in ServiceStateMachine", Machine.Events.Any(trigger.IsInstanceOfType));
             yield return ("a CommandKind of its name", Enum.TryParse<CommandKind>(kind, ignoreCase: true, out _));
-            IServiceCommand? restored = CommandCatalogue.Of(sent).Create?.Invoke(ServiceArguments.Of(ofService));
+            IServiceCommand? restored = command.Create?.Invoke(ServiceArguments.Of(ofService));
             yield return ("a field in ServiceArguments", message.Equals(restored));
         }
         else if (message is not ApplyConfiguration)

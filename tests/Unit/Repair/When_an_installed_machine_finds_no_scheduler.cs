@@ -111,7 +111,7 @@ public sealed class When_an_installed_machine_finds_no_scheduler
 
     [Fact]
     public Task A_refused_token_is_not_an_outage() => Assert.ThrowsAsync<AccessRefusedException>(() =>
-        Fallback(Alone, TextWriter.Null).RunAsync(_ => Task.FromException<int>(new AccessRefusedException()), CancellationToken.None));
+        Fallback(Alone, TextWriter.Null).RunAsync(_ => Task.FromException<int>(new AccessRefusedException("no")), CancellationToken.None));
 
     private static LocalFallback Fallback(LocalView view, TextWriter error) =>
         new(() => Task.FromResult<LocalView?>(view), error, TimeSpan.Zero);

@@ -7,9 +7,9 @@ namespace Quorate.Cli.Agents;
 /// <summary>Looks up OCF agents on the nodes. The agents on the operator's own machine say nothing about the cluster.</summary>
 internal static class AgentLookup
 {
-    public const string NoNodes = "no node reported its OCF agents; check that the nodes are online, and that the cluster is upgraded";
+    public const string NoNodes = "no node reported its OCF agents; check that the nodes are online";
 
-    /// <summary>All agents, or one with its parameters. A scheduler of an earlier release yields no nodes.</summary>
+    /// <summary>All agents, or one with its parameters. A name that cannot be that of an agent yields no nodes.</summary>
     public static async Task<AgentsView> FindAsync(ClusterApi api, string? name, CancellationToken cancellation) =>
         await api.FindAsync(
             name is null ? "api/agents" : $"api/agents?agent={Uri.EscapeDataString(name)}", EditingJson.Default.AgentsView, cancellation)

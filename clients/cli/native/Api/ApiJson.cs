@@ -24,6 +24,10 @@ namespace Quorate.Cli.Api;
 [JsonSerializable(typeof(IReadOnlyList<EventView>))]
 [JsonSerializable(typeof(ConfigurationView))]
 [JsonSerializable(typeof(IReadOnlyList<ConfigurationView>))]
-[JsonSerializable(typeof(ApplyConfiguration))]
 [JsonSerializable(typeof(CommandReply))]
+[JsonSerializable(typeof(ServiceResourcesView))]
+[JsonSerializable(typeof(ServiceLogsView))]
+[JsonSerializable(typeof(DoctorView))]
+[JsonSerializable(typeof(TokenView[]))]
+[JsonSerializable(typeof(NodeAttributeValue[]))]
 internal sealed partial class ApiJson : JsonSerializerContext;

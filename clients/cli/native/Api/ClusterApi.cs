@@ -8,6 +8,7 @@ using Quorate.Client;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
+using Quorate.Model;
 
 namespace Quorate.Cli.Api;
 
@@ -20,7 +21,7 @@ internal sealed class ClusterApi : IDisposable
 {
     internal static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>For reading long queues, and for planning every service.</summary>
+    /// <summary>For reading long queues, planning every service, and asking the nodes.</summary>
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(250);
@@ -144,22 +145,30 @@ internal sealed class ClusterApi : IDisposable
         SimulationRequest request, CancellationToken cancellation)
     {
         byte[] content = JsonSerializer.SerializeToUtf8Bytes(request, ApiJson.Default.SimulationRequest);
-        using HttpResponseMessage response = await SendAsync(HttpMethod.Post, "api/simulate", content, LongTimeout, cancellation);
-        string body = await response.Content.ReadAsStringAsync(cancellation);
-        return response.StatusCode switch
+        try
         {
-            HttpStatusCode.OK => (Read(body, ApiJson.Default.SimulationView, response), "", false),
-            HttpStatusCode.NotFound => (null, ApiResponse.Reason(body), true),
-            HttpStatusCode.BadRequest => (null, ApiResponse.Reason(body), false),
-            _ => throw Unexpected(response, body),
-        };
+            return (await RequestAsync(HttpMethod.Post, "api/simulate", content, ApiJson.Default.SimulationView, cancellation), "", false);
+        }
+        catch (NoAnswerException failure) when (failure.InnerException is RequestRejectedException rejection)
+        {
+            return (null, rejection.Reason, rejection.IsNotFound);
+        }
     }
 
-    public Task<QueuesView> GetQueuesAsync(CancellationToken cancellation) =>
-        AskAsync(_client.Transport.GetAsync("api/queues", ApiJson.Default.QueuesView, LongTimeout, cancellation));
+    public Task<ServiceResourcesView?> GetResourcesAsync(ServiceName service, CancellationToken cancellation) =>
+        FindAsync($"{ApiPath.Of(service)}/resources", ApiJson.Default.ServiceResourcesView, cancellation);
 
-    public Task<ParkedMessageView?> GetParkedAsync(string id, CancellationToken cancellation) => FindAsync(
-        _client.Transport.GetAsync($"api/queues/{Uri.EscapeDataString(id)}", ApiJson.Default.ParkedMessageView, LongTimeout, cancellation));
+    public Task<ServiceLogsView?> GetLogsAsync(ServiceName service, int last, CancellationToken cancellation) =>
+        FindAsync($"{ApiPath.Of(service)}/logs?last={last}", ApiJson.Default.ServiceLogsView, cancellation);
+
+    public Task<DoctorView> GetDoctorAsync(CancellationToken cancellation) =>
+        RequestAsync(HttpMethod.Get, "api/doctor", null, ApiJson.Default.DoctorView, cancellation);
+
+    public Task<QueuesView> GetQueuesAsync(CancellationToken cancellation) =>
+        RequestAsync(HttpMethod.Get, "api/queues", null, ApiJson.Default.QueuesView, cancellation);
+
+    public Task<ParkedMessageView?> GetParkedAsync(string id, CancellationToken cancellation) => FindAsync(_client.Transport.RequestAsync(
+        HttpMethod.Get, $"api/queues/{Uri.EscapeDataString(id)}", null, ApiJson.Default.ParkedMessageView, LongTimeout, cancellation));
 
     /// <summary>Replays or drops a parked message.</summary>
     public Task<ParkedActionView?> SettleAsync(string id, bool isReplay, CancellationToken cancellation) =>
@@ -203,11 +212,39 @@ internal sealed class ClusterApi : IDisposable
     internal Task<T?> FindAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) where T : class =>
         FindAsync(_client.Transport.GetAsync(path, shape, cancellation));
 
-    internal Task<HttpResponseMessage> SendAsync(
+    /// <summary>Sends a request that can take up to a minute.</summary>
+    internal Task<T> RequestAsync<T>(
+        HttpMethod method, string path, byte[]? content, JsonTypeInfo<T> shape, CancellationToken cancellation) =>
+        AskAsync(_client.Transport.RequestAsync(method, path, content, shape, LongTimeout, cancellation));
+
+    /// <summary>Sends a request without a body. For status 400, prints the scheduler's reason and returns null.</summary>
+    internal async Task<T?> TryRequestAsync<T>(HttpMethod method, string path, JsonTypeInfo<T> shape, CancellationToken cancellation)
+        where T : class
+    {
+        try
+        {
+            return await AskAsync(_client.Transport.RequestAsync(method, path, null, shape, AnswerTimeout, cancellation));
+        }
+        catch (NoAnswerException failure) when (failure.InnerException is RequestRejectedException { IsNotFound: false } rejection)
+        {
+            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {rejection.Reason}"));
+            return null;
+        }
+    }
+
+    /// <summary>Prints the error for an unknown service, with a suggestion, and returns the exit status.</summary>
+    internal async Task<int> ReportUnknownAsync(ServiceName name, CancellationToken cancellation)
+    {
+        string hint = NameSuggestion.Hint(name.Value, (await GetClusterAsync(cancellation)).Services.Select(service => service.Name.Value));
+        await Console.Error.WriteLineAsync(PlainText.Line($"quorate: there is no service {name}; quorate status lists them{hint}"));
+        return ExitCode.Refused;
+    }
+
+    private Task<HttpResponseMessage> SendAsync(
         HttpMethod method, string path, byte[]? body, TimeSpan timeout, CancellationToken cancellation) =>
         AskAsync(_client.Transport.SendAsync(method, path, body, timeout, cancellation));
 
-    internal static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
+    private static T Read<T>(string body, JsonTypeInfo<T> shape, HttpResponseMessage response)
     {
         try
         {
@@ -219,14 +256,10 @@ internal sealed class ClusterApi : IDisposable
         }
     }
 
-    internal static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
+    private static NoAnswerException Unexpected(HttpResponseMessage response, string body) =>
         Translate(ApiResponse.Failure(response, body));
 
-    internal static string Said(string body) => ApiResponse.Reason(body);
-
-    internal static string Excerpt(string text) => ApiResponse.Reason(text);
-
-    private Task<T> GetAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) =>
+    internal Task<T> GetAsync<T>(string path, JsonTypeInfo<T> shape, CancellationToken cancellation) =>
         AskAsync(_client.Transport.GetAsync(path, shape, cancellation));
 
     private async Task<ParkedActionView?> SettleAsync(string path, CancellationToken cancellation)

@@ -1,19 +1,4 @@
 namespace Quorate.Cli.Api;
 
 /// <summary>The cluster could not be asked, or did not answer in time. The message says what to do; exit status 3.</summary>
-internal class NoAnswerException : Exception
-{
-    public NoAnswerException()
-    {
-    }
-
-    public NoAnswerException(string message)
-        : base(message)
-    {
-    }
-
-    public NoAnswerException(string message, Exception innerException)
-        : base(message, innerException)
-    {
-    }
-}
+internal class NoAnswerException(string message, Exception? innerException = null) : Exception(message, innerException);

@@ -3,6 +3,7 @@ using System.Text.Json;
 
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
+using Quorate.Cli.Display;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 
@@ -27,7 +28,8 @@ internal static class ArbiterCommand
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
             ArbiterView view = await api.GetArbiterAsync(cancellation);
-            await PrintAsync(Console.Out, parsed.GetValue(json) ? [JsonSerializer.Serialize(view, ApiJson.Default.ArbiterView)] : ArbiterText.Lines(view));
+            Console.Out.WriteLines(
+                parsed.GetValue(json) ? [JsonSerializer.Serialize(view, ApiJson.Default.ArbiterView)] : ArbiterText.Lines(view));
             return view.IsTrusted switch
             {
                 true => ExitCode.Done,
@@ -51,11 +53,11 @@ internal static class ArbiterCommand
             ArbiterView view = await api.GetArbiterAsync(cancellation);
             if (ArbiterText.EraToAccept(view) is not { } era)
             {
-                await PrintAsync(Console.Error, [.. ArbiterText.Lines(view), "There is nothing to accept."]);
+                Console.Error.WriteLines([.. ArbiterText.Lines(view), "There is nothing to accept."]);
                 return view.IsTrusted is null ? ExitCode.NoAnswer : ExitCode.Refused;
             }
 
-            await PrintAsync(Console.Error, [.. ArbiterText.Lines(view), .. ArbiterText.Consequences]);
+            Console.Error.WriteLines([.. ArbiterText.Lines(view), .. ArbiterText.Consequences]);
             if (!parsed.GetValue(yes) && !await IsConfirmedAsync())
             {
                 await Console.Error.WriteLineAsync($"Nothing was accepted. Type {Word} when asked, or use --yes.");
@@ -79,13 +81,5 @@ internal static class ArbiterCommand
 
         await Console.Error.WriteAsync($"Type {Word} to continue: ");
         return await Console.In.ReadLineAsync() is { } typed && typed.Trim() == Word;
-    }
-
-    private static async Task PrintAsync(TextWriter writer, IEnumerable<string> lines)
-    {
-        foreach (string line in lines)
-        {
-            await writer.WriteLineAsync(line);
-        }
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
@@ -56,18 +55,12 @@ internal static class AttributeCommand
     private static async Task<int> RunAsync(HttpMethod method, string path, bool isJson, CancellationToken cancellation)
     {
         using ClusterApi api = ClusterApi.FromEnvironment();
-        using HttpResponseMessage response = await api.SendAsync(method, path, null, ClusterApi.AnswerTimeout, cancellation);
-        string body = await response.Content.ReadAsStringAsync(cancellation);
-        if (response.StatusCode == HttpStatusCode.BadRequest)
+        if (await api.TryRequestAsync(method, path, ApiJson.Default.NodeAttributeValueArray, cancellation) is not { } attributes)
         {
-            await Console.Error.WriteLineAsync(PlainText.Line($"quorate: {ClusterApi.Said(body)}"));
             return ExitCode.Refused;
         }
 
-        NodeAttributeValue[] attributes = response.StatusCode == HttpStatusCode.OK
-            ? ClusterApi.Read(body, AttributesJson.Default.NodeAttributeValueArray, response)
-            : throw ClusterApi.Unexpected(response, body);
-        await Console.Out.WriteLineAsync(isJson ? JsonSerializer.Serialize(attributes, AttributesJson.Default.NodeAttributeValueArray)
+        await Console.Out.WriteLineAsync(isJson ? JsonSerializer.Serialize(attributes, ApiJson.Default.NodeAttributeValueArray)
             : attributes.Length == 0 ? "No attribute is set."
             : string.Join('\n', TextTable.Lines([["NODE", "NAME", "LIFETIME", "VALUE"], .. attributes.Select(Row)], int.MaxValue)));
         return ExitCode.Done;

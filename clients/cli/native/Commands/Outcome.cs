@@ -95,11 +95,7 @@ internal sealed record Outcome(int ExitCode, IReadOnlyList<string> Lines)
     public int Print()
     {
         TextWriter writer = ExitCode == Cli.ExitCode.Done ? Console.Out : Console.Error;
-        foreach (string line in Terminal.Fit(Lines, Terminal.Width))
-        {
-            writer.WriteLine(line);
-        }
-
+        writer.WriteLines(Terminal.Fit(Lines, Terminal.Width));
         return ExitCode;
     }
 }

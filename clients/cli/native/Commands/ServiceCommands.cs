@@ -3,63 +3,14 @@ using System.CommandLine;
 using Quorate.Cli.Api;
 using Quorate.Cli.Display;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 
 namespace Quorate.Cli.Commands;
 
-/// <summary>The commands about one service: <c>enable disable stop restart relocate migrate freeze unfreeze convalesce</c>.</summary>
+/// <summary>Builds the subcommand for each of <see cref="CommandCatalogue.Subcommands"/>.</summary>
 /// <remarks>Source: clusvcadm(8) options -e -d -s -R -r -Z -U -c; rgmanager.md 5.1.</remarks>
 internal static class ServiceCommands
 {
-    public static Command Enable() => Create("enable", "Enable and start a service (also: start).", takesNode: true);
-
-    public static Command Disable()
-    {
-        Command command = Create("disable", "Stop a service and keep it stopped until it is enabled.", takesNode: false);
-        command.Options.Add(ConfirmStoppedOn);
-        return command;
-    }
-
-    public static Command Stop()
-    {
-        Command command = Create("stop", "Stop a service until it is enabled.", takesNode: false);
-        command.Options.Add(Hold);
-        return command;
-    }
-
-    public static Command Restart()
-    {
-        Command command = Create("restart", "Stop a service and start it again on the same node.", takesNode: false);
-        command.Options.Add(Rolling);
-        command.Options.Add(Resource);
-        return command;
-    }
-
-    public static Command Ban()
-    {
-        Command command = Create("ban", "Keep a service off a node. If it runs there, it moves.", takesNode: true);
-        command.Options.Add(Duration);
-        return command;
-    }
-
-    public static Command Unban() => Create("unban", "Let a service run on a node again.", takesNode: true);
-
-    public static Command Relocate() => Create("relocate", "Move a service to another node.", takesNode: true);
-
-    public static Command Migrate() => Create("migrate",
-        "Migrate a running virtual machine to another node. The vm must have no child resources.", takesNode: true);
-
-    public static Command Freeze() => Create("freeze",
-        "Suspend recovery and relocation of a service until it is unfrozen.", takesNode: false);
-
-    public static Command Unfreeze() => Create("unfreeze", "Resume management of a frozen service.", takesNode: false);
-
-    public static Command Convalesce() => Create("convalesce",
-        "Restart the failed non-critical resources of a service (flag partial).", takesNode: false);
-
-    public static Command Unpark() => Create("unpark",
-        "Resume management of a service that was quarantined after an internal error (flag parked). Check "
-        + "first where it is running.", takesNode: false);
-
     private static readonly Option<int?> Duration = DurationOption.Create("--for", "How long it lasts, such as 2h. Default: no limit.");
 
     private static readonly Option<string?> Resource = new("--resource")
@@ -83,19 +34,22 @@ internal static class ServiceCommands
         HelpName = "NODE",
     };
 
-    private static Command Create(string verb, string description, bool takesNode)
+    public static Command Create(CommandDescription description)
     {
+        string verb = description.Name;
+        bool takesSeconds = description.Arguments.Contains("seconds");
         Argument<string> service = new("SERVICE") { Description = "The service. The default type is 'service:'." };
-        TargetNode node = new(isRequired: verb is "ban" or "unban");
+        TargetNode node = new(isRequired: description.NeedsNode);
         WaitOptions waiting = new(
             verb == "restart" ? $"{WaitOptions.WaitSecondsDefault}, or {WaitOptions.ChecksSecondsDefault} with --rolling" : null);
-        Command command = new(verb, description) { service };
-        if (takesNode)
+        Command command = new(verb, description.Help?.Summary) { service };
+        if (description.TakesNode)
         {
             node.AddTo(command);
         }
 
         waiting.AddTo(command);
+        Array.ForEach<Option>(takesSeconds ? [Duration] : VariantsOf(verb), command.Options.Add);
         command.SetAction(async (parsed, cancellation) =>
         {
             ServiceName name = ServiceName.Parse(parsed.GetRequiredValue(service));
@@ -105,9 +59,9 @@ internal static class ServiceCommands
             string asked = confirmed is not null ? "confirm-stopped" : resource is not null ? "restart-resource" : verb + flag?[1..];
             CommandRequest request = new()
             {
-                Node = takesNode ? node.Value(parsed) : confirmed,
+                Node = description.TakesNode ? node.Value(parsed) : confirmed,
                 Resource = resource,
-                Seconds = verb == "ban" ? parsed.GetValue(Duration) : null,
+                Seconds = takesSeconds ? parsed.GetValue(Duration) : null,
                 RequestId = waiting.RequestId(parsed),
             };
             TimeSpan? wait = waiting.Wait(parsed, awaitsChecks: flag == Rolling.Name);
@@ -124,4 +78,13 @@ internal static class ServiceCommands
         });
         return command;
     }
+
+    /// <summary>The options that select another command of the catalogue.</summary>
+    private static Option[] VariantsOf(string verb) => verb switch
+    {
+        "disable" => [ConfirmStoppedOn],
+        "stop" => [Hold],
+        "restart" => [Rolling, Resource],
+        _ => [],
+    };
 }

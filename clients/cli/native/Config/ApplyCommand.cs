@@ -47,13 +47,7 @@ internal sealed class ApplyCommand
             apply._file, apply._autoVersion, apply._ifVersion, apply._dryRun, apply._strict, apply._wait, apply._requestId, apply._force,
             apply._json,
         };
-        apply._wait.Validators.Add(option =>
-        {
-            if (OptionNumber.Of(option) is < 1 or > WaitSecondsMax)
-            {
-                option.AddError($"--wait takes 1 to {WaitSecondsMax} seconds");
-            }
-        });
+        OptionNumber.Limit(apply._wait, 1, WaitSecondsMax, "seconds");
         command.SetAction(apply.RunAsync);
         return command;
     }
@@ -101,7 +95,7 @@ internal sealed class ApplyCommand
         int? wait = report.IsDryRun ? null : parsed.GetValue(_wait);
         bool listsDifferences = isJson || report.IsDryRun;
         ApplyRequests.Baseline? baseline = listsDifferences ? await requests.SimulateAsync(text) : null;
-        CommandReply reply = await requests.ApplyAsync(command, needsRollout: wait is not null);
+        CommandReply reply = await api.ApplyConfigurationAsync(command, cancellation);
         if (reply.Result != ResultCode.Success)
         {
             return report.Print(reply with { Version = baseline?.Active.Version, OldVersion = baseline?.Active.Version });

@@ -36,11 +36,7 @@ internal sealed record ApplyReport(string Path, bool IsDryRun, bool IsJson)
 
         Outcome outcome = Outcome.Of($"config apply {Path}", reply with { Reasons = WithOperations(reply.Reasons ?? []) }, wait: null);
         int code = (unfinished is null ? outcome : outcome with { Lines = [$"config apply {Path}:", .. outcome.Lines.Skip(1)] }).Print();
-        foreach (string line in RolloutLines())
-        {
-            (unfinished is null ? Console.Out : Console.Error).WriteLine(line);
-        }
-
+        (unfinished is null ? Console.Out : Console.Error).WriteLines(RolloutLines());
         return unfinished ?? code;
     }
 
@@ -72,7 +68,7 @@ internal sealed record ApplyReport(string Path, bool IsDryRun, bool IsJson)
         result["version"] = reply.Version;
         result["dryRun"] = IsDryRun;
         JsonNode? differences = Differences is var (before, after, outcomes)
-            ? JsonNode.Parse(ConfigDiffOutput.Json(before, after, ConfigurationDelta.Between(before, after), outcomes))
+            ? ConfigDiffOutput.Json(before, after, ConfigurationDelta.Between(before, after), outcomes)
             : null;
         foreach (string list in DifferenceLists)
         {

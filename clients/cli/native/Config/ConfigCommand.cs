@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Cli.Editing;
 using Quorate.Cli.Files;
 using Quorate.Contracts.Views;
@@ -37,7 +38,7 @@ internal static class ConfigCommand
     {
         ConfigurationDelta delta = ConfigurationDelta.Between(before, after);
         output.WriteLine(asJson
-            ? ConfigDiffOutput.Json(before, after, delta, simulation?.Services)
+            ? JsonOutput.Text(ConfigDiffOutput.Json(before, after, delta, simulation?.Services))
             : ConfigDiffOutput.Text(before, after, delta, simulation?.Services));
         return delta.IsEmpty ? NoDifference : Differs;
     }
@@ -84,18 +85,18 @@ internal static class ConfigCommand
             return Unreadable;
         }
 
-        ConfigurationPreview? preview = await PreviewRequest.SendAsync(api, edited, live.Version, cancellation);
+        ConfigurationPreview preview = await PreviewRequest.SendAsync(api, edited, live.Version, cancellation);
         foreach (ConfigProblem finding in PreviewRequest.NodeFindings(preview))
         {
             await Console.Error.WriteLineAsync(ConfigurationFile.Format(file, finding));
         }
 
-        if ((preview?.Refusal ?? preview?.ForceReason) is { } refusal)
+        if ((preview.Refusal ?? preview.ForceReason) is { } refusal)
         {
             await Console.Error.WriteLineAsync(EditText.Join([$"quorate: config apply would refuse this file: {refusal}"]));
         }
 
-        return Print(before, after, preview?.Simulation, asJson, output);
+        return Print(before, after, preview.Simulation, asJson, output);
     }
 
     private static ClusterConfiguration? Read(string file, TextWriter error)

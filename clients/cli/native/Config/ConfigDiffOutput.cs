@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorate.Cli.Display;
+using Quorate.Cli.Editing;
 using Quorate.Contracts.Views;
 using Quorate.Model.Configuration;
 using Quorate.Model.Deltas;
@@ -11,8 +11,6 @@ namespace Quorate.Cli.Config;
 /// <summary>The difference between two configurations as a person or a program reads it.</summary>
 internal static class ConfigDiffOutput
 {
-    private static readonly JsonWriterOptions Readable = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>Services first, each with its operations in order, then all that stops and starts nothing.</summary>
     public static string Text(
         ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, IReadOnlyList<SimulatedServiceView>? outcomes)
@@ -24,7 +22,7 @@ internal static class ConfigDiffOutput
             lines.Add("nothing would stop, start or be reconfigured");
         }
 
-        return string.Join(Environment.NewLine, lines.Select(OnOneLine));
+        return EditText.Join(lines);
     }
 
     /// <summary>
@@ -32,83 +30,40 @@ internal static class ConfigDiffOutput
     /// "up": [...]}], "elements": [{"element", "change", "reason"}]}</c>. <c>affected</c> lists, like <c>services</c>, those
     /// whose definition is unchanged. Against a cluster, a service may have <c>waitReason</c>, and an operation has <c>node</c>.
     /// </summary>
-    public static string Json(
+    public static JsonObject Json(
         ClusterConfiguration before, ClusterConfiguration after, ConfigurationDelta delta, IReadOnlyList<SimulatedServiceView>? outcomes)
     {
-        using MemoryStream bytes = new();
-        using (Utf8JsonWriter writer = new(bytes, Readable))
+        ILookup<bool, ServiceEffect> byDifference = ChangeReport.Of(delta, outcomes).ToLookup(effect => effect.Delta is not null);
+        return new()
         {
-            writer.WriteStartObject();
-            writer.WriteNumber("oldVersion", before.Version);
-            writer.WriteNumber("newVersion", after.Version);
-            ILookup<bool, ServiceEffect> byDifference = ChangeReport.Of(delta, outcomes).ToLookup(effect => effect.Delta is not null);
-            Write(writer, "services", byDifference[true]);
-            Write(writer, "affected", byDifference[false]);
-            writer.WriteStartArray("elements");
-            foreach (ElementDelta element in delta.Elements)
-            {
-                writer.WriteStartObject();
-                writer.WriteString("element", element.Element);
-                writer.WriteString("change", Word(element.Kind));
-                writer.WriteString("reason", element.Reason);
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        }
-
-        return Encoding.UTF8.GetString(bytes.ToArray());
+            ["oldVersion"] = before.Version,
+            ["newVersion"] = after.Version,
+            ["services"] = JsonOutput.Array(byDifference[true].Select(Describe)),
+            ["affected"] = JsonOutput.Array(byDifference[false].Select(Describe)),
+            ["elements"] = JsonOutput.Array(delta.Elements.Select(element =>
+                new JsonObject { ["element"] = element.Element, ["change"] = Word(element.Kind), ["reason"] = element.Reason })),
+        };
     }
 
     /// <summary>Source: issue 4, deliverable 5: a version must grow to be applied.</summary>
     private static string Advice(ClusterConfiguration before, ClusterConfiguration after) =>
         after.Digest != before.Digest && after.Version <= before.Version ? ": raise config_version, or the new configuration cannot be applied" : "";
 
-    private static void Write(Utf8JsonWriter writer, string name, IEnumerable<ServiceEffect> effects)
+    private static JsonObject Describe(ServiceEffect effect) => new JsonObject
     {
-        writer.WriteStartArray(name);
-        foreach (ServiceEffect effect in effects)
-        {
-            writer.WriteStartObject();
-            writer.WriteString("name", effect.Name.Value);
-            writer.WriteString("change", effect.Delta?.Kind.ToString().ToLowerInvariant() ?? effect.Outcome?.Action);
-            writer.WriteString("reason", effect.Reason);
-            writer.WriteBoolean("leftRunning", effect.Delta is { IsLeftRunning: true, Down.IsEmpty: true });
-            if (effect.Outcome?.WaitReason is { } wait)
-            {
-                writer.WriteString("waitReason", wait);
-            }
+        ["name"] = effect.Name.Value,
+        ["change"] = effect.Delta?.Kind.ToString().ToLowerInvariant() ?? effect.Outcome?.Action,
+        ["reason"] = effect.Reason,
+        ["leftRunning"] = effect.Delta is { IsLeftRunning: true, Down.IsEmpty: true },
+        ["waitReason"] = effect.Outcome?.WaitReason,
+        ["down"] = JsonOutput.Array(effect.Operations.Where(operation => operation.Action == "stop").Select(Describe)),
+        ["up"] = JsonOutput.Array(effect.Operations.Where(operation => operation.Action != "stop").Select(Describe)),
+    }.OmitIfNull("waitReason");
 
-            Write(writer, "down", effect.Operations.Where(operation => operation.Action == "stop"));
-            Write(writer, "up", effect.Operations.Where(operation => operation.Action != "stop"));
-            writer.WriteEndObject();
-        }
-
-        writer.WriteEndArray();
-    }
-
-    private static void Write(Utf8JsonWriter writer, string phase, IEnumerable<ResourceOperationView> operations)
+    private static JsonObject Describe(ResourceOperationView operation) => new JsonObject
     {
-        writer.WriteStartArray(phase);
-        foreach (ResourceOperationView operation in operations)
-        {
-            writer.WriteStartObject();
-            writer.WriteString("resource", operation.Resource);
-            writer.WriteString("action", operation.Action);
-            writer.WriteString("reason", operation.Reason);
-            if (operation.Node is { } node)
-            {
-                writer.WriteString("node", node.Value);
-            }
-
-            writer.WriteEndObject();
-        }
-
-        writer.WriteEndArray();
-    }
-
-    private static string OnOneLine(string line) => string.Concat(line.Select(letter => char.IsControl(letter) ? ' ' : letter));
+        ["resource"] = operation.Resource, ["action"] = operation.Action, ["reason"] = operation.Reason, ["node"] = operation.Node?.Value,
+    }.OmitIfNull("node");
 
     private static string Word(DeltaKind kind) => kind.ToString().ToLowerInvariant();
 }

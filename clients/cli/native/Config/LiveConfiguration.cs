@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Config;
@@ -41,17 +42,9 @@ internal static class LiveConfiguration
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
             IReadOnlyList<ConfigurationView> versions = await api.GetConfigurationsAsync(cancellation);
-            if (parsed.GetValue(json))
-            {
-                await Console.Out.WriteLineAsync(JsonSerializer.Serialize(versions, ApiJson.Default.IReadOnlyListConfigurationView));
-                return ExitCode.Done;
-            }
-
-            foreach (ConfigurationView version in versions)
-            {
-                await Console.Out.WriteLineAsync(Line(version));
-            }
-
+            Console.Out.WriteLines(parsed.GetValue(json)
+                ? [JsonSerializer.Serialize(versions, ApiJson.Default.IReadOnlyListConfigurationView)]
+                : versions.Select(Line));
             return ExitCode.Done;
         });
         return history;

@@ -17,6 +17,16 @@ internal static class JsonOutput
 
     public static JsonArray Array(IEnumerable<string> items) => Array(items.Select(item => (JsonNode?)item));
 
+    public static JsonObject OmitIfNull(this JsonObject fields, string name)
+    {
+        if (fields[name] is null)
+        {
+            fields.Remove(name);
+        }
+
+        return fields;
+    }
+
     public static string Text(JsonNode result)
     {
         using MemoryStream bytes = new();

@@ -28,6 +28,10 @@ internal static class Terminal
     /// <summary>Writes lines that <see cref="Fit"/> or <see cref="TextTable"/> prepared.</summary>
     public static void Write(IEnumerable<string> lines) => Console.Out.WriteLine(string.Join('\n', lines));
 
+    /// <summary>Writes the lines unchanged. Unlike <see cref="Write"/>, this writes nothing if there are none.</summary>
+    public static void WriteLines(this TextWriter writer, IEnumerable<string> lines) =>
+        writer.Write(string.Concat(lines.Select(line => line + writer.NewLine)));
+
     /// <summary>Wraps each line, and indents its continuation.</summary>
     public static IEnumerable<string> Fit(IEnumerable<string> lines, int width) => lines.SelectMany(line =>
     {

@@ -51,7 +51,7 @@ internal sealed class FenceDrill(ClusterApi api, ClusterView before, NodeName no
     private async Task<string> CheckAsync(CancellationToken token)
     {
         DrillException.ThrowIf(!(await DeviceCommands.ReadAsync(api, token)).Any(row => row[0] == node.Value), "it has no fence device");
-        DrillException.ThrowIf(_target?.Boot is null, "it does not report its boot, so a drill would prove nothing; finish the upgrade");
+        DrillException.ThrowIf(_target?.Boot is null, "it does not report its boot, so a drill would prove nothing");
         for (int attempt = 1; ; attempt++)
         {
             FindingView[] findings = [.. (await api.GetDoctorAsync(token)).Findings.Where(finding => finding.Node == node)];

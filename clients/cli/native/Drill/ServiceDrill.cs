@@ -130,7 +130,7 @@ internal sealed class ServiceDrill(ClusterApi api, ClusterView before)
         return wait.Cluster.Services.FirstOrDefault(service => service.Name == name) switch
         {
             { Owner: var owner } moved when owner != node => throw new DrillException($"it has left {node} again: {moved.Reason}"),
-            { CheckResult: null } => $"{result}; not checked, because {node} runs an older release",
+            { CheckResult: null } => $"{result}; not checked, because {node} reported no check result",
             _ => result,
         };
     });

@@ -10,11 +10,10 @@ internal static class DeviceWarnings
     public static async Task<IEnumerable<string>> FindAsync(
         ClusterApi api, ClusterConfiguration? before, ClusterConfiguration? after, CancellationToken cancellation)
     {
-        // The scheduler lists only agents with the usual prefix, and an older one lists none.
+        // The scheduler lists only agents with the usual prefix.
         string[] added = [.. DevicesOf(after).Except(DevicesOf(before)).Select(device => device.Agent)];
-        IEnumerable<string> missing =
-            added.Length > 0 && await api.FindAsync("api/fence-agents", EditingJson.Default.AgentViewArray, cancellation) is { } installed
-                ? added.Except(installed.Select(agent => agent.Name)) : [];
+        IEnumerable<string> missing = added.Length == 0 ? [] : added.Except(
+            (await api.GetAsync("api/fence-agents", EditingJson.Default.AgentViewArray, cancellation)).Select(agent => agent.Name));
         return
         [
             .. missing.Select(agent => (agent.StartsWith("fence_", StringComparison.Ordinal)

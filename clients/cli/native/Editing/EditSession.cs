@@ -40,7 +40,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             return Report(new() { Code = 0, Reasons = [reason], Changed = false, Version = Version, OldVersion = Version });
         }
 
-        // Numbered here as well, because a scheduler of release 0.1.0 ignores the base version.
+        // The checks below must see the text as it will be stored.
         edited = ConfigurationVersion.Set(edited, Version + 1L);
         if (edited.Length > ConfigurationLimits.TextLengthMax)
         {
@@ -54,15 +54,15 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             return Refuse(refusal);
         }
 
-        ConfigurationPreview? preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
+        ConfigurationPreview preview = await PreviewRequest.SendAsync(Api, edited, Version, cancellation);
         await PrintAsync(PreviewRequest.NodeFindings(preview));
-        if (!IsForced && preview?.ForceReason is { } doubt && await FindRefusalAsync(preview, doubt) is { } unconfirmed)
+        if (!IsForced && preview.ForceReason is { } doubt && await FindRefusalAsync(preview, doubt) is { } unconfirmed)
         {
             return Refuse(unconfirmed);
         }
 
         string[] changes = (before.Configuration, after.Configuration) is ({ } old, { } next)
-            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview?.Simulation?.Services)]
+            ? [.. ChangeReport.Lines(ConfigurationDelta.Between(old, next), preview.Simulation?.Services)]
             : [];
         if (IsDryRun)
         {
@@ -75,7 +75,7 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
             RequestId = Guid.NewGuid().ToString("N"),
             Text = edited,
             BaseVersion = Version,
-            IsForced = IsForced || preview is { Refusal: null },
+            IsForced = IsForced || preview.Refusal is null,
         };
         try
         {
@@ -147,9 +147,8 @@ internal sealed record EditSession(ClusterApi Api, int Version, string Text)
         }
     }
 
-    private async Task<int> ShowAsync(ConfigurationPreview? preview, string[] changes)
+    private async Task<int> ShowAsync(ConfigurationPreview preview, string[] changes)
     {
-        preview ??= new() { Version = Version, Refusal = "this scheduler does not support --dry-run; upgrade it" };
         if (preview.Refusal is { } refusal)
         {
             return Refuse(refusal, preview.IsConflict ? ResultCode.Again : ResultCode.Invalid);

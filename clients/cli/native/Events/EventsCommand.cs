@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 using Quorate.Model;
@@ -21,19 +22,7 @@ internal static class EventsCommand
     {
         Option<bool> follow = new("--follow", "-f") { Description = "Print new events until interrupted." };
         Option<string?> service = new("--service") { Description = "Show only events of this service.", HelpName = "SERVICE" };
-        Option<int> last = new("--last")
-        {
-            Description = $"The number of recent events, 0 to {EventsMax}.",
-            HelpName = "N",
-            DefaultValueFactory = _ => EventsShown,
-        };
-        last.Validators.Add(result =>
-        {
-            if (OptionNumber.Of(result) is < 0 or > EventsMax)
-            {
-                result.AddError($"--last takes 0 to {EventsMax}");
-            }
-        });
+        Option<int> last = OptionNumber.Last("events", 0, EventsMax, EventsShown);
         Option<bool> json = new("--json") { Description = "Print each event as a line of JSON." };
         Command command = new("events",
             "Show cluster events: nodes, services, commands, fencing, numbered messages.") { follow, service, last, json };
@@ -56,11 +45,7 @@ internal static class EventsCommand
 
     private static async Task<int> ListAsync(ClusterApi api, ServiceName? service, int last, Func<EventView, string> line, CancellationToken cancellation)
     {
-        foreach (EventView told in await api.GetEventsAsync(service, last, cancellation))
-        {
-            await Console.Out.WriteLineAsync(line(told));
-        }
-
+        Console.Out.WriteLines((await api.GetEventsAsync(service, last, cancellation)).Select(line));
         return ExitCode.Done;
     }
 

@@ -49,7 +49,7 @@ internal static class AcknowledgementPrompt
         try
         {
             ClusterView cluster = await api.GetStatusAsync(limit.Token);
-            return cluster.Freshness is null or Freshness.Fresh
+            return cluster.Freshness == Freshness.Fresh
                 ? nodes.Select(node => AcknowledgementRisk.Of(node, cluster)).OfType<string>() : unknown;
         }
         catch (Exception failure) when (failure is (NoAnswerException and not AccessRefusedException) or OperationCanceledException

@@ -97,7 +97,7 @@ internal static class DeviceCommands
         ];
         bool isSound = findings.Length > 0 && findings.All(finding => finding.Severity == "ok");
         DoctorView view = new() { Status = isSound ? "ok" : "critical", Findings = findings };
-        Terminal.Write(isJson ? [JsonSerializer.Serialize(view, DiagnosticsJson.Default.DoctorView)]
+        Terminal.Write(isJson ? [JsonSerializer.Serialize(view, ApiJson.Default.DoctorView)]
             : findings.Select(finding => PlainText.Line($"{finding.Text} {finding.Remedy}".Trim()))
                 .DefaultIfEmpty("No device was checked; see quorate doctor."));
         return isSound ? ExitCode.Done : ExitCode.Refused;

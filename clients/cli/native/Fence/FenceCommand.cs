@@ -133,11 +133,7 @@ internal static class FenceCommand
                 return ExitCode.Done;
             }
 
-            foreach (FenceAttempted attempt in attempts)
-            {
-                await Console.Out.WriteLineAsync(FenceLog.Line(attempt));
-            }
-
+            Console.Out.WriteLines(attempts.Select(FenceLog.Line));
             if (attempts.Count == 0)
             {
                 await Console.Error.WriteLineAsync("No fencing attempts are recorded.");

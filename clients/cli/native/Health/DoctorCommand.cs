@@ -31,7 +31,7 @@ internal static class DoctorCommand
         try
         {
             DoctorView view = await ProgressLine.WhileAsync(api.GetDoctorAsync(cancellation), "checking nodes and fence devices");
-            Terminal.Write(asJson ? [JsonSerializer.Serialize(view, DiagnosticsJson.Default.DoctorView)] : Lines(view));
+            Terminal.Write(asJson ? [JsonSerializer.Serialize(view, ApiJson.Default.DoctorView)] : Lines(view));
             if (view.Status == "critical" && InstalledCluster.IsSelected() && await LacksDatabaseAsync(api, cancellation))
             {
                 await local.ShowAsync();

@@ -1,3 +1,5 @@
+using Quorate.Contracts.Commands;
+
 namespace Quorate.Cli.Help;
 
 /// <summary>The commands for one task. A command belongs to the group that has its examples.</summary>
@@ -15,8 +17,9 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
             "service list", "service set web recovery=relocate", "service remove web",
             "status", "status web", "doctor", "drill web", "drill --fence beta", "demo"),
         new("Start, stop and move services",
-            "relocate web beta", "enable web", "disable web", "stop web --hold", "restart web", "restart clone:db --rolling",
-            "migrate vm:guest beta", "ban web --node beta --for 2h", "unban web --node beta", "wait web --node beta --timeout 120"),
+            // A relocation is the first example, which the overview shows.
+            [.. ExamplesIn(HelpGroup.Control).OrderBy(line => !line.StartsWith("relocate ", StringComparison.Ordinal)),
+            "wait web --node beta --timeout 120"]),
         new("Find out what happened",
             "why web", "logs web", "history web --last 50", "events --follow", "operations --service web", "explain 33", "messages",
             "health http://127.0.0.1:8082", "report --since 2h"),
@@ -30,12 +33,12 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
             "agents list", "agents describe ip", "validate cluster.conf", "simulate --down alpha", "timing cluster.conf",
             "import pacemaker cib.xml"),
         new("Do planned work",
-            "drain beta", "undrain beta", "freeze web", "unfreeze web", "maintenance on", "maintenance off", "lock", "unlock",
+            ["drain beta", "undrain beta", .. ExamplesIn(HelpGroup.PlannedWork), "maintenance on", "maintenance off", "lock", "unlock",
             "node list", "node token", "node remove gamma", "node pair", "node refresh --restart", "node resume",
-            "backup cluster.backup", "database upgrade --dry-run", "database grant", "database revoke"),
+            "backup cluster.backup", "database upgrade --dry-run", "database grant", "database revoke"]),
         new("Recover from a failure",
-            "fence log", "fence beta", "fence ack beta", "convalesce web", "unpark web", "restore cluster.backup",
-            "arbiter status", "arbiter accept", "queues", "queues show ID", "queues replay --all", "queues drop ID --yes"),
+            ["fence log", "fence beta", "fence ack beta", .. ExamplesIn(HelpGroup.Recovery), "restore cluster.backup",
+            "arbiter status", "arbiter accept", "queues", "queues show ID", "queues replay --all", "queues drop ID --yes"]),
         new("Manage access",
             "token add monitoring --role observer --for 90d", "token list", "token expire monitoring --in 7d", "token revoke monitoring",
             "token new --role operator --name deploy --file /etc/quorate/tokens",
@@ -51,4 +54,7 @@ internal sealed record CommandGroup(string Title, params string[] Examples)
     /// <summary>The examples of a command, such as <c>quorate service</c>, and of its subcommands.</summary>
     public static IEnumerable<string> ExamplesOf(string command) => All.SelectMany(group => group.Examples)
         .Select(example => $"quorate {example}").Where(example => $"{example} ".StartsWith($"{command} ", StringComparison.Ordinal));
+
+    private static IEnumerable<string> ExamplesIn(HelpGroup group) => CommandCatalogue.Subcommands.Select(command => command.Help)
+        .OfType<CommandHelp>().Where(help => help.Group == group).SelectMany(help => help.Examples);
 }

@@ -1,3 +1,5 @@
+using Quorate.Contracts.Commands;
+
 namespace Quorate.Cli.Help;
 
 /// <summary>Other spellings of commands, as users of similar tools type them. Only the words that name a command are replaced.</summary>
@@ -14,8 +16,8 @@ internal static class Synonyms
         ["list" or "ls" or "services", .. var rest] => ["service", "list", .. rest],
         ["nodes", .. var rest] => ["node", "list", .. rest],
         ["cluster", "status" or "init" or "join", ..] or ["node", "drain" or "undrain" or "fence" or "join", ..] => words[1..],
-        ["service", "start" or "stop" or "restart" or "enable" or "disable" or "relocate" or "migrate" or "move" or "ban" or "unban"
-            or "freeze" or "unfreeze" or "status" or "show" or "logs" or "history", ..] => Resolve(words[1..]),
+        ["service", "start" or "move" or "status" or "show" or "logs" or "history", ..] => Resolve(words[1..]),
+        ["service", var word, ..] when CommandCatalogue.Subcommands.Any(command => command.Name == word) => words[1..],
         ["node", "status", .. var rest] => ["node", "list", .. rest],
         ["resource", "list" or "ls" or "status", .. var rest] => ["status", .. rest],
         ["service" or "node" or "device" or "token" or "agents", "ls", .. var rest] => [words[0], "list", .. rest],

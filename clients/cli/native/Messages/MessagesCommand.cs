@@ -1,10 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts.Catalogue;
 using Quorate.Contracts.Views;
 
@@ -18,8 +17,6 @@ internal static partial class MessagesCommand
 
     /// <summary>Below this a terminal does not know its width, or no folding helps.</summary>
     private const int FoldedColumnsMin = 40;
-
-    private static readonly JsonWriterOptions Readable = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary><c>quorate messages [--json]</c>.</summary>
     public static Command Messages()
@@ -116,37 +113,20 @@ internal static partial class MessagesCommand
     }
 
     /// <summary>A JSON array, one object for each text: <c>number variant name severity template cause remedy component possible</c>.</summary>
-    public static string Json(IEnumerable<MessageDefinition> messages)
-    {
-        using MemoryStream bytes = new();
-        using (Utf8JsonWriter writer = new(bytes, Readable))
+    public static string Json(IEnumerable<MessageDefinition> messages) =>
+        JsonOutput.Text(JsonOutput.Array(messages.Select(message => new JsonObject
         {
-            writer.WriteStartArray();
-            foreach (MessageDefinition message in messages)
-            {
-                writer.WriteStartObject();
-                writer.WriteNumber("number", message.Number);
-                writer.WriteNumber("variant", message.Variant);
-                writer.WriteString("name", message.Name);
-                writer.WriteString("severity", message.Severity.ToString().ToLowerInvariant());
-                writer.WriteString("template", message.Template);
-                writer.WriteString("cause", message.Cause);
-                writer.WriteString("remedy", message.Remedy);
-                writer.WriteString("component", message.Component.ToString().ToLowerInvariant());
-                writer.WriteBoolean("possible", message.IsPossible);
-                if (message.WhyImpossible is { } why)
-                {
-                    writer.WriteString("whyImpossible", why);
-                }
-
-                writer.WriteEndObject();
-            }
-
-            writer.WriteEndArray();
-        }
-
-        return Encoding.UTF8.GetString(bytes.ToArray());
-    }
+            ["number"] = message.Number,
+            ["variant"] = message.Variant,
+            ["name"] = message.Name,
+            ["severity"] = message.Severity.ToString().ToLowerInvariant(),
+            ["template"] = message.Template,
+            ["cause"] = message.Cause,
+            ["remedy"] = message.Remedy,
+            ["component"] = message.Component.ToString().ToLowerInvariant(),
+            ["possible"] = message.IsPossible,
+            ["whyImpossible"] = message.WhyImpossible,
+        }.OmitIfNull("whyImpossible"))));
 
     private static int? NumberOf(string typed) =>
         int.TryParse(typed.TrimStart('#', 'Q', 'q'), NumberStyles.None, CultureInfo.InvariantCulture, out int number) ? number : null;

@@ -23,19 +23,7 @@ internal static class OperationsCommand
         Option<string?> verb = Filter("--command", "COMMAND,...", "Show only these commands, such as relocate or drain.");
         Option<string?> result = Filter("--result", "RESULT,...", "Show only these results, such as success, fail or noNode.");
         Option<string?> before = Filter("--before", "OPERATION", "Show only operations older than this one, for paging.");
-        Option<int> last = new("--last")
-        {
-            Description = $"The number of recent operations, 1 to {OperationsMax}.",
-            HelpName = "N",
-            DefaultValueFactory = _ => OperationsShown,
-        };
-        last.Validators.Add(given =>
-        {
-            if (OptionNumber.Of(given) is < 1 or > OperationsMax)
-            {
-                given.AddError($"--last takes 1 to {OperationsMax}");
-            }
-        });
+        Option<int> last = OptionNumber.Last("operations", 1, OperationsMax, OperationsShown);
         Option<bool> json = new("--json") { Description = "Print the commands as JSON." };
         Command command = new("operations",
             "List submitted commands and their results, newest first.") { service, node, state, verb, result, last, before, json };
@@ -63,18 +51,9 @@ internal static class OperationsCommand
             return ExitCode.Refused;
         }
 
-        if (asJson)
-        {
-            await Console.Out.WriteLineAsync(JsonSerializer.Serialize(operations, ApiJson.Default.IReadOnlyListOperationView));
-        }
-        else
-        {
-            foreach (string line in Terminal.Fit(OperationsText.Lines(operations, areMore, Console.IsOutputRedirected), Terminal.Width))
-            {
-                await Console.Out.WriteLineAsync(line);
-            }
-        }
-
+        Console.Out.WriteLines(asJson
+            ? [JsonSerializer.Serialize(operations, ApiJson.Default.IReadOnlyListOperationView)]
+            : Terminal.Fit(OperationsText.Lines(operations, areMore, Console.IsOutputRedirected), Terminal.Width));
         return ExitCode.Done;
     }
 }

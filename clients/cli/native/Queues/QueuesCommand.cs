@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Queues;
@@ -19,7 +20,8 @@ internal static class QueuesCommand
         {
             using ClusterApi api = ClusterApi.FromEnvironment();
             QueuesView view = await api.GetQueuesAsync(cancellation);
-            await PrintAsync(parsed.GetValue(json) ? [JsonSerializer.Serialize(view, ApiJson.Default.QueuesView)] : QueuesText.Lines(view));
+            Console.Out.WriteLines(parsed.GetValue(json)
+                ? [JsonSerializer.Serialize(view, ApiJson.Default.QueuesView)] : QueuesText.Lines(view));
             return ExitCode.Done;
         });
         return command;
@@ -36,10 +38,11 @@ internal static class QueuesCommand
             using ClusterApi api = ClusterApi.FromEnvironment();
             if (await api.GetParkedAsync(wanted, cancellation) is not { } message)
             {
-                return await RefuseAsync(NotParked(wanted));
+                return Refuse(NotParked(wanted));
             }
 
-            await PrintAsync(parsed.GetValue(json) ? [JsonSerializer.Serialize(message, ApiJson.Default.ParkedMessageView)] : QueuesText.Details(message));
+            Console.Out.WriteLines(parsed.GetValue(json)
+                ? [JsonSerializer.Serialize(message, ApiJson.Default.ParkedMessageView)] : QueuesText.Details(message));
             return ExitCode.Done;
         });
         return show;
@@ -69,11 +72,11 @@ internal static class QueuesCommand
             using ClusterApi api = ClusterApi.FromEnvironment();
             if (parsed.GetValue(id) is { } one)
             {
-                return await TellAsync(await api.SettleAsync(one, isReplay: true, cancellation), NotParked(one), "put back", parsed.GetValue(json));
+                return Report(await api.SettleAsync(one, isReplay: true, cancellation), NotParked(one), "put back", parsed.GetValue(json));
             }
 
             string? only = parsed.GetValue(queue);
-            return await TellAsync(await api.ReplayAllAsync(only, cancellation), QueuesText.NoQueue(only), "put back", parsed.GetValue(json));
+            return Report(await api.ReplayAllAsync(only, cancellation), QueuesText.NoQueue(only), "put back", parsed.GetValue(json));
         });
         return replay;
     }
@@ -90,13 +93,14 @@ internal static class QueuesCommand
             using ClusterApi api = ClusterApi.FromEnvironment();
             if (parsed.GetValue(yes))
             {
-                return await TellAsync(await api.SettleAsync(wanted, isReplay: false, cancellation), NotParked(wanted), "dropped", parsed.GetValue(json));
+                return Report(
+                    await api.SettleAsync(wanted, isReplay: false, cancellation), NotParked(wanted), "dropped", parsed.GetValue(json));
             }
 
             return await api.GetParkedAsync(wanted, cancellation) is { } message
-                ? await RefuseAsync([.. QueuesText.Details(message),
+                ? Refuse([.. QueuesText.Details(message),
                     $"Nothing was dropped. To delete it permanently: quorate queues drop {wanted} --yes"])
-                : await RefuseAsync(NotParked(wanted));
+                : Refuse(NotParked(wanted));
         });
         return drop;
     }
@@ -107,32 +111,21 @@ internal static class QueuesCommand
 
     private static string NotParked(string id) => $"quorate: no parked message has the id '{id}'; quorate queues lists them";
 
-    private static async Task<int> TellAsync(ParkedActionView? outcome, string absent, string what, bool asJson)
+    private static int Report(ParkedActionView? outcome, string absent, string what, bool asJson)
     {
         if (outcome is null)
         {
-            return await RefuseAsync(absent);
+            return Refuse(absent);
         }
 
-        await PrintAsync(asJson ? [JsonSerializer.Serialize(outcome, ApiJson.Default.ParkedActionView)] : QueuesText.Lines(outcome, what));
-        return outcome.Problems.Count == 0 ? ExitCode.Done : asJson ? ExitCode.Refused : await RefuseAsync([.. outcome.Problems]);
+        Console.Out.WriteLines(asJson
+            ? [JsonSerializer.Serialize(outcome, ApiJson.Default.ParkedActionView)] : QueuesText.Lines(outcome, what));
+        return outcome.Problems.Count == 0 ? ExitCode.Done : asJson ? ExitCode.Refused : Refuse([.. outcome.Problems]);
     }
 
-    private static async Task PrintAsync(IEnumerable<string> lines)
+    private static int Refuse(params IReadOnlyList<string> lines)
     {
-        foreach (string line in lines)
-        {
-            await Console.Out.WriteLineAsync(line);
-        }
-    }
-
-    private static async Task<int> RefuseAsync(params IReadOnlyList<string> lines)
-    {
-        foreach (string line in lines)
-        {
-            await Console.Error.WriteLineAsync(line);
-        }
-
+        Console.Error.WriteLines(lines);
         return ExitCode.Refused;
     }
 }

@@ -1,39 +1,19 @@
-using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using Quorate.Cli.Display;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Forecasts;
 
 namespace Quorate.Cli.Simulate;
 
 /// <summary>The plan as a program or a person reads it.</summary>
 internal static class SimulateOutput
 {
-    private static readonly JsonWriterOptions Readable = new() { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary><c>{"quorate": ..., "services": [{"name", "action", "node", "scores", "reason"}]}</c>.</summary>
-    public static string Json(WhatIfPlan plan)
-    {
-        using MemoryStream bytes = new();
-        using (Utf8JsonWriter writer = new(bytes, Readable))
-        {
-            writer.WriteStartObject();
-            writer.WriteBoolean("quorate", plan.IsQuorate);
-            writer.WriteStartArray("services");
-            foreach (ServicePlan service in plan.Services)
-            {
-                Write(writer, service);
-            }
-
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        }
-
-        return Encoding.UTF8.GetString(bytes.ToArray());
-    }
+    public static string Json(OfflinePlan plan) => JsonOutput.Text(
+        new JsonObject { ["quorate"] = plan.IsQuorate, ["services"] = JsonOutput.Array(plan.Services.Select(Describe)) });
 
     /// <summary>The same as a table.</summary>
-    public static string Table(WhatIfPlan plan)
+    public static string Table(OfflinePlan plan)
     {
         string[][] rows =
         [
@@ -47,22 +27,14 @@ internal static class SimulateOutput
 
     private static string Scores(ServicePlan service) => string.Join(' ', service.Scores.Select(score => $"{score.Node}={Word(score.Score)}"));
 
-    private static void Write(Utf8JsonWriter writer, ServicePlan service)
+    private static JsonObject Describe(ServicePlan service) => new()
     {
-        writer.WriteStartObject();
-        writer.WriteString("name", service.Service.Value);
-        writer.WriteString("action", Word(service.Action));
-        writer.WriteString("node", service.Node?.Value);
-        writer.WriteStartObject("scores");
-        foreach (NodeScore score in service.Scores)
-        {
-            writer.WriteString(score.Node.Value, Word(score.Score));
-        }
-
-        writer.WriteEndObject();
-        writer.WriteString("reason", service.Reason);
-        writer.WriteEndObject();
-    }
+        ["name"] = service.Service.Value,
+        ["action"] = Word(service.Action),
+        ["node"] = service.Node?.Value,
+        ["scores"] = new JsonObject(service.Scores.Select(score => KeyValuePair.Create(score.Node.Value, (JsonNode?)Word(score.Score)))),
+        ["reason"] = service.Reason,
+    };
 
     private static string Word(PlacementAction action) => action switch
     {

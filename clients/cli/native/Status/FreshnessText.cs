@@ -4,7 +4,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Status;
 
-/// <summary>Describes how fresh a view is. An older scheduler reports no freshness, and its views are shown unmarked.</summary>
+/// <summary>Describes how fresh a view is.</summary>
 internal static class FreshnessText
 {
     /// <summary>True if the scheduler reports that no quorum replica confirms the state.</summary>

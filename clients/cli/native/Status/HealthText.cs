@@ -3,7 +3,7 @@ using Quorate.Contracts.Views;
 
 namespace Quorate.Cli.Status;
 
-/// <summary>Describes the health of a service. An older scheduler reports none.</summary>
+/// <summary>Describes the health of a service.</summary>
 internal static class HealthText
 {
     /// <summary>The health as JSON spells it, or "-".</summary>

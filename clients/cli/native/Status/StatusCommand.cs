@@ -55,7 +55,7 @@ internal static class StatusCommand
             if (service is { } name)
             {
                 return await api.GetResourcesAsync(name, cancellation) is not { } view ? null
-                    : asJson ? Json(JsonSerializer.Serialize(view, DiagnosticsJson.Default.ServiceResourcesView))
+                    : asJson ? Json(JsonSerializer.Serialize(view, ApiJson.Default.ServiceResourcesView))
                     : [.. ResourceTable.Lines(view, DateTimeOffset.Now, Terminal.Width)];
             }
 

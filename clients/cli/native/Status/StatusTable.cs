@@ -19,7 +19,7 @@ internal static class StatusTable
     public static IEnumerable<string> Lines(ClusterView cluster, int width, bool hasColor) =>
     [
         .. Terminal.Fit([Headline(cluster)], width),
-        .. Terminal.Fit(cluster.Freshness is null ? [] : [$"Status: {FreshnessText.Of(cluster)}"], width),
+        .. Terminal.Fit([$"Status: {FreshnessText.Of(cluster)}"], width),
         "",
         .. NodeLines(cluster, width, hasColor),
         "",
@@ -49,12 +49,11 @@ internal static class StatusTable
         _ => "-",
     };
 
-    /// <summary>The findings that the headline and the tables do not show already. An older scheduler sends only warnings.</summary>
+    /// <summary>The findings that the headline and the tables do not show already.</summary>
     private static IEnumerable<string> Warnings(ClusterView cluster) =>
-        cluster.Findings?.Where(one => Severity.IsProblem(one) || one.Check == "cluster")
+        (cluster.Findings ?? []).Where(one => Severity.IsProblem(one) || one.Check == "cluster")
             .Where(one => one is not ({ Check: "service" } or { Code: "node-drained" or "node-offline" or "maintenance" or "locked" }))
-            .Select(one => $"{one.Text} {one.Remedy}".TrimEnd() + (one.Severity == Severity.Warning ? "" : $" [{one.Severity}]"))
-        ?? (cluster.Warnings ?? []).Select(warning => warning.Text);
+            .Select(one => $"{one.Text} {one.Remedy}".TrimEnd() + (one.Severity == Severity.Warning ? "" : $" [{one.Severity}]"));
 
     private static string Quorum(ClusterView cluster) => cluster.IsUnconfirmed()
         ? $"{FreshnessText.Word(cluster.Freshness).ToUpperInvariant()}, last known state {(cluster.IsQuorate ? "with" : "without")} quorum"
@@ -86,17 +85,13 @@ internal static class StatusTable
             HealthText.Reasons(service),
         ],
         Word(service.State),
-        ColorOf(service, cluster)));
+        ColorOf(service)));
 
-    private static Color ColorOf(ServiceView service, ClusterView cluster) => service.Health switch
+    private static Color ColorOf(ServiceView service) => service.Health switch
     {
         ServiceHealth.Ok => Color.Green,
         ServiceHealth.Down => Color.Red,
         ServiceHealth.Off => Color.Grey,
-        // An older scheduler reports only the state, which means little without quorum or a live owner.
-        null when cluster.IsQuorate && !cluster.IsUnconfirmed()
-            && !cluster.Nodes.Any(node => node.Name == service.Owner && node.State != NodeState.Online) =>
-            ColorOf(service.State).Foreground,
         _ => Color.Yellow,
     };
 

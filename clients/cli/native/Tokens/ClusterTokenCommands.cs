@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net;
 using System.Text.Json;
 using Quorate.Cli.Api;
 using Quorate.Cli.Commands;
@@ -43,18 +42,14 @@ internal static class ClusterTokenCommands
             bool isList = command.Arguments.Count == 0;
             string path = isList ? "api/tokens" : $"api/tokens/{Uri.EscapeDataString(parsed.GetRequiredValue(Name))}/{command.Name}";
             using ClusterApi api = ClusterApi.FromEnvironment();
-            using HttpResponseMessage response = await api.SendAsync(
-                isList ? HttpMethod.Get : HttpMethod.Post, ApiPath.Of(path, query(parsed)), null, ClusterApi.AnswerTimeout, cancellation);
-            string body = await response.Content.ReadAsStringAsync(cancellation);
-            if (response.StatusCode == HttpStatusCode.BadRequest)
+            TokenView[]? tokens = await api.TryRequestAsync(
+                isList ? HttpMethod.Get : HttpMethod.Post, ApiPath.Of(path, query(parsed)), ApiJson.Default.TokenViewArray, cancellation);
+            if (tokens is null)
             {
-                await Console.Error.WriteLineAsync($"quorate: {ClusterApi.Said(body)}");
                 return ExitCode.Refused;
             }
 
-            TokenView[] tokens = response.IsSuccessStatusCode
-                ? ClusterApi.Read(body, DiagnosticsJson.Default.TokenViewArray, response) : throw ClusterApi.Unexpected(response, body);
-            Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(tokens, DiagnosticsJson.Default.TokenViewArray)]
+            Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(tokens, ApiJson.Default.TokenViewArray)]
                 : tokens is [{ Token: { } secret }] ? [secret]
                 : TextTable.Lines(tokens.Select(Row).Prepend(["NAME", "ROLE", "SOURCE", "STATE", "EXPIRES"]), Terminal.Width));
             return ExitCode.Done;

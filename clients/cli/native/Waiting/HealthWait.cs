@@ -83,7 +83,6 @@ internal sealed class HealthWait(Func<CancellationToken, Task<ClusterView>> read
             null => namesAreFinal
                 ? new(null, Missing("service", goal.Service.Value, cluster.Services.Select(one => one.Name.Value)))
                 : null,
-            { Health: null } => throw new NoAnswerException("the scheduler does not report health; upgrade the schedulers"),
             _ when goal.IsReachedBy(service) => new(service, null),
             _ when goal.Node is { } node && namesAreFinal && cluster.Nodes.All(one => one.Name != node) =>
                 new(service, Missing("node", node.Value, cluster.Nodes.Select(one => one.Name.Value))),

@@ -86,9 +86,9 @@ internal static class WaitCommand
     private static async Task<ClusterView> ReadAsync(ClusterApi api, CancellationToken cancellation)
     {
         ClusterView cluster = await api.GetStatusAsync(cancellation);
-        if (cluster.IsUnconfirmed() || cluster.Services.Any(service => service.Health is null))
+        if (cluster.IsUnconfirmed())
         {
-            // Another scheduler may have the database, or be of a newer release.
+            // Another scheduler may have the database.
             api.PreferNext();
         }
 

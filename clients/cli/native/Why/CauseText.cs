@@ -59,7 +59,7 @@ internal static class CauseText
             lines.AddRange(Terminal.Fit([placement[0]], width));
         }
 
-        if (!opensWithHealth && why.Service.Health is not null)
+        if (!opensWithHealth)
         {
             Add("Health:", HealthText.Summary(why.Service));
         }

@@ -35,7 +35,7 @@ internal static class LogsCommand
                 return await api.ReportUnknownAsync(name, cancellation);
             }
 
-            Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(logs, DiagnosticsJson.Default.ServiceLogsView)]
+            Terminal.Write(parsed.GetValue(json) ? [JsonSerializer.Serialize(logs, ApiJson.Default.ServiceLogsView)]
                 : logs.Runs.Count == 0 ? Terminal.Fit([$"No agent output or failure is stored for {name}."], Terminal.Width)
                 : logs.Runs.SelectMany(run => Lines(run, Terminal.Width)));
             return ExitCode.Done;

@@ -37,19 +37,7 @@ internal static class WhyCommand
     {
         Argument<string> service = Named();
         Option<bool> json = new("--json") { Description = "Print the transitions as JSON." };
-        Option<int> last = new("--last")
-        {
-            Description = $"The number of recent transitions, 1 to {TransitionsMax}.",
-            HelpName = "N",
-            DefaultValueFactory = _ => TransitionsShown,
-        };
-        last.Validators.Add(result =>
-        {
-            if (OptionNumber.Of(result) is < 1 or > TransitionsMax)
-            {
-                result.AddError($"--last takes 1 to {TransitionsMax}");
-            }
-        });
+        Option<int> last = OptionNumber.Last("transitions", 1, TransitionsMax, TransitionsShown);
         Option<long?> before = new("--before") { Description = "Show only transitions older than this id, for paging.", HelpName = "ID" };
         Command command = new("history",
             "Show a service's state transitions and their reasons, oldest first.") { service, last, before, json };

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorate.Cli.Display;
 using Quorate.Cli.Status;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
@@ -16,7 +17,7 @@ internal static class WhyText
             $"{State(why.Service)}: {why.Service.Reason}",
             $"Current plan: {why.Reason}",
             .. Lines(why.Nodes, why.Node, "selected", "eligible"),
-            .. why.Last is { } placed ? [$"Last decided {Local(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node,
+            .. why.Last is { } placed ? [$"Last decided {Terminal.Time(placed.At)}: {placed.Reason}", .. Lines(placed.Nodes, placed.Node,
                 "selected",
                 "eligible")] : Array.Empty<string>(),
         ]);
@@ -28,7 +29,7 @@ internal static class WhyText
         string where = service.Owner is { } owner ? $" on {owner}" : service.LastOwner is { } last ? $", last on {last}" : "";
         string flags = service.Flags.Count == 0 ? "" : $" [{string.Join(", ", service.Flags)}]";
         flags += FreshnessText.Mark(service.Freshness);
-        return $"{service.Name} is {Word(service.State)}{where}{flags} since {Local(service.Since)}";
+        return $"{service.Name} is {Word(service.State)}{where}{flags} since {Terminal.Time(service.Since)}";
     }
 
     private static IEnumerable<string> Lines(IReadOnlyList<NodeScoreView> nodes, NodeName? chosen, string isChosen, string isFree)
@@ -47,11 +48,9 @@ internal static class WhyText
 
     private static string Line(TransitionView transition) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Local(transition.At)}  {(transition.Member is { } member ? $"{member}  " : "")}{Word(transition.From),-13} -> "
+        $"{Terminal.Time(transition.At)}  {(transition.Member is { } member ? $"{member}  " : "")}{Word(transition.From),-13} -> "
         + $"{Word(transition.To),-13} {transition.Owner?.Value ?? "-"}  epoch {transition.Epoch}  "
         + $"{transition.Reason} ({transition.Cause})");
 
     private static string Word(ServiceState state) => state.ToString().ToLowerInvariant();
-
-    private static string Local(DateTimeOffset at) => at.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
 }

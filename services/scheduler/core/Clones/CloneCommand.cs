@@ -4,6 +4,8 @@ using Quorate.Contracts.V1;
 using Quorate.Model.Clones;
 using Quorate.Model.Configuration;
 using Quorate.Scheduler.Core.Placement;
+using Quorate.Scheduler.Core.Placement.Clones;
+using Quorate.Scheduler.Core.Placement.State;
 
 namespace Quorate.Scheduler.Core.Clones;
 
@@ -36,7 +38,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
         ServiceName[] instances = [.. configuration.InstancesOf(name.Name).Select(instance => instance.Name)];
         return command switch
         {
-            CommandKind.Relocate or CommandKind.Migrate or CommandKind.Ban or CommandKind.Unban when role.Length > 0 => role,
+            _ when command.IsAboutLocation() && role.Length > 0 => role,
             CommandKind.Freeze or CommandKind.Unfreeze => [.. role, .. instances],
             _ => instances,
         };
@@ -55,7 +57,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
     public (ServiceName[] Members, Effect.Answer? Result) Next(
         PlacementSituation situation, CommandAnswered[] results, DateTimeOffset since)
     {
-        Board board = new(situation);
+        PlacementState board = new(situation);
         ServiceName[] members = Members(situation.Configuration, Service, Kind);
         ServiceRecord? role = RoleOf(situation.Configuration, Service) is { } name ? board.Find(name) : null;
         ServiceRecord[] running =
@@ -109,7 +111,7 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
     /// <summary>The role of a clone, or the one that a service follows.</summary>
     public static ServiceName? RoleOf(ClusterConfiguration configuration, ServiceName name) => name.Type == CloneMember.CloneType
         ? configuration.FindService(CloneMember.RoleOf(name.Name))?.Name
-        : HardDependencies.Reach(name, each => configuration.FindService(each)?.Hosts.Select(host => host.Target) ?? [], passes: null)
+        : ServiceGraph.AllHosts(configuration, name)
             .Where(host => host.Type == CloneMember.RoleType).Cast<ServiceName?>().FirstOrDefault();
 
     /// <summary>An instance that keeps failing goes first, so that repeating a failed command does not take down the next one.</summary>
@@ -130,14 +132,14 @@ internal sealed record CloneCommand(string RequestId, ServiceName Service, Comma
             : result with { Result = ResultCode.Fail, IsRefused = false };
     }
 
-    private Effect.Answer? RefusalOf(Board board, ServiceName[] members) =>
+    private Effect.Answer? RefusalOf(PlacementState board, ServiceName[] members) =>
         members.Length == 0 ? new(RequestId, ResultCode.NoService, null, ["the clone was removed"])
         : Kind == CommandKind.Restart && Members(board.Situation.Configuration, Service).Select(board.Find)
             .FirstOrDefault(member => member is { IsFrozen: true }) is { } frozen
             ? new(RequestId, ResultCode.Frozen, null, [$"{frozen.Name} is frozen; unfreeze it first"])
         : null;
 
-    private bool HasSuccessor(Board board, IEnumerable<ServiceRecord> replicas) =>
+    private bool HasSuccessor(PlacementState board, IEnumerable<ServiceRecord> replicas) =>
         board.Situation.Configuration.FindService(CloneMember.RoleOf(Service.Name)) is { } role && replicas.Any(replica =>
             replica.Owner is { } node && Promotion.ScoreOf(board, role, node) >= 0 && Promotion.WhyBehind(board, role, node) is null);
 

@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 
 namespace Quorate.Scheduler.Dashboard.Advice;
 
@@ -18,13 +19,10 @@ internal static class CommandForms
     /// <summary>The longest match is used, and of equally long ones the first.</summary>
     public static readonly IReadOnlyList<CommandForm> All =
     [
-        .. new[] { "enable", "disable", "stop", "restart", "relocate", "migrate", "freeze", "unfreeze", "convalesce", Commands.Unpark }
-            .Select(command => Dialog($"{command} SERVICE", command)),
-        Dialog("ban SERVICE", "ban"),
-        Dialog("unban SERVICE", "unban"),
-        .. from command in new[] { "enable", "relocate", "migrate", "ban", "unban" }
+        .. CommandCatalogue.Subcommands.Select(command => Dialog($"{command.Name} SERVICE", command.Name)),
+        .. from command in CommandCatalogue.Subcommands.Where(one => one.TakesNode)
            from option in new[] { "--node", "-n" }
-           select Dialog($"{command} SERVICE {option} NODE", command),
+           select Dialog($"{command.Name} SERVICE {option} NODE", command.Name),
         Dialog("disable SERVICE --confirm-stopped NODE", Commands.ConfirmStopped),
         Dialog("stop SERVICE --hold", "stop-hold"),
         Page("fence log NODE", given => given.Node is { } node ? Links.Node(new(node), "fencing") : "#/fencing"),

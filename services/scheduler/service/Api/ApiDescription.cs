@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
+using Quorate.Contracts.Commands;
 
 namespace Quorate.Scheduler.Service.Api;
 
@@ -67,9 +68,13 @@ internal sealed class ApiDescription : IOpenApiOperationTransformer
         ["POST api/queues/{id}/replay id"] = "The id of the parked message, from GET /api/queues.",
     };
 
+    private static readonly string[] CommandsWithNode =
+        [.. CommandCatalogue.Subcommands.Union(CommandCatalogue.OfServices).Where(one => one.TakesNode).Select(one => one.Name)];
+
     /// <summary>The description of a command's option.</summary>
-    public static string? OfOption(string name) =>
-        name == "node" ? "The target node of enable, relocate, migrate, ban, unban or confirm-stopped." : Parameters.GetValueOrDefault(name);
+    public static string? OfOption(string name) => name == "node"
+        ? $"The target node of {string.Join(", ", CommandsWithNode.SkipLast(1))} or {CommandsWithNode[^1]}."
+        : Parameters.GetValueOrDefault(name);
 
     /// <inheritdoc/>
     public Task TransformAsync(OpenApiOperation operation, OpenApiOperationTransformerContext context, CancellationToken cancellationToken)

@@ -75,12 +75,17 @@ internal static class ApiInput
     /// <summary>One of them.</summary>
     public static string WordOf<T>(T value) where T : struct, Enum => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
 
-    /// <summary>A command's options from its body and its query; or null, and the reason.</summary>
-    public static async Task<(CommandRequest? Request, string Fault)> ReadCommandAsync(HttpRequest http, CancellationToken ct)
+    /// <summary>A command's options from its body and its query, and the seconds to wait; or null, and the reason.</summary>
+    public static async Task<(CommandRequest? Request, double WaitSeconds, string Fault)> ReadCommandAsync(
+        HttpRequest http, string? wait, CancellationToken ct)
     {
+        if (NumberOf(wait, 0) is not { } seconds)
+        {
+            return (null, 0, WaitExpected);
+        }
         if (await ReadBodyAsync(http, ct) is not { } body)
         {
-            return (null, BodyExpected);
+            return (null, 0, BodyExpected);
         }
         QueryOptions query = new(http.Query);
         CommandRequest request = body with
@@ -94,7 +99,7 @@ internal static class ApiInput
             Seconds = query.Number("seconds", body.Seconds),
             Resource = query.Text("resource", body.Resource),
         };
-        return query.Fault is null && IsUsable(request) ? (request, "") : (null, query.Fault ?? RequestIdExpected);
+        return query.Fault is null && IsUsable(request) ? (request, seconds, "") : (null, 0, query.Fault ?? RequestIdExpected);
     }
 
     /// <summary>The body of a command; null when it cannot be used.</summary>
@@ -118,6 +123,19 @@ internal static class ApiInput
         }
     }
 
+    /// <summary>The JSON body of a request; null if it is invalid.</summary>
+    public static async Task<T?> ReadJsonAsync<T>(HttpRequest http, CancellationToken ct) where T : class
+    {
+        try
+        {
+            return await JsonSerializer.DeserializeAsync<T>(http.Body, Reading, ct);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>True for the version of the contracts that this API speaks, and where none is named.</summary>
     public static bool IsOurVersion(decimal? contractVersion) => contractVersion is null or 1;
 
@@ -125,10 +143,13 @@ internal static class ApiInput
         body.ExpiresAt is null && IsOurVersion(body.ContractVersion) && (string.IsNullOrEmpty(body.RequestId) || CommandIntake.IsUsable(body.RequestId));
 
     /// <summary>400 with the sentence.</summary>
-    public static BadRequest<ProblemDetails> BadRequest(string detail) => TypedResults.BadRequest(new ProblemDetails
-    {
-        Title = "bad request",
-        Detail = detail,
-        Status = StatusCodes.Status400BadRequest,
-    });
+    public static BadRequest<ProblemDetails> BadRequest(string detail) =>
+        TypedResults.BadRequest(new ProblemDetails { Title = "bad request", Detail = detail, Status = StatusCodes.Status400BadRequest });
+
+    public static NotFound<ProblemDetails> NotFound(string title, string detail) =>
+        TypedResults.NotFound(new ProblemDetails { Title = title, Detail = detail, Status = StatusCodes.Status404NotFound });
+
+    public static JsonHttpResult<ProblemDetails> Unavailable(string title, string detail) => TypedResults.Json(
+        new ProblemDetails { Title = title, Detail = detail, Status = StatusCodes.Status503ServiceUnavailable },
+        statusCode: StatusCodes.Status503ServiceUnavailable);
 }

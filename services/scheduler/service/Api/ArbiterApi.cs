@@ -1,6 +1,5 @@
-using System.Text.Json;
+using System.Globalization;
 using Quorate.Contracts;
-using Quorate.Contracts.V1;
 using Quorate.Scheduler.Service.Store;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -26,38 +25,19 @@ internal static class ArbiterApi
         {
             return ApiInput.BadRequest(ApiInput.WaitExpected);
         }
-        if (await ReadAsync(http, ct) is not { Era: > 0, ExpiresAt: null } body || !ApiInput.IsOurVersion(body.ContractVersion)
-            || (body.RequestId is { Length: > 0 } given && !CommandIntake.IsUsable(given)))
+        if (await ApiInput.ReadJsonAsync<ArbiterRequest>(http, ct) is not { Era: > 0, ExpiresAt: null } body
+            || !ApiInput.IsOurVersion(body.ContractVersion) || (body.RequestId is { Length: > 0 } given && !CommandIntake.IsUsable(given)))
         {
             return ApiInput.BadRequest(BodyExpected);
         }
-        string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        if (await intake.AcceptArbiterAsync(requestId, body.Era, ct) is not { } stored)
+        // The era is stored in the column of the incarnation. The row of a command from the bus does not have it.
+        string era = body.Era.ToString(CultureInfo.InvariantCulture);
+        OperationRow order = new()
         {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
-        }
-        if (!CommandIntake.IsAcceptance(stored, body.Era))
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(stored)]));
-        }
-        TimeSpan patience = TimeSpan.FromSeconds(Math.Min(seconds, ApiInput.WaitSecondsMax));
-        return (seconds <= 0 ? null : await intake.AnswerAsync(requestId, patience, ct)) switch
-        {
-            null => TypedResults.Accepted("/api/arbiter", new OperationAccepted(requestId)),
-            { Result: ResultCode.Success } answer => TypedResults.Ok(CommandResponse.From(answer)),
-            { } answer => TypedResults.Conflict(CommandResponse.From(answer)),
+            RequestId = CommandIntake.RequestIdOf(body.RequestId), Command = OrderName.AcceptArbiter, Node = "", Incarnation = era,
         };
-    }
-
-    private static async Task<ArbiterRequest?> ReadAsync(HttpRequest http, CancellationToken ct)
-    {
-        try
-        {
-            return await JsonSerializer.DeserializeAsync<ArbiterRequest>(http.Body, ApiInput.Reading, ct);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        return await intake.RespondAsync(
+            await intake.PassOnAsync(order, ct), stored => stored.Command == OrderName.AcceptArbiter && (stored.Incarnation ?? era) == era,
+            seconds, "/api/arbiter", ct);
     }
 }

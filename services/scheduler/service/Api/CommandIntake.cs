@@ -36,7 +36,7 @@ internal sealed class CommandIntake(
     public const string Cluster = OperationRow.Cluster;
 
     /// <summary>The stored argument for <see cref="FenceNode.IsDrill"/>.</summary>
-    private const string Drill = "drill";
+    public const string Drill = "drill";
 
     /// <summary>How often somebody who waits for an answer looks at the row.</summary>
     private static readonly TimeSpan RereadInterval = TimeSpan.FromSeconds(2);
@@ -61,64 +61,26 @@ internal sealed class CommandIntake(
         + (stored is { Service.Length: > 0, Node: { } node } ? $", node {node}" : "")
         + (stored is { Incarnation: { } life, Node.Length: > 0 } ? $", incarnation {life}" : "");
 
-    /// <summary>A request id for a caller who gave none.</summary>
+    /// <summary>The caller's request id, or a new one if the caller gave none.</summary>
+    public static string RequestIdOf(string? given) => string.IsNullOrEmpty(given) ? NewRequestId() : given;
+
     public static string NewRequestId() => Guid.NewGuid().ToString("N");
 
     /// <summary>Stores a command and sends it to the service's saga; a known request id is not sent again.</summary>
     /// <returns>The row; null when <see cref="WaitingMax"/> wait already, and nothing was stored.</returns>
-    public Task<OperationRow?> AcceptAsync(
-        string requestId, ServiceName service, string command, NodeName? node, CancellationToken ct, string? argument = null) =>
-        AcceptAsync(RowOf(ServiceCommands.Message(command, requestId, service, node, argument), time.GetUtcNow()), ct);
+    public Task<OperationRow?> AcceptAsync(IServiceCommand command, CancellationToken ct) =>
+        AcceptAsync(RowOf(command, time.GetUtcNow()), ct);
 
-    /// <summary>Passes an operator's word about a lost node to the quorum service.</summary>
-    public Task<OperationRow?> AcknowledgeFenceAsync(string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct) =>
-        PassOnAsync(requestId, OrderName.AcknowledgeFence, node, incarnation, ct);
-
-    /// <summary>Passes an order to cut a node off to the quorum service.</summary>
-    public Task<OperationRow?> FenceAsync(
-        string requestId, NodeName node, Incarnation? incarnation, CancellationToken ct, bool isForced = false, bool isDrill = false) =>
-        PassOnAsync(requestId, OrderName.Fence, node, incarnation, ct, isForced, isDrill ? Drill : null);
-
-    /// <summary>Passes an order to switch maintenance to the quorum service.</summary>
-    public Task<OperationRow?> SetMaintenanceAsync(string requestId, bool isOn, CancellationToken ct) =>
-        PassOnAsync(requestId, isOn ? OrderName.MaintenanceOn : OrderName.MaintenanceOff, null, null, ct);
-
-    /// <summary>Passes an order to lock or unlock the whole cluster to the quorum service.</summary>
-    public Task<OperationRow?> SetLockAsync(string requestId, bool isOn, CancellationToken ct) =>
-        PassOnAsync(requestId, isOn ? OrderName.Lock : OrderName.Unlock, null, null, ct);
-
-    /// <summary>Passes an order to take a node out of use, or to put it back, to the quorum service.</summary>
-    public Task<OperationRow?> SetDrainAsync(
-        string requestId, NodeName node, bool isOn, CancellationToken ct, bool allowsRestart = false) =>
-        PassOnAsync(requestId, isOn ? OrderName.Drain : OrderName.Undrain, node, null, ct, allowsRestart);
-
-    /// <summary>Passes an operator's word about a database that went back to the quorum service; its era stands where others have the incarnation.</summary>
-    public Task<OperationRow?> AcceptArbiterAsync(string requestId, int era, CancellationToken ct) =>
-        PassOnAsync(requestId, OrderName.AcceptArbiter, new NodeName(""), new Incarnation(era.ToString(CultureInfo.InvariantCulture)), ct);
-
-    /// <summary>True when the stored command is the acceptance of that era; of one that came over the bus nobody kept the era.</summary>
-    public static bool IsAcceptance(OperationRow stored, int era) =>
-        stored.Command == OrderName.AcceptArbiter
-        && (stored.Incarnation is null || stored.Incarnation == era.ToString(CultureInfo.InvariantCulture));
-
-    /// <summary>Stores a command about a node, or the cluster, and publishes it; a known request id is not published again.</summary>
-    private Task<OperationRow?> PassOnAsync(
-        string requestId, string command, NodeName? node, Incarnation? incarnation, CancellationToken ct, bool allowsRestart = false,
-        string? argument = null) =>
-        AcceptAsync(
-            new OperationRow
-            {
-                RequestId = requestId,
-                Operation = Guid.NewGuid().ToString("N"),
-                Command = command,
-                Node = node?.Value,
-                Incarnation = incarnation?.Value,
-                AllowsRestart = allowsRestart ? 1 : 0,
-                Argument = argument,
-                State = OperationRow.Accepted,
-                RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds(),
-            },
-            ct);
+    /// <summary>Stores a command about a node or the cluster, and publishes it; a known request id is not published again.</summary>
+    /// <param name="order">The request id, the command and its arguments, as <see cref="MessageOf"/> reads them.</param>
+    /// <param name="ct">Cancels the request.</param>
+    public Task<OperationRow?> PassOnAsync(OperationRow order, CancellationToken ct)
+    {
+        order.Operation = Guid.NewGuid().ToString("N");
+        order.State = OperationRow.Accepted;
+        order.RequestedAt = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return AcceptAsync(order, ct);
+    }
 
     private async Task<OperationRow?> AcceptAsync(OperationRow wanted, CancellationToken ct)
     {

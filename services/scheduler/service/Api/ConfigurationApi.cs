@@ -23,8 +23,7 @@ internal static class ConfigurationApi
             .RequireAuthorization(ApiRole.Operator);
         api.MapGet("/config/history", GetHistoryAsync).WithSummary("All applied configurations, newest first; ?last=N.");
         MapApply(api, "/config", "Apply a cluster.conf synchronously. The body is the file, or JSON with the file in \"text\".");
-        MapApply(api, "/config/apply", "The same as POST /api/config. A scheduler before 0.3.0, which would ignore dryRun, ifVersion, "
-            + "autoVersion and strict, returns 404 here.");
+        MapApply(api, "/config/apply", "The same as POST /api/config.");
         RolloutApi.Map(api);
         ConfigurationPreviewApi.Map(api);
         AgentsApi.Map(api);
@@ -61,12 +60,7 @@ internal static class ConfigurationApi
                 await ConfigurationStore.NewestDigestAsync(work, token) ?? ""),
             ct);
         return found is null
-            ? TypedResults.NotFound(new ProblemDetails
-            {
-                Title = "no such version",
-                Detail = $"version {number} was never applied; GET /api/config/history lists the versions",
-                Status = StatusCodes.Status404NotFound,
-            })
+            ? ApiInput.NotFound("no such version", $"version {number} was never applied; GET /api/config/history lists the versions")
             : TypedResults.Ok(found.View(inForce, withText: true));
     }
 
@@ -103,7 +97,7 @@ internal static class ConfigurationApi
         }
         (OperationRow row, _) = await units.Create().RunAsync((work, token) => change.ApplyAsync(work, command, review, token), ct);
         return row.Command != ConfigurationChange.Command
-            ? TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(row)]))
+            ? CommandResults.Refused(ResultCode.Invalid, CommandIntake.UsedForAnother(row))
             : Respond(ApplyOutcome.AddTo(OperationStore.AnswerIn(row)
                 ?? throw new InvariantViolation($"request {command.RequestId} was executed but has no result")));
     }

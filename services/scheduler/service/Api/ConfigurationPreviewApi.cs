@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts.Views;
@@ -20,7 +19,7 @@ internal static class ConfigurationPreviewApi
     private static async Task<Results<Ok<ConfigurationPreview>, BadRequest<ProblemDetails>>> PostAsync(
         HttpRequest http, EditPreview preview, CancellationToken ct)
     {
-        if (await ReadAsync(http, ct) is not { Text: not null } edit)
+        if (await ApiInput.ReadJsonAsync<ConfigurationEditRequest>(http, ct) is not { Text: not null } edit)
         {
             return ApiInput.BadRequest("the body must be JSON such as {\"baseVersion\": 7, \"text\": \"<cluster ...>\"}");
         }
@@ -29,17 +28,5 @@ internal static class ConfigurationPreviewApi
         return edit.Text.Length > ConfigurationLimits.TextLengthMax
             ? ApiInput.BadRequest(ConfigurationLimits.TooLarge)
             : TypedResults.Ok((await preview.RunAsync(command, ct)).View);
-    }
-
-    private static async Task<ConfigurationEditRequest?> ReadAsync(HttpRequest http, CancellationToken ct)
-    {
-        try
-        {
-            return await JsonSerializer.DeserializeAsync<ConfigurationEditRequest>(http.Body, ApiInput.Reading, ct);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
     }
 }

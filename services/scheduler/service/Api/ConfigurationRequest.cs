@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Quorate.Contracts.V1;
 using Quorate.Model.Configuration;
 
@@ -21,14 +20,7 @@ internal sealed record ConfigurationRequest(
             await http.Body.CopyToAsync(content, ct);
             return new ConfigurationRequest(null, ConfigurationText.DecodeLeniently(content.ToArray()));
         }
-        try
-        {
-            return await JsonSerializer.DeserializeAsync<ConfigurationRequest>(http.Body, ApiInput.Reading, ct);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
+        return await ApiInput.ReadJsonAsync<ConfigurationRequest>(http, ct);
     }
 
     /// <summary>The command with the options of the body and the query; null if the body is no command.</summary>

@@ -47,14 +47,8 @@ internal static class EventsApi
         }
         if (!stream.HasRoom)
         {
-            return TypedResults.Json(
-                new ProblemDetails
-                {
-                    Title = "too many listeners",
-                    Detail = $"the limit of {EventStream.ListenersMax} event streams is reached; close one or use another scheduler",
-                    Status = StatusCodes.Status503ServiceUnavailable,
-                },
-                statusCode: StatusCodes.Status503ServiceUnavailable);
+            return ApiInput.Unavailable("too many listeners",
+                $"the limit of {EventStream.ListenersMax} event streams is reached; close one or use another scheduler");
         }
         IAsyncEnumerable<SseItem<EventView?>> events = stream.FollowAsync(known ?? await BeforeLastAsync(database, rows, about, ct), about, ct);
         // The server waits for open requests when it stops, and a stream has no end.

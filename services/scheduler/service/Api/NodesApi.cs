@@ -56,38 +56,27 @@ internal static class NodesApi
         OrderAsync(name, http, intake, queries, wait, OrderName.Undrain, ct);
 
     private static Task<IResult> PostMaintenanceAsync(string state, HttpRequest http, CommandIntake intake, CancellationToken ct, string? wait = null) =>
-        SwitchAsync(
-            "maintenance", state, OrderName.MaintenanceOn, OrderName.MaintenanceOff, http, intake, wait, intake.SetMaintenanceAsync, ct);
+        SwitchAsync("maintenance", state, OrderName.MaintenanceOn, OrderName.MaintenanceOff, http, intake, wait, ct);
 
     private static Task<IResult> PostLockAsync(string state, HttpRequest http, CommandIntake intake, CancellationToken ct, string? wait = null) =>
-        SwitchAsync("lock", state, OrderName.Lock, OrderName.Unlock, http, intake, wait, intake.SetLockAsync, ct);
+        SwitchAsync("lock", state, OrderName.Lock, OrderName.Unlock, http, intake, wait, ct);
 
     /// <summary>Something of the whole cluster that is switched on or off, which the quorum service does and answers.</summary>
     private static async Task<IResult> SwitchAsync(
-        string what, string state, string on, string off, HttpRequest http, CommandIntake intake, string? wait,
-        Func<string, bool, CancellationToken, Task<OperationRow?>> send, CancellationToken ct)
+        string what, string state, string on, string off, HttpRequest http, CommandIntake intake, string? wait, CancellationToken ct)
     {
         if (state is not ("on" or "off"))
         {
             return ApiInput.BadRequest($"{what} must be on or off: POST /api/{what}/on or /api/{what}/off");
         }
-        if (ApiInput.NumberOf(wait, 0) is not { } seconds)
-        {
-            return ApiInput.BadRequest(ApiInput.WaitExpected);
-        }
-        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        (CommandRequest? body, double seconds, string fault) = await ApiInput.ReadCommandAsync(http, wait, ct);
         if (body is null)
         {
             return ApiInput.BadRequest(fault);
         }
-        string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        if (await send(requestId, state == "on", ct) is not { } stored)
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
-        }
-        return stored.Command == (state == "on" ? on : off)
-            ? await AnswerAsync(intake, requestId, seconds, ct)
-            : TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(stored)]));
+        OperationRow order = new() { RequestId = CommandIntake.RequestIdOf(body.RequestId), Command = state == "on" ? on : off };
+        return await intake.RespondAsync(
+            await intake.PassOnAsync(order, ct), stored => stored.Command == order.Command, seconds, "/api/nodes", ct);
     }
 
     private static async Task<Results<Ok<IReadOnlyList<FenceAttempted>>, BadRequest<ProblemDetails>>> GetFencingAsync(
@@ -115,18 +104,10 @@ internal static class NodesApi
         MemberNode? member = await queries.MemberAsync(node, ct);
         if (member is null && queries.FindNode(node) is null)
         {
-            return TypedResults.NotFound(new ProblemDetails
-            {
-                Title = ResultCodeText.Of(ResultCode.NoNode),
-                Detail = $"no node {node} is configured or a member; GET /api/nodes lists them{queries.Suggest(node)}",
-                Status = StatusCodes.Status404NotFound,
-            });
+            return ApiInput.NotFound(ResultCodeText.Of(ResultCode.NoNode),
+                $"no node {node} is configured or a member; GET /api/nodes lists them{queries.Suggest(node)}");
         }
-        if (ApiInput.NumberOf(wait, 0) is not { } seconds)
-        {
-            return ApiInput.BadRequest(ApiInput.WaitExpected);
-        }
-        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        (CommandRequest? body, double seconds, string fault) = await ApiInput.ReadCommandAsync(http, wait, ct);
         if (body is null)
         {
             return ApiInput.BadRequest(fault);
@@ -137,22 +118,23 @@ internal static class NodesApi
         }
         if (Refusal(command, node, body, member) is { } refusal)
         {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [refusal]));
+            return CommandResults.Refused(ResultCode.Invalid, refusal);
         }
-        string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
         bool allowsRestart = command == OrderName.Fence ? body.IsForced == true : command == OrderName.Drain && body.AllowsRestart == true;
         bool isDrill = command == OrderName.Fence && body.IsDrill == true && member is { State: NodeState.Online, IsDrained: true }
             && RunsNothing(node, await queries.ClusterAsync(ct));
-        if (await SendAsync(intake, command, requestId, node, IncarnationMeant(body, member), allowsRestart, isDrill, ct) is not { } stored)
+        OperationRow order = new()
         {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
-        }
-        if (stored.Command != command || stored.Node != node.Value || !IsAbout(stored, body)
-            || (stored.AllowsRestart != 0) != allowsRestart)
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(stored)]));
-        }
-        return await AnswerAsync(intake, requestId, seconds, ct);
+            RequestId = CommandIntake.RequestIdOf(body.RequestId),
+            Command = command,
+            Node = node.Value,
+            Incarnation = command is OrderName.Fence or OrderName.AcknowledgeFence ? IncarnationMeant(body, member)?.Value : null,
+            AllowsRestart = allowsRestart ? 1 : 0,
+            Argument = isDrill ? CommandIntake.Drill : null,
+        };
+        bool IsSame(OperationRow stored) =>
+            stored.Command == command && stored.Node == node.Value && IsAbout(stored, body) && (stored.AllowsRestart != 0) == allowsRestart;
+        return await intake.RespondAsync(await intake.PassOnAsync(order, ct), IsSame, seconds, "/api/nodes", ct);
     }
 
     /// <summary>The order counts for the life of the node that the operator looked at, however late it arrives (rule S5).</summary>
@@ -178,25 +160,4 @@ internal static class NodesApi
 
     private static bool RunsNothing(NodeName node, ClusterView cluster) =>
         !cluster.Services.Any(service => service.Owner == node || (service.Flags.Contains("held") && service.LastOwner == node));
-
-    private static Task<OperationRow?> SendAsync(
-        CommandIntake intake, string command, string requestId, NodeName node, Incarnation? incarnation, bool allowsRestart, bool isDrill,
-        CancellationToken ct) =>
-        command switch
-        {
-            OrderName.Fence => intake.FenceAsync(requestId, node, incarnation, ct, isForced: allowsRestart, isDrill),
-            OrderName.Drain or OrderName.Undrain => intake.SetDrainAsync(requestId, node, command == OrderName.Drain, ct, allowsRestart),
-            _ => intake.AcknowledgeFenceAsync(requestId, node, incarnation, ct),
-        };
-
-    private static async Task<IResult> AnswerAsync(CommandIntake intake, string requestId, double wait, CancellationToken ct)
-    {
-        TimeSpan patience = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
-        return (wait <= 0 ? null : await intake.AnswerAsync(requestId, patience, ct)) switch
-        {
-            null => TypedResults.Accepted("/api/nodes", new OperationAccepted(requestId)),
-            { Result: ResultCode.Success } answer => TypedResults.Ok(CommandResponse.From(answer)),
-            { } answer => TypedResults.Conflict(CommandResponse.From(answer)),
-        };
-    }
 }

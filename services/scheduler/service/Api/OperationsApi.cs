@@ -74,12 +74,8 @@ internal static class OperationsApi
         string wanted = ApiInput.Decoded(http, id);
         return CommandIntake.IsUsable(wanted) && await OperationList.FindAsync(database, wanted, ct) is { } found
             ? TypedResults.Ok(found)
-            : TypedResults.NotFound(new ProblemDetails
-            {
-                Title = "no such command",
-                Detail = $"no command has the request id or operation '{wanted}'; GET /api/operations lists them. "
-                    + $"Results are kept for {HistoryCleaning.AnswerRetention.TotalDays} days",
-                Status = StatusCodes.Status404NotFound,
-            });
+            : ApiInput.NotFound("no such command",
+                $"no command has the request id or operation '{wanted}'; GET /api/operations lists them. "
+                    + $"Results are kept for {HistoryCleaning.AnswerRetention.TotalDays} days");
     }
 }

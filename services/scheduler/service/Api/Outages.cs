@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Microsoft.AspNetCore.Mvc;
 using Quorate.Hosting.Database;
 using Quorate.Hosting.Logging;
 
@@ -21,15 +20,9 @@ internal sealed class Outages(ILogger<Outages> logger) : IEndpointFilter
         catch (Exception failure) when (failure is DbException or TimeoutException or DatabaseForgetsException)
         {
             OutageLog.UnlessReported(logger, failure).RequestWithoutDatabase(context.HttpContext.Request.Path, failure.Message);
-            return TypedResults.Json(
-                new ProblemDetails
-                {
-                    Title = "the database does not answer",
-                    Detail = $"{failure.Message}. See `quorate status`. "
-                        + "Try again in a moment; a command sent again with the same requestId is executed only once",
-                    Status = StatusCodes.Status503ServiceUnavailable,
-                },
-                statusCode: StatusCodes.Status503ServiceUnavailable);
+            return ApiInput.Unavailable("the database does not answer",
+                $"{failure.Message}. See `quorate status`. "
+                    + "Try again in a moment; a command sent again with the same requestId is executed only once");
         }
     }
 

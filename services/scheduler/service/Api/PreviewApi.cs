@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Service.Evaluation;
@@ -11,7 +12,7 @@ namespace Quorate.Scheduler.Service.Api;
 internal static class PreviewApi
 {
     private static readonly string[] OfServices =
-        [.. ServiceCommands.Names.Except([ServiceCommands.Unpark, ServiceCommands.RestartResource])];
+        [.. CommandCatalogue.OfServices.Where(command => command.HasPreview).Select(command => command.Name)];
     private static readonly string[] OfNodes = [OrderName.Drain, OrderName.Undrain, OrderName.Fence, OrderName.AcknowledgeFence];
     private static readonly string[] OfCluster = [OrderName.MaintenanceOn, OrderName.MaintenanceOff, OrderName.Lock, OrderName.Unlock];
 
@@ -78,6 +79,5 @@ internal static class PreviewApi
         _ => membership,
     };
 
-    private static NotFound<ProblemDetails> UnknownName(string detail) =>
-        TypedResults.NotFound(new ProblemDetails { Title = "no such name", Detail = detail, Status = StatusCodes.Status404NotFound });
+    private static NotFound<ProblemDetails> UnknownName(string detail) => ApiInput.NotFound("no such name", detail);
 }

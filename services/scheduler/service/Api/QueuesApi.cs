@@ -1,5 +1,4 @@
 using System.Security.Claims;
-using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
@@ -68,12 +67,7 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
         // A mistyped name must not read like "nothing is parked there". What is parked of a queue that is no more is shown with it, and so known.
         if (!string.IsNullOrEmpty(queue) && !names.Contains(queue) && !(await parked.CountAsync(names, ct)).Queues.Any(known => known.Name == queue))
         {
-            return TypedResults.NotFound(new ProblemDetails
-            {
-                Title = "no such queue",
-                Detail = $"there is no queue '{queue}', and nothing was put back; GET /api/queues lists them",
-                Status = StatusCodes.Status404NotFound,
-            });
+            return ApiInput.NotFound("no such queue", $"there is no queue '{queue}', and nothing was put back; GET /api/queues lists them");
         }
 
         ParkedActionView outcome =
@@ -94,12 +88,8 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
         };
     }
 
-    private static IResult NotParked(string id) => TypedResults.NotFound(new ProblemDetails
-    {
-        Title = "no such parked message",
-        Detail = $"no parked message has the id '{id}'; GET /api/queues lists them. It may already have been replayed or dropped",
-        Status = StatusCodes.Status404NotFound,
-    });
+    private static IResult NotParked(string id) => ApiInput.NotFound("no such parked message",
+        $"no parked message has the id '{id}'; GET /api/queues lists them. It may already have been replayed or dropped");
 
     private static async Task<IResult> AnswerAsync(Func<Task<IResult>> answer)
     {
@@ -109,16 +99,12 @@ internal sealed class QueuesApi(ParkedMessages parked, UnitOfWorkFactory units, 
         }
         catch (BusUnavailableException away)
         {
-            return Unavailable("the broker does not answer",
+            return ApiInput.Unavailable("the broker does not answer",
                 $"{away.Message}. Nothing was lost; any message not yet replayed stays parked. Try again in a moment");
         }
         catch (TimeoutException busy)
         {
-            return Unavailable("somebody else is at the queues", $"{busy.Message}. Try again in a moment");
+            return ApiInput.Unavailable("somebody else is at the queues", $"{busy.Message}. Try again in a moment");
         }
     }
-
-    private static IResult Unavailable(string title, string detail) => TypedResults.Json(
-        new ProblemDetails { Title = title, Detail = detail, Status = StatusCodes.Status503ServiceUnavailable },
-        statusCode: StatusCodes.Status503ServiceUnavailable);
 }

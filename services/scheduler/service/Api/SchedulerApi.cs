@@ -2,13 +2,13 @@ using System.Globalization;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Scheduler.Service.Attributes;
 using Quorate.Scheduler.Service.Diagnostics;
 using Quorate.Scheduler.Service.Health;
 using Quorate.Scheduler.Service.Status;
-using Quorate.Scheduler.Service.Store;
 using Quorate.Scheduler.Service.Tokens;
 
 namespace Quorate.Scheduler.Service.Api;
@@ -128,21 +128,12 @@ internal static class SchedulerApi
     public static NotFound<ProblemDetails> UnknownService(HttpRequest http, ServiceName service)
     {
         ClusterQueries queries = http.HttpContext.RequestServices.GetRequiredService<ClusterQueries>();
-        return TypedResults.NotFound(new ProblemDetails
-        {
-            Title = ResultCodeText.Of(ResultCode.NoService),
-            Detail = $"no service {service} is configured; GET /api/services lists them{queries.Suggest(service)}",
-            Status = StatusCodes.Status404NotFound,
-        });
+        return ApiInput.NotFound(ResultCodeText.Of(ResultCode.NoService),
+            $"no service {service} is configured; GET /api/services lists them{queries.Suggest(service)}");
     }
 
     private static async Task<IResult> PostCommandAsync(
-        string name,
-        string command,
-        HttpRequest http,
-        CommandIntake intake,
-        ClusterQueries queries,
-        CancellationToken ct,
+        string name, string command, HttpRequest http, CommandIntake intake, ClusterQueries queries, CancellationToken ct,
         string? wait = null)
     {
         ServiceName service = NameOf(http, name);
@@ -151,73 +142,40 @@ internal static class SchedulerApi
         {
             return UnknownService(http, service);
         }
-        if (!ServiceCommands.IsKnown(command))
+        if (CommandCatalogue.FindOfService(command) is not { Create: { } create } description)
         {
-            return TypedResults.NotFound(new ProblemDetails
-            {
-                Title = "no such command",
-                Detail = $"'{command}' is not a command; use one of {string.Join(", ", ServiceCommands.Names)}",
-                Status = StatusCodes.Status404NotFound,
-            });
+            return ApiInput.NotFound(
+                "no such command", $"'{command}' is not a command; use one of {string.Join(", ", ServiceCommands.Names)}");
         }
-        if (ApiInput.NumberOf(wait, 0) is not { } seconds)
-        {
-            return ApiInput.BadRequest(ApiInput.WaitExpected);
-        }
-        (CommandRequest? body, string fault) = await ApiInput.ReadCommandAsync(http, ct);
+        (CommandRequest? body, double seconds, string fault) = await ApiInput.ReadCommandAsync(http, wait, ct);
         if (body is null)
         {
             return ApiInput.BadRequest(fault);
         }
         if (Model.Configuration.ConfigurationLimits.FaultOfName(service.Value) is { } unusable)
         {
-            return TypedResults.Conflict(CommandResponse.Refused(
-                ResultCode.Invalid, [$"the name of the service {unusable}; rename it with quorate config edit"]));
+            return CommandResults.Refused(ResultCode.Invalid, $"the name of the service {unusable}; rename it with quorate config edit");
         }
-        if (body.Node is { Length: > 0 } node && queries.FindNode(new NodeName(node)) is null)
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(
-                ResultCode.NoNode,
-                [$"{node}: no such node is configured; GET /api/nodes lists them{queries.Suggest(new NodeName(node))}"]));
-        }
-        return await RunAsync(intake, service, isClone, command, body, seconds, ct);
-    }
-
-    private static async Task<IResult> RunAsync(
-        CommandIntake intake, ServiceName service, bool isClone, string command, CommandRequest body, double wait, CancellationToken ct)
-    {
         NodeName? node = string.IsNullOrEmpty(body.Node) ? null : new NodeName(body.Node);
-        string requestId = string.IsNullOrEmpty(body.RequestId) ? CommandIntake.NewRequestId() : body.RequestId;
-        string? argument = command == ServiceCommands.RestartResource ? body.Resource ?? ""
-            : command == ServiceCommands.Ban ? body.Seconds?.ToString(CultureInfo.InvariantCulture) : null;
-        if ((command is ServiceCommands.Ban or ServiceCommands.Unban && node is null) || argument == ""
-            || !CommandIntake.IsText(argument ?? ""))
+        if (node is { } named && queries.FindNode(named) is null)
         {
-            return ApiInput.BadRequest($"{command} needs a valid {(command == ServiceCommands.RestartResource ? "resource" : "node")}");
+            return CommandResults.Refused(
+                ResultCode.NoNode, $"{named}: no such node is configured; GET /api/nodes lists them{queries.Suggest(named)}");
         }
-        if (await intake.AcceptAsync(requestId, service, command, node, ct, argument) is not { } operation)
+        if (MissingArgument(description, body) is { } missing)
         {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Again, [CommandIntake.TooManyWait]));
+            return ApiInput.BadRequest($"{command} needs a valid {missing}");
         }
-        if (operation.Service != service.Value || operation.Command != command || operation.Node != node?.Value
-            || operation.Argument != argument)
-        {
-            return TypedResults.Conflict(CommandResponse.Refused(ResultCode.Invalid, [CommandIntake.UsedForAnother(operation)]));
-        }
-        TimeSpan timeout = TimeSpan.FromSeconds(Math.Min(wait, ApiInput.WaitSecondsMax));
-        if (wait <= 0 || await intake.AnswerAsync(requestId, timeout, ct) is not { } answer)
-        {
-            // A whole clone has no route of its own.
-            string location = isClone
-                ? $"/api/operations/{operation.Operation}"
-                : $"/api/services/{Uri.EscapeDataString(service.Value)}";
-            return TypedResults.Accepted(location, new OperationAccepted(operation.Operation));
-        }
-        return IsRefusal(answer) ? TypedResults.Conflict(CommandResponse.From(answer)) : TypedResults.Ok(CommandResponse.From(answer));
+        IServiceCommand message = create(new(CommandIntake.RequestIdOf(body.RequestId), service, node, body.Seconds, body.Resource));
+        // A whole clone has no route of its own.
+        string? location = isClone ? null : $"/api/services/{Uri.EscapeDataString(service.Value)}";
+        return await intake.RespondAsync(
+            await intake.AcceptAsync(message, ct), stored => CommandIntake.IsSame(stored, message), seconds, location, ct);
     }
 
-    /// <summary>Refused: nothing was tried. A command that was tried and failed is answered 200 with its code.</summary>
-    private static bool IsRefusal(CommandAnswered answer) => answer.IsRefused || answer.Result is ResultCode.Invalid or ResultCode.Frozen or ResultCode.NoNode
-        or ResultCode.Domain or ResultCode.Exclusive or ResultCode.Depend or ResultCode.Again or ResultCode.Quorum
-        or ResultCode.Deadlock or ResultCode.Permission or ResultCode.FencePending or ResultCode.NoService;
+    private static string? MissingArgument(CommandDescription command, CommandRequest body) =>
+        command.NeedsNode && string.IsNullOrEmpty(body.Node) ? "node"
+        : command.Arguments.Contains("resource") && (string.IsNullOrEmpty(body.Resource) || !CommandIntake.IsText(body.Resource))
+            ? "resource"
+        : null;
 }

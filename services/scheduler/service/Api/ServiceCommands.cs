@@ -18,10 +18,6 @@ internal static class ServiceCommands
     public const string Relocate = "relocate";
     public const string Freeze = "freeze";
     public const string Unfreeze = "unfreeze";
-    public const string Unpark = "unpark";
-    public const string Ban = "ban";
-    public const string Unban = "unban";
-    public const string RestartResource = "restart-resource";
 
     public static readonly IReadOnlyList<string> Names = [.. CommandCatalogue.OfServices.Select(command => command.Name)];
 
@@ -32,7 +28,7 @@ internal static class ServiceCommands
     {
         IsInapplicable = (http, name) => Arguments.Contains(name)
             && CommandCatalogue.FindOfService(http.RouteValues["command"] as string)?.Arguments.Contains(name) != true,
-        Correction = name => name switch { "resource" => $"the command {RestartResource}", "for" => "seconds", _ => null },
+        Correction = name => name switch { "resource" => "the command restart-resource", "for" => "seconds", _ => null },
     };
 
     public static bool IsKnown(string command) => Names.Contains(command, StringComparer.Ordinal);
@@ -42,7 +38,7 @@ internal static class ServiceCommands
     {
         int? seconds = int.TryParse(argument, CultureInfo.InvariantCulture, out int number) ? number : null;
         return CommandCatalogue.FindOfService(command)?.Create is { } create
-            ? CompatibleMessage.Of(create(new(requestId, service, node, seconds, Resource: argument)))
+            ? create(new(requestId, service, node, seconds, Resource: argument))
             : throw new ArgumentOutOfRangeException(nameof(command), command, "not a service command");
     }
 

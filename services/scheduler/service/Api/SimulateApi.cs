@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;
 using Quorate.Contracts.Views;
@@ -27,7 +26,8 @@ internal static class SimulateApi
     private static async Task<Results<Ok<SimulationView>, BadRequest<ProblemDetails>, NotFound<ProblemDetails>>> PostAsync(
         HttpRequest http, Simulation simulation, CancellationToken ct)
     {
-        if (await ReadAsync(http, ct) is not { } request)
+        if (await ApiInput.ReadJsonAsync<SimulationRequest>(http, ct) is not { } request
+            || !new[] { request.Down, request.Enable, request.Disable, request.Relocate }.All(IsUsable))
         {
             return ApiInput.BadRequest(BodyExpected);
         }
@@ -37,21 +37,8 @@ internal static class SimulateApi
         }
         (SimulationView? view, string problem, bool isUnknownName) = await simulation.RunAsync(request, ct);
         return view is not null ? TypedResults.Ok(view)
-            : isUnknownName ? TypedResults.NotFound(new ProblemDetails { Title = "no such name", Detail = problem, Status = StatusCodes.Status404NotFound })
+            : isUnknownName ? ApiInput.NotFound("no such name", problem)
             : ApiInput.BadRequest(problem);
-    }
-
-    private static async Task<SimulationRequest?> ReadAsync(HttpRequest http, CancellationToken ct)
-    {
-        try
-        {
-            SimulationRequest? read = await JsonSerializer.DeserializeAsync<SimulationRequest>(http.Body, ApiInput.Reading, ct);
-            return read is not null && new[] { read.Down, read.Enable, read.Disable, read.Relocate }.All(IsUsable) ? read : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
     }
 
     private static bool IsUsable(IReadOnlyList<string>? names) =>

@@ -16,8 +16,7 @@ internal static class CommandAdmission
     {
         if (!CommandIntake.IsUsable(command.RequestId))
         {
-            return await RespondAsync(Invalid(
-                command, $"requestId must have 1 to {CommandIntake.RequestIdLengthMax} characters, none of them a control character"));
+            return await RespondAsync(Invalid(command, ApiInput.RequestIdExpected));
         }
         if (!CommandIntake.IsText(ServiceCommands.ArgumentOf(command) ?? ""))
         {

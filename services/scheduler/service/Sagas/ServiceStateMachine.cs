@@ -1,6 +1,7 @@
-using System.Linq.Expressions;
+using System.Reflection;
 using MassTransit;
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Hosting.Sagas;
 using Quorate.Scheduler.Core;
@@ -19,29 +20,16 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
     public ServiceStateMachine()
     {
         InstanceState(saga => saga.CurrentState);
-        CorrelateCommand(() => EnableRequested);
-        CorrelateCommand(() => DisableRequested);
-        CorrelateCommand(() => StopRequested);
-        CorrelateCommand(() => RestartRequested);
-        CorrelateCommand(() => RelocateRequested);
-        CorrelateCommand(() => MigrateRequested);
-        CorrelateCommand(() => FreezeRequested);
-        CorrelateCommand(() => UnfreezeRequested);
-        CorrelateCommand(() => ConvalesceRequested);
-        CorrelateCommand(() => ConfirmStoppedRequested);
-        CorrelateCommand(() => UnparkRequested);
-        CorrelateCommand(() => BanRequested);
-        CorrelateCommand(() => UnbanRequested);
         Event(() => OperationReported, x => CorrelateReport(x, message => message.Service));
         Event(() => StatusFailed, x => CorrelateReport(x, message => message.Service));
 
         // Every state responds to a command, if only with a refusal.
-        DuringAny(
-            Decide(EnableRequested), Decide(DisableRequested), Decide(StopRequested), Decide(RestartRequested), Decide(RelocateRequested),
-            Decide(MigrateRequested), Decide(FreezeRequested), Decide(UnfreezeRequested), Decide(ConvalesceRequested),
-            Decide(ConfirmStoppedRequested), Decide(UnparkRequested), Decide(BanRequested), Decide(UnbanRequested),
-            Decide(CommandPassedOn));
-        DuringAny(Decide(PlanMade), Decide(OwnerEnded), Decide(DeadlineDue), Decide(InventoryReported));
+        MethodInfo declare = new Action(DeclareCommand<EnableService>).Method.GetGenericMethodDefinition();
+        foreach (Type message in CommandCatalogue.OfServices.Select(command => command.Message).Distinct())
+        {
+            declare.MakeGenericMethod(message).Invoke(this, null);
+        }
+        DuringAny(Decide(CommandPassedOn), Decide(PlanMade), Decide(OwnerEnded), Decide(DeadlineDue), Decide(InventoryReported));
 
         // Reports count at rest too: a probe can release a hold (rule S11). The core matches epoch and incarnation (rule S8).
         During([Starting, Stopping, Recoverable, Migrating, Failed, Stopped, Disabled, Recovering],
@@ -80,32 +68,6 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
     public State Disabled { get; private set; } = null!;
 
     public State Migrating { get; private set; } = null!;
-
-    public Event<EnableService> EnableRequested { get; private set; } = null!;
-
-    public Event<DisableService> DisableRequested { get; private set; } = null!;
-
-    public Event<StopService> StopRequested { get; private set; } = null!;
-
-    public Event<RestartService> RestartRequested { get; private set; } = null!;
-
-    public Event<RelocateService> RelocateRequested { get; private set; } = null!;
-
-    public Event<MigrateService> MigrateRequested { get; private set; } = null!;
-
-    public Event<FreezeService> FreezeRequested { get; private set; } = null!;
-
-    public Event<UnfreezeService> UnfreezeRequested { get; private set; } = null!;
-
-    public Event<ConvalesceService> ConvalesceRequested { get; private set; } = null!;
-
-    public Event<ConfirmServiceStopped> ConfirmStoppedRequested { get; private set; } = null!;
-
-    public Event<UnparkService> UnparkRequested { get; private set; } = null!;
-
-    public Event<BanService> BanRequested { get; private set; } = null!;
-
-    public Event<UnbanService> UnbanRequested { get; private set; } = null!;
 
     public Event<OperationEnded> OperationReported { get; private set; } = null!;
 
@@ -205,8 +167,9 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
         }
     }
 
-    private void CorrelateCommand<TCommand>(Expression<Func<Event<TCommand>>> property) where TCommand : class, IServiceCommand =>
-        Event(property, x =>
+    /// <summary>Declares the event of a command's message, for which MassTransit binds an exchange.</summary>
+    private void DeclareCommand<TCommand>() where TCommand : class, IServiceCommand =>
+        DuringAny(Decide(Event<TCommand>($"{typeof(TCommand).Name}Requested", x =>
         {
             x.CorrelateById(context => ServiceStore.IdOf(context.Message.Service));
             x.OnMissingInstance(missing => missing.ExecuteAsync(async context =>
@@ -217,7 +180,7 @@ public sealed class ServiceStateMachine : MassTransitStateMachine<ServiceSaga>
                     await UnknownService.AnswerAsync(context);
                 }
             }));
-        });
+        })));
 
     /// <summary>A report about a service that has no row concerns nothing: it is dropped.</summary>
     private static void CorrelateReport<TReport>(IEventCorrelationConfigurator<ServiceSaga, TReport> x, Func<TReport, ServiceName> service)

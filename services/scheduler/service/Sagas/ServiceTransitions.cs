@@ -85,11 +85,11 @@ internal sealed class ServiceTransitions(
         }
     }
 
-    /// <summary>Decides on a relocation in the transaction that accepts it, which saves a commit and a flush of the broker.</summary>
+    /// <summary>Decides on a relocation or a ban in the transaction that accepts it, which saves a commit and a broker flush.</summary>
     /// <returns>False if the command must go over the bus instead. Nothing was written then.</returns>
     public async Task<bool> TryDecideAtOnceAsync(ISchedulerTransaction work, object command)
     {
-        if (command is not RelocateService move || !looks.IsVerified(work.Sessions)
+        if (command is not (IServiceCommand move and (RelocateService or BanService)) || !looks.IsVerified(work.Sessions)
             || CloneCommand.RoleOf(configuration.Current, move.Service) is not null
             || await work.LockAsync([move.Service], skipsLocked: true) is not [var stored])
         {

@@ -1,4 +1,5 @@
 using Quorate.Contracts;
+using Quorate.Contracts.Commands;
 using Quorate.Contracts.V1;
 using Quorate.Contracts.Views;
 using Quorate.Hosting.Bus;
@@ -15,7 +16,7 @@ internal sealed class UnexecutedCommands(Simulation simulation, CommandAuthor au
 {
     public async Task<CommandAnswered> PreviewAsync(IServiceCommand command, CancellationToken cancellation)
     {
-        (SimulationView? view, string problem, _) = command is UnparkService or RestartService { Resource: not null }
+        (SimulationView? view, string problem, _) = !CommandCatalogue.Of(command).HasPreview
             ? (null, $"{ServiceCommands.NameOf(command)} has no dry run", false)
             : await simulation.RunAsync(
                 new SimulationRequest(null, null, null, null, null)

@@ -1,4 +1,5 @@
 using Quorate.Cli.Api;
+using Quorate.Cli.Display;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
 
@@ -79,11 +80,7 @@ internal static class ClusvcadmFace
         {
             ClusterView cluster = await api.GetClusterAsync(cancellation);
             MemberName member = MemberName.Find(typed, cluster.Nodes);
-            foreach (string line in member.Lines)
-            {
-                await output.WriteLineAsync(line);
-            }
-
+            output.WriteLines(member.Lines);
             if (member.Member is not { } found)
             {
                 return Failed;

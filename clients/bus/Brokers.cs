@@ -134,9 +134,12 @@ internal sealed class Brokers : IAsyncDisposable
         List<QuorateException> failures = [];
         for (; failures.Count < _factories.Length; _current = (_current + 1) % _factories.Length)
         {
+            // RabbitMQ.Client has no timeout for the TLS handshake.
+            using var bound = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            bound.CancelAfter(2 * _timeout);
             try
             {
-                return await _factories[_current].CreateConnectionAsync(cancellation).ConfigureAwait(false);
+                return await _factories[_current].CreateConnectionAsync(bound.Token).ConfigureAwait(false);
             }
             catch (Exception failure) when (IsFailure(failure, cancellation))
             {

@@ -33,12 +33,12 @@ internal sealed record PostgresLimits(int ConnectionsMax, int ConnectSeconds, in
 
     /// <summary>
     /// Statements rather than startup options, which PgBouncer refuses or ignores. The server times out before the client, so that a
-    /// wait for a lock does not cost the connection.
+    /// wait for a lock does not cost the connection. Keepalives do not detect a client that leaves a response unacknowledged.
     /// </summary>
     public string SetStatements => string.Create(CultureInfo.InvariantCulture, $"""
         SET statement_timeout = {CommandSeconds * 1000 * 5 / 6}; SET idle_in_transaction_session_timeout = {IdleInTransactionMilliseconds};
         SET idle_session_timeout = 0; SET client_min_messages = warning;
-        SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 3
+        SET tcp_keepalives_idle = 5; SET tcp_keepalives_interval = 2; SET tcp_keepalives_count = 3; SET tcp_user_timeout = 11000
         """);
 
     /// <summary>

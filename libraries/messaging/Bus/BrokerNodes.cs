@@ -11,6 +11,9 @@ internal sealed class BrokerNodes(QuorateOptions options)
 {
     private const int AvailabilityCacheMilliseconds = 2000;
 
+    /// <summary>Bounds a whole login, because the library has no timeout for the TLS handshake.</summary>
+    private static readonly TimeSpan LoginMax = TimeSpan.FromSeconds(10);
+
     private readonly Lock _lock = new();
     private int _next;
     private Task<bool>? _isAnyDown;
@@ -62,9 +65,11 @@ internal sealed class BrokerNodes(QuorateOptions options)
     /// <exception cref="BrokerUnreachableException">The broker is unavailable, or its certificate or the login is refused.</exception>
     public static async Task<IConnection> ConnectAsync(ConnectionFactory factory, AmqpTcpEndpoint node, CancellationToken cancellationToken)
     {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(LoginMax);
         try
         {
-            return await factory.CreateConnectionAsync([node], factory.ClientProvidedName, cancellationToken);
+            return await factory.CreateConnectionAsync([node], factory.ClientProvidedName, limit.Token);
         }
         catch (BrokerUnreachableException failure)
             when (failure.GetBaseException() is AuthenticationException && node.Ssl.ServerName != factory.Ssl.ServerName)

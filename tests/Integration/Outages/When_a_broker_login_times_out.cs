@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Quorate.Contracts;
 using Quorate.Contracts.Views;
@@ -6,6 +8,8 @@ using Quorate.Hosting.Settings;
 using Quorate.Tests.Integration.Engines;
 using Quorate.Tests.Integration.Hosting;
 using Quorate.Tests.Integration.Support;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
 
 namespace Quorate.Tests.Integration.Outages;
 
@@ -36,5 +40,17 @@ public sealed class When_a_broker_login_times_out(RealEngines servers) : IClassF
         IReadOnlyList<ComponentView> brokers = await new BrokerCheck(lamps.Bus, probe, TimeProvider.System).ReadAsync();
 
         Assert.Equal([ownState, otherState], brokers.Select(view => view.State));
+    }
+
+    [Fact]
+    public async Task A_TLS_handshake_without_a_response_ends()
+    {
+        using TcpListener silent = new(IPAddress.Loopback, 0);
+        silent.Start();
+        ConnectionFactory factory = RabbitMqHost.Factory(new QuorateOptions { Bus = $"amqps://user:secret@{silent.LocalEndpoint}/" });
+
+        Task<IConnection> login = BrokerNodes.ConnectAsync(factory, factory.Endpoint, CancellationToken.None);
+
+        await Assert.ThrowsAsync<BrokerUnreachableException>(() => login.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 }

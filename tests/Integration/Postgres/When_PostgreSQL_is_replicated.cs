@@ -259,6 +259,7 @@ public sealed class When_PostgreSQL_is_replicated : IAsyncLifetime
         await using DbConnection replica = await leases.OpenAsync();
         const string Show = "SHOW idle_in_transaction_session_timeout";
         Assert.Equal(("2s", "8s"), (await replica.ExecuteScalarAsync<string>(Show), await other.ExecuteScalarAsync<string>(Show)));
+        Assert.Equal("11000", await other.ExecuteScalarAsync<string>("SHOW tcp_user_timeout"));
         await replica.ExecuteAsync("BEGIN; SELECT pg_advisory_xact_lock(1)");
 
         await Eventually.HoldsAsync("the lock is free", () => other.ExecuteScalarAsync<bool>("SELECT pg_try_advisory_xact_lock(1)"));
